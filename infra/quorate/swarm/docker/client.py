@@ -17,6 +17,7 @@ from docker.api.client import APIClient
 from docker.errors import APIError, DockerException, create_api_error_from_http_exception
 
 from quorate.contract.port_numbers import MANAGER_PORT
+from quorate.contract.volume_options import DRIVER
 from quorate.errors import Failed, Unknown
 from quorate.placement import Occupancy
 from quorate.swarm.docker.json_stream import iter_objects
@@ -355,6 +356,7 @@ def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:
 def read_node(raw: Mapping[str, Any]) -> Node:
     """Read one entry of the engine's node list."""
     spec, status, manager = raw.get("Spec", {}), raw.get("Status", {}), raw.get("ManagerStatus") or None
+    engine = raw.get("Description", {}).get("Engine", {})
     return Node(
         id=raw["ID"],
         address=status.get("Addr", ""),
@@ -367,5 +369,6 @@ def read_node(raw: Mapping[str, Any]) -> Node:
         version=raw.get("Version", {}).get("Index", 0),
         name=spec.get("Name", ""),
         hostname=raw.get("Description", {}).get("Hostname", ""),
-        engine=raw.get("Description", {}).get("Engine", {}).get("EngineVersion", ""),
+        engine=engine.get("EngineVersion", ""),
+        has_volume_plugin={"Type": "Volume", "Name": DRIVER} in (engine.get("Plugins") or ()),
     )

@@ -45,6 +45,7 @@ class Node:
     name: str = ""
     hostname: str = ""
     engine: str = ""
+    has_volume_plugin: bool = False
 
     @property
     def ready(self) -> bool:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from quorate.agent.steward.volumes.attachment import advance_attachment
 from quorate.agent.steward.volumes.creation import advance_creation, register_name
 from quorate.agent.steward.volumes.draft import VolumeDraft
+from quorate.agent.steward.volumes.operations.advance import advance_operation
 from quorate.agent.steward.volumes.upkeep import follow_options, mirror_tags
 from quorate.agent.steward.volumes.view import VolumeView
 from quorate.agent.steward.volumes.waiting import explain_waits
@@ -17,6 +18,10 @@ _STEPS = (advance_creation, follow_options, advance_attachment, mirror_tags, exp
 
 def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
     """Advance every volume as far as the view allows."""
+    if view.operating:
+        with draft.isolated("the volume operation"):
+            advance_operation(view, draft)
+
     for name, claims in view.claims.items():
         if draft.registry.active(name) is None:
             with draft.isolated(f"volume {name}"):

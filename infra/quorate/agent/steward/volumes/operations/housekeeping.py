@@ -1,0 +1,149 @@
+"""`snapshot`, `detach`, `delete` and `adopt`. Only the operator deletes a volume or changes its owner."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.agent.steward.volumes.creation import MAX_VOLUMES, is_missing, register_tagged
+from quorate.agent.steward.volumes.operations.run import (
+    FAILING_SECONDS,
+    STEP_SECONDS,
+    Abort,
+    Procedure,
+    Run,
+    Step,
+    complete_snapshot,
+    release,
+    start_snapshot,
+)
+from quorate.agent.steward.volumes.operations.services import durable_users
+from quorate.agent.steward.volumes.upkeep import is_tagged
+from quorate.contract.durable_volumes import DurableVolume, Phase, Role
+
+
+def _selected(run: Run) -> list[DurableVolume]:
+    return [
+        volume for volume in run.draft.registry.named(run.name) if volume.volume_id in run.request.volume_ids
+    ]
+
+
+def _plan_snapshot(run: Run) -> None:
+    run.effect(f"take a snapshot of {run.active.volume_id}")
+
+
+def _snapshot(run: Run) -> bool:
+    """End without waiting for the snapshot to complete, so that other operations can run meanwhile."""
+    return start_snapshot(run, run.active) is not None
+
+
+def _plan_detach(run: Run) -> None:
+    request, volumes = run.request, run.draft.registry.named(run.name)
+    if not volumes:
+        raise Abort(f"there is no durable volume {run.name}. Check `quorate cluster volume list`")
+    attached = [volume for volume in volumes if volume.holder]
+    # A retired volume that is stuck must not cost the current one its task.
+    chosen = [volume for volume in attached if volume.phase in {Phase.RELEASE, Phase.DETACH}] or attached
+    if chosen and request.node not in {"", chosen[0].holder}:
+        raise Abort(f"{run.name} has left {request.node}. Check `quorate cluster volume list`")
+    for volume in chosen:
+        if volume.role is Role.ACTIVE and (claims := run.view.claims.get(run.name)) and not request.force:
+            raise Abort(
+                f"{claims[0].service} needs {run.name}. Stop the service, or pass --force if "
+                f"{volume.holder} does not release the volume"
+            )
+        how = " by force: like a power cut, this loses unsynced writes" if request.force else ""
+        run.effect(f"detach {volume.volume_id} from {volume.holder}{how}")
+    run.resolve(
+        volume_ids=tuple(volume.volume_id for volume in chosen), node=chosen[0].holder if chosen else ""
+    )
+    if request.force:
+        for volume in chosen:
+            run.draft.force(volume.key)
+
+
+def _detach(run: Run) -> bool:
+    return release(run, _selected(run))
+
+
+def _plan_delete(run: Run) -> None:
+    request, draft = run.request, run.draft
+    register_tagged(draft, [ebs for ebs in run.tagged if ebs.name == run.name])
+    volumes = draft.registry.named(run.name)
+    has_snapshots = any(snapshot.name == run.name for snapshot in run.snapshots)
+    if not (volumes or has_snapshots or run.name in draft.registry.deleted):
+        raise Abort(f"there is no durable volume {run.name}. Check `quorate cluster volume list`")
+    existing = {ebs.id for ebs in run.tagged}
+    retired = [volume for volume in volumes if volume.role is Role.RETIRED and volume.volume_id in existing]
+    active = None if request.retired_only else draft.registry.active(run.name)
+    if active:
+        _require_unused(run)
+        run.effect(f"delete {active.volume_id or 'the empty volume'}, after a final snapshot")
+    for volume in retired:
+        run.effect(f"delete the retired {volume.volume_id}, without a snapshot")
+    if not request.retired_only and run.name not in draft.registry.deleted:
+        run.effect(f"let the next task that mounts {run.name} start on an empty volume")
+        run.note(f"its snapshots remain, and are billed: see `quorate cluster volume snapshots {run.name}`")
+    run.resolve(volume_ids=tuple(volume.volume_id for volume in (active, *retired) if volume))
+
+
+def _require_unused(run: Run) -> None:
+    users = [service.name for service in durable_users(run)]
+    if users := users or [claim.service for claim in run.view.claims.get(run.name, ())]:
+        raise Abort(f"{users[0]} mounts {run.name}. Remove the service first, or pass --retired")
+
+
+def _retire(run: Run) -> bool:
+    draft = run.draft
+    if run.request.retired_only:
+        return True
+    if volume := draft.registry.active(run.name):
+        _require_unused(run)
+        ebs = run.view.ebs.get(volume.volume_id)
+        lost = is_missing(run.view, draft, volume) or (ebs is not None and ebs.state == "error")
+        if volume.ready and not lost and not complete_snapshot(run, volume):
+            return False
+        draft.retire(volume.key)
+    if run.name not in draft.registry.deleted:
+        draft.registry = replace(draft.registry, deleted=(*draft.registry.deleted, run.name)[-MAX_VOLUMES:])
+    return True
+
+
+def _await_tags(run: Run) -> bool:
+    """Otherwise a rebuilt registry could hand out a volume that the operator is about to delete."""
+    described = ((volume, run.view.ebs.get(volume.volume_id)) for volume in _selected(run))
+    return all(is_tagged(run.view, volume) for volume, ebs in described if ebs and ebs.usable)
+
+
+def _plan_adopt(run: Run) -> None:
+    known = {volume.volume_id for volume in run.draft.registry.volumes}
+    new = {*run.request.volume_ids, *(ebs.id for ebs in run.tagged)} - known
+    if len(known) + len(new) > MAX_VOLUMES:
+        raise Abort(f"the cluster would exceed its limit of {MAX_VOLUMES} volumes. Delete unused ones")
+    if new:
+        run.effect(f"register {', '.join(sorted(new)):.300}")
+
+
+def _register(run: Run) -> bool:
+    """Wait for all the new tags, so that the current volume of each name is chosen among all."""
+    if not {ebs.id for ebs in run.tagged}.issuperset(run.request.volume_ids):
+        return False
+    register_tagged(run.draft, run.tagged)
+    return True
+
+
+_DETACH = Step("detach", "detaching it", _detach, STEP_SECONDS)
+SNAPSHOT_VOLUME = Procedure(
+    _plan_snapshot, [Step("snapshot", "starting a snapshot", _snapshot, STEP_SECONDS)]
+)
+DETACH_VOLUME = Procedure(_plan_detach, [_DETACH])
+DELETE_VOLUME = Procedure(
+    _plan_delete,
+    [
+        _DETACH,
+        Step("retire", "taking a final snapshot of any current volume", _retire),
+        Step("tag", "marking it as retired", _await_tags, STEP_SECONDS, final=True),
+    ],
+)
+ADOPT_VOLUMES = Procedure(
+    _plan_adopt, [Step("register", "registering the volumes", _register, FAILING_SECONDS)]
+)

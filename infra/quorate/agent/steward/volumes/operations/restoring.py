@@ -1,0 +1,149 @@
+"""`restore` and `move`: both replace a volume with a new one that is created from a snapshot."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.agent.steward.volumes.operations.run import (
+    STEP_SECONDS,
+    Abort,
+    Procedure,
+    Run,
+    Step,
+    complete_snapshot,
+    refuse_zone,
+    release,
+    require_room,
+)
+from quorate.agent.steward.volumes.operations.services import (
+    durable_names,
+    durable_users,
+    eligible_nodes,
+    require_restartable,
+    stop_services,
+)
+from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.volume_options import VolumeOptions
+from quorate.swarm.state.ebs import EbsSnapshot
+from quorate.swarm.state.volume_zone import excluding_constraints
+from quorate.timestamps import format_timestamp
+
+
+def _plan_restore(run: Run) -> None:
+    request, registry = run.request, run.draft.registry
+    replaced, origin = registry.active(run.name), request.origin or run.name
+    if replaced and origin != run.name:
+        raise Abort(f"volume {run.name} already exists. Pass an unused name to --as")
+    snapshot = _choose_snapshot(run, origin)
+    latest_first = sorted(registry.named(origin), key=lambda volume: -volume.serial)
+    model = registry.active(origin) or next(iter(latest_first), None)
+    zone = request.zone or (model.zone if model else "")
+    if not zone:
+        refuse_zone(run, f"{origin} has no volume whose zone could be used")
+    require_room(run, zone)
+    options = model.options if model else VolumeOptions(snapshot.size)
+    options = replace(options, size=max(options.size, snapshot.size), zone="")
+    run.resolve(zone=zone, snapshot=snapshot.id, options=options)
+    run.effect(
+        f"create {run.name} in {zone} from {snapshot.id}, taken at {format_timestamp(snapshot.started)}"
+    )
+    if replaced:
+        run.effect(f"retire {replaced.volume_id or 'the empty volume'}, which keeps all later writes")
+    for service in durable_users(run):
+        run.effect(f"restart {service.name} on the restored data")
+        if service.may_give_up:
+            run.note(f"the restart policy of {service.name} may leave it stopped: then deploy it again")
+    if problem := _placement_problem(run):
+        run.note(problem)
+    _note_zone_conflicts(run)
+
+
+def _choose_snapshot(run: Run, origin: str) -> EbsSnapshot:
+    """Return the requested snapshot, or else the latest one of the data that is in use."""
+    wanted, current = run.request.snapshot, run.draft.registry.active(origin)
+    found = [s for s in run.snapshots if s.name == origin and s.completed and wanted in {"", s.id}]
+    if not found:
+        raise Abort(
+            f"{origin} has no completed snapshot{f' {wanted!r:.40}' if wanted else ''}. "
+            f"Check `quorate cluster volume snapshots {origin}`"
+        )
+    own = [s for s in found if current and (s.volume_id == current.volume_id or s.id == current.snapshot)]
+    return max(own or found, key=lambda snapshot: snapshot.started)
+
+
+def _plan_move(run: Run) -> None:
+    volume, zone = run.active, run.request.zone
+    if zone == volume.zone:
+        return
+    require_room(run, zone)
+    if problem := _placement_problem(run):
+        raise Abort(problem)
+    run.resolve(options=replace(volume.options, zone=""))
+    run.effect(f"copy {run.name} from {volume.zone} to {zone} through two snapshots")
+    for service in durable_users(run):
+        require_restartable(run, service)
+        if service.replicas:
+            run.effect(f"stop {service.name} during the second snapshot, and start it in {zone}")
+    run.effect(f"retire {volume.volume_id}")
+    _note_zone_conflicts(run)
+
+
+def _placement_problem(run: Run) -> str:
+    """Return why a service could not follow the volume into the requested zone, or an empty string."""
+    zone = run.request.zone
+    for service in durable_users(run):
+        if excluding := excluding_constraints(service.spec, zone):
+            return f"{service.name} cannot run in {zone}. Remove its constraint {excluding[0]:.100}"
+        if not any(node.labels[LABEL_ZONE] == zone for node in eligible_nodes(run, [service])):
+            return f"no node in {zone} can run {service.name} now. Give its pool a node in that zone"
+    return ""
+
+
+def _note_zone_conflicts(run: Run) -> None:
+    zone = run.request.zone
+    for service in durable_users(run):
+        volumes = (
+            run.draft.registry.active(name) for name in durable_names(run, service) if name != run.name
+        )
+        if others := [volume.name for volume in volumes if volume and volume.zone != zone]:
+            run.note(
+                f"{service.name} also needs {', '.join(others):.200} in {zone}: move or restore them next"
+            )
+
+
+def _create(run: Run) -> bool:
+    request = run.request
+    if not run.operation.staged:
+        assert request.options is not None
+        snapshot = run.operation.snapshot or request.snapshot
+        size = max([request.options.size, *(found.size for found in run.snapshots if found.id == snapshot)])
+        options = replace(request.options, size=size)
+        run.update(staged=run.draft.stage(run.name, request.zone, options, snapshot=snapshot).key)
+    if run.staged.ready:
+        run.draft.activate(run.staged.key)
+        run.report(f"{run.staged.volume_id} in {request.zone} is now the current volume")
+    return run.staged.ready
+
+
+def _snapshot(run: Run) -> bool:
+    return complete_snapshot(run, run.active)
+
+
+def _stop(run: Run) -> bool:
+    if not run.active.held and (problem := _placement_problem(run)):
+        raise Abort(problem)  # The first snapshot can take hours.
+    return stop_services(run, durable_users(run)) & release(run, [run.active])
+
+
+_CREATE = Step("create", "creating the new volume", _create, STEP_SECONDS)
+RESTORE_VOLUME = Procedure(_plan_restore, [_CREATE])
+MOVE_VOLUME = Procedure(
+    _plan_move,
+    [
+        # Snapshots are incremental, so the first one shortens the downtime of the second.
+        Step("live-snapshot", "taking a snapshot while the volume is in use", _snapshot),
+        Step("stop", "stopping its tasks and detaching it", _stop, STEP_SECONDS),
+        Step("final-snapshot", "taking the final snapshot", _snapshot),
+        _CREATE,
+    ],
+)
