@@ -8,13 +8,17 @@ from __future__ import annotations
 
 import shutil
 import socket
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
+from shlex import quote
 
 from quorate.contract.node_access import LOGIN_USER, SSH_PORT
 from quorate.errors import Failed
 from quorate.resources import resource_path
+from quorate.swarm.volume_copy import PYTHON
+from quorate_lab.checkout import PRODUCT
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.host import Host
 
@@ -29,13 +33,24 @@ sshd:*:100:65534::/run/sshd:/usr/sbin/nologin
 nobody:*:65534:65534::/nonexistent:/usr/sbin/nologin
 {LOGIN_USER}:*:1000:1000::/home/{LOGIN_USER}:/bin/bash
 """
+SUDO = f"""\
+#!/bin/sh
+[ "$1" != -n ] || shift
+[ "$1" != {PYTHON} ] || {{ shift; set -- env PYTHONPATH={quote(str(PRODUCT))} {quote(sys.executable)} "$@"; }}
+exec /run/login/root/nsenter --target 1 --mount --setuid 0 --setgid 0 -- "$@"
+"""
+"""Stands in for the image's passwordless sudo and the agent's Python. Its setuid helper is on a tmpfs that
+only this sshd's sessions see."""
+LOGIN_PATH = "/run/login/bin:/usr/local/bin:/usr/bin:/bin"
 START = f"""\
 set -e
 cd /run/login
 mount -t overlay overlay -o lowerdir=/run/login/usr/lib:/usr/lib /usr/lib
 for path in etc/passwd etc/group etc/ssh home; do mount --bind "$path" "/$path"; done
+mount -t tmpfs -o size=2m,mode=0755 login root
+install -m 6755 "$(command -v nsenter)" root/nsenter
 /usr/lib/quorate/make-host-key
-exec {SSHD} -D -e -o PidFile=none
+exec {SSHD} -D -e -o PidFile=none -o SetEnv=PATH={LOGIN_PATH}
 """
 
 
@@ -67,6 +82,9 @@ def _write_files(host: Host, folder: Path) -> None:
     (folder / "etc/ssh/sshd_config").write_text(SETTINGS)
     (folder / "etc/passwd").write_text(PASSWD)
     (folder / "etc/group").write_text(f"{LOGIN_USER}:x:1000:\ndocker:x:{engine_group}:{LOGIN_USER}\n")
+    for name in ("bin", "root"):
+        (folder / name).mkdir()
+    (folder / "bin/sudo").write_text(SUDO)
     home = folder / "home" / LOGIN_USER
     home.mkdir(parents=True)
     (host.run / "sshd").mkdir(mode=0o755, exist_ok=True)
