@@ -57,9 +57,13 @@ class EngineTunnel:
         """Whether the connection is closed. An unresponsive node times out after about 20 seconds."""
         return self._ssh.poll() is not None
 
+    def argv(self, command: str) -> list[str]:
+        """Return the local command line that runs a shell command on the node."""
+        return [*self._shared, command]
+
     def run(self, command: str, given: bytes) -> bytes:
         """Run a shell command on the node and return its output. Raises Unknown on failure."""
-        done = subprocess.run([*self._shared, command], input=given, capture_output=True, check=False)
+        done = subprocess.run(self.argv(command), input=given, capture_output=True, check=False)
         if done.returncode:
             text = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
             raise Unknown(f"a command on {self.node} failed: {text or f'exit code {done.returncode}'}")

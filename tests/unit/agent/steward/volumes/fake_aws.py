@@ -187,7 +187,16 @@ class FakeAws:
         return {"VolumeModification": {}}
 
     def create_tags(self, Resources, Tags):
-        self._disk(Resources[0]).tags.update({tag["Key"]: tag["Value"] for tag in Tags})
+        if snapshot := self.snapshots.get(Resources[0]):
+            snapshot["Tags"] = list({tag["Key"]: tag for tag in (*snapshot["Tags"], *Tags)}.values())
+        else:
+            self._disk(Resources[0]).tags.update({tag["Key"]: tag["Value"] for tag in Tags})
+        return {}
+
+    def delete_volume(self, VolumeId):
+        if (disk := self._disk(VolumeId)).instance:
+            raise aws_error("VolumeInUse")
+        disk.state = "deleted"
         return {}
 
     def create_snapshot(self, VolumeId, TagSpecifications):
@@ -216,6 +225,12 @@ class FakeAws:
             "ConsumedCapacity": {},
             "Responses": {table: [self.items[k] for k in keys if k in self.items]},
         }
+
+    def delete_item(self, Key, ConditionExpression, ExpressionAttributeValues, **_):
+        if not _holds(ConditionExpression, self.items.get(Key["id"]["S"]), ExpressionAttributeValues):
+            raise aws_error("ConditionalCheckFailedException")
+        del self.items[Key["id"]["S"]]
+        return {"ConsumedCapacity": {}}
 
     def put_item(self, Item, ConditionExpression="", ExpressionAttributeValues=None, **_):
         old = self.items.get(Item["id"]["S"])

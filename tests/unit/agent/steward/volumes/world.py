@@ -16,7 +16,15 @@ from quorate.agent.timers import Timers
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolumesConfig, Phase, Role, VolumeRegistry
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_ZONE
 from quorate.contract.plan import Plan
-from quorate.contract.volume_grants import Grants, GrantState, Mounts, MountStatus, grants_item, mounts_item
+from quorate.contract.volume_grants import (
+    FROM_STREAM,
+    Grants,
+    GrantState,
+    Mounts,
+    MountStatus,
+    grants_item,
+    mounts_item,
+)
 from quorate.contract.volume_options import DRIVER
 from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
 from quorate.errors import Failed, Unknown
@@ -24,7 +32,7 @@ from quorate.swarm.cloud.ebs import Ebs
 from quorate.swarm.cloud.volume_table import VolumeTable
 from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.inventories import Inventories
-from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Group, GroupInstance, Node, Snapshot
 
 from .fake_aws import EPOCH, ZONES, FakeAws, aws_error
@@ -70,6 +78,7 @@ class Host:
     down_since: float | None = None
     reaches_table: bool = True
     was_silent: bool = False
+    has_plugin: bool = True
     grants: Grants = field(default_factory=lambda: Grants(0))
     responses: Mounts = field(default_factory=Mounts)
     containers: dict = field(default_factory=dict)
@@ -78,7 +87,14 @@ class Host:
     def node(self):
         labels = {LABEL_INSTANCE: self.id, LABEL_ZONE: self.zone}
         state = "ready" if self.down_since is None else "down"
-        return Node(f"node-{self.id}", "", state=state, availability=self.availability, labels=labels)
+        return Node(
+            f"node-{self.id}",
+            "",
+            state=state,
+            availability=self.availability,
+            labels=labels,
+            has_volume_plugin=self.has_plugin,
+        )
 
 
 class ModelEbs(Ebs):
@@ -98,6 +114,7 @@ class ModelEbs(Ebs):
         response = getattr(world.aws, operation)(**arguments)
         if operation == "put_item" and arguments["Item"]["id"]["S"] == VOLUMES_ITEM:
             self._leader.stored = world.registry
+            world.follow_restores()
         if fault == "crash after":
             raise Crash
         if fault == "lost response":
@@ -169,7 +186,10 @@ class World:
         self.stop_seconds = 1.0
         self.committed = {}
         """The rows by volume name. A test that restores a snapshot resets them."""
+        self.streamed = set()
+        """The names whose data an operator has streamed."""
         self.refusals, self.violations = [], []
+        self._restored = set()
         self.plan, self.operator_forced = PLAN, False
         self.inventories = Inventories(restored=True)
         self.fault = lambda operation: None
@@ -308,6 +328,14 @@ class World:
         if volume_id in host.containers and not excused:
             self.violations.append(f"{host.id} responds, but loses {volume_id} while a container uses it")
 
+    def follow_restores(self):
+        """A restore, unlike a move, gives up the rows that were committed after its snapshot."""
+        operation = self.registry.operation
+        volume = operation and operation.request.kind == "restore" and self.volume(operation.request.name)
+        if volume and volume.key == operation.staged and volume.key not in self._restored:
+            self._restored.add(volume.key)
+            self.committed[volume.name] = list(self.aws.snapshots[volume.snapshot]["rows"])
+
     def _is_retired(self, volume_id):
         volumes = self.registry.volumes if self.registry else ()
         return any(volume.volume_id == volume_id and volume.role is Role.RETIRED for volume in volumes)
@@ -342,8 +370,9 @@ class World:
                 self._end(host, task.id)
         for service in self.services.values():
             taken = {t.slot for t in self.tasks.values() if t.service == service.id and t.wanted == "running"}
-            zones = [text.partition("==")[2] for text in service.template["Placement"]["Constraints"]]
+            zones = [text.partition("==")[2] for text in constraints_of(service.spec)]
             fits = [host for host in self.hosts.values() if self._accepts(host) and {*zones} <= {host.zone}]
+            fits = [host for host in fits if host.has_plugin or not durable_mounts(service.template)]
             for slot in sorted(set(range(1, service.replicas + 1)) - taken) if fits else ():
                 node, task_id = self.random.choice(fits).node.id, f"{service.id}.{slot}.{self.now}"
                 self.tasks[task_id] = ServiceTask(
@@ -388,8 +417,8 @@ class World:
             done = disk.id not in host.containers
         elif grant.state is GrantState.PREPARE and disk.visible_on(host.id):
             assert not disk.rows or grant.source, "a volume with data is offered for formatting"
-            disk.rows = list(self.committed.get(grant.name, ())) if grant.source else []
-            done = True
+            done = grant.source != FROM_STREAM or grant.name in self.streamed
+            disk.rows = list(self.committed.get(grant.name, ())) if grant.source and done else []
         return MountStatus(grant.volume_id, grant.generation, done)
 
     def _mount(self, host, task):

@@ -1,0 +1,1 @@
+"""`quorate cluster volume`: one module for each subcommand."""

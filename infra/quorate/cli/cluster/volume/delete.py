@@ -1,0 +1,59 @@
+"""`quorate cluster volume delete`: delete a volume."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+
+from quorate.cli.cluster.volume.operation import (
+    VolumeCommand,
+    add_name,
+    new_parser,
+)
+from quorate.cli.command import Parser
+from quorate.contract.volume_requests import (
+    DELETE,
+    VolumeOperation,
+    VolumeRequest,
+)
+
+DESCRIPTION = """\
+Take a final snapshot of a volume that no service mounts, and delete it and the
+retired volumes of its name. Snapshots are never deleted. Needs recoveryPolicy
+in addition to operatorPolicy."""
+EXAMPLES = """\
+quorate cluster volume delete shop_db --check
+quorate cluster volume delete shop_db --retired"""
+
+
+def parser() -> Parser:
+    parser = new_parser("delete", delete, DESCRIPTION, EXAMPLES)
+    add_name(parser)
+    parser.add_argument(
+        "--retired", action="store_true", help="Delete only the retired volumes, and keep the current one"
+    )
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return delete(parser().parse_args(argv))
+
+
+def delete(arguments: argparse.Namespace) -> int:
+    return _Delete(arguments).run(VolumeRequest("", DELETE, arguments.name, retired_only=arguments.retired))
+
+
+class _Delete(VolumeCommand):
+    interrupted = "Repeat the command to complete the deletion"
+    unchanged = "nothing to delete"
+
+    def complete(self, operation: VolumeOperation) -> VolumeOperation:
+        from quorate.operations.cluster.volumes.ownership import delete_retired
+
+        delete_retired(self.client, operation.request)
+        return operation
+
+    def summary(self, operation: VolumeOperation) -> str:
+        request = operation.request
+        final = f". Its final snapshot is {operation.snapshot}" if operation.snapshot else ""
+        return f"deleted {'the retired volumes of ' * request.retired_only}{request.name}{final}"

@@ -1,0 +1,178 @@
+"""What the volume commands share: their options, and the sequence of preview, confirmation and progress."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.command import Parser, on_interrupt, printable
+from quorate.cli.options import duration, invalid_value
+from quorate.contract.volume_options import VOLUME_NAME
+from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
+from quorate.errors import EXIT_SUCCESS, Failed
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.volumes.client import VolumeClient
+
+PROGRAM = f"{common.PROGRAM} volume"
+TIMEOUT_SECONDS = 12 * 3600.0  # a first snapshot can take hours
+
+
+def new_parser(
+    name: str,
+    handler: Callable[[argparse.Namespace], int],
+    description: str,
+    examples: str,
+    *,
+    confirms: bool = True,
+) -> Parser:
+    """Return the parser of a subcommand that changes something."""
+    parser = common.new_parser(f"volume {name}", handler, description, examples)
+    common.add_check(parser)
+    if confirms:
+        parser.add_argument("--yes", action="store_true", help="Do not ask for confirmation")
+    else:
+        parser.set_defaults(yes=True)
+    parser.add_argument(
+        "--timeout",
+        type=duration(),
+        default=TIMEOUT_SECONDS,
+        metavar="DURATION",
+        help="How long to wait. The operation continues afterwards (default: 12h)",
+    )
+    return parser
+
+
+def add_name(parser: Parser, **settings: Any) -> None:
+    parser.add_argument(
+        "name", type=volume_name, metavar="NAME", help="Volume name, such as shop_db", **settings
+    )
+
+
+def volume_name(text: str) -> str:
+    if not VOLUME_NAME.fullmatch(text):
+        raise invalid_value(text, "a volume name of 2 to 255 letters, digits, -, _ and .")
+    return text
+
+
+def identifier(text: str) -> str:
+    """Accept the name or ID of a zone, snapshot, node or cluster. An empty one would select the default."""
+    if not VOLUME_NAME.fullmatch(text):
+        raise invalid_value(text, "a name or an ID")
+    return text
+
+
+def open_client(arguments: argparse.Namespace) -> VolumeClient:
+    from quorate.operations.cluster.volumes.client import VolumeClient
+    from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+
+    table, timeout = common.open_table(arguments), getattr(arguments, "timeout", TIMEOUT_SECONDS)
+    return VolumeClient(table, OperatorEbs(table.session), output.print_event, timeout)
+
+
+class VolumeCommand:
+    """Runs one operation. A subcommand overrides the parts that it adds to the leader's work."""
+
+    interrupted = f"The operation continues. Repeat the command to follow it, or run `{PROGRAM} cancel`"
+    unchanged = "nothing to do"
+
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        self.arguments = arguments
+        self.client = open_client(arguments)
+
+    def refine(self, preview: VolumeOperation) -> VolumeOperation:
+        """Complete the leader's preview, without changing anything."""
+        return preview
+
+    def prepare(self) -> None:
+        """Act after the confirmation, before the leader does."""
+
+    def take_part(self, operation: VolumeOperation) -> None:
+        """Act while the leader's operation is unfinished."""
+
+    def complete(self, operation: VolumeOperation) -> VolumeOperation:
+        """Act after the leader has succeeded."""
+        return operation
+
+    def summary(self, operation: VolumeOperation) -> str:
+        volume = self.client.registry().active(operation.request.name)
+        place = f"{volume.volume_id} in {volume.zone}" if volume else "gone"
+        return f"{operation.request.name} is now {place}"
+
+    def run(self, wanted: VolumeRequest) -> int:
+        client = self.client
+        client.require_enabled()
+        if request := client.interrupted(wanted):
+            output.print_event(
+                request.name or request.kind, f"continuing the {request.kind} from {request.at}"
+            )
+            if self.arguments.check:
+                return self._print(VolumeOperation(request, effects=(f"follow the earlier {request.kind}",)))
+        else:
+            preview = self.refine(client.preview(wanted))
+            if self.arguments.check or not preview.effects:
+                return self._print(preview)
+            self._confirm(preview)
+            self.prepare()
+            request = client.submit(replace(preview.request, check=False))
+        with on_interrupt(self.interrupted):
+            operation = self.complete(client.follow(request, self.take_part))
+        self._print(operation, self.summary(operation) if operation.effects else "")
+        sys.stdout.flush()
+        client.acknowledge(request)
+        return EXIT_SUCCESS
+
+    def _confirm(self, preview: VolumeOperation) -> None:
+        if self.arguments.yes:
+            return
+        _print_lines(_preview_lines(preview, "will"), file=sys.stderr)
+        if sys.stdin and sys.stdin.isatty():
+            print(
+                f"Continue in cluster {self.client.table.cluster}? [y/N] ",
+                end="",
+                file=sys.stderr,
+                flush=True,
+            )
+            if sys.stdin.readline().strip().lower() in {"y", "yes"}:
+                return
+        raise Failed("not confirmed, so nothing changed. Pass --yes to continue")
+
+    def _print(self, operation: VolumeOperation, summary: str = "") -> int:
+        request = operation.request
+        if self.arguments.json:
+            volume = self.client.registry().active(request.name)
+            document = {
+                "schema": 1,
+                "cluster": self.client.table.cluster,
+                "command": request.kind,
+                "name": request.name,
+                "check": self.arguments.check,
+                "changed": bool(operation.effects),
+                "effects": operation.effects,
+                "notes": operation.notes,
+                "volume_id": volume and volume.volume_id,
+                "zone": volume and volume.zone,
+                "snapshot": operation.snapshot or request.snapshot or None,
+            }
+            print(json.dumps(document))
+        elif operation.effects and not summary:
+            _print_lines(_preview_lines(operation, "would"))
+        else:
+            headline = summary or f"{request.subject}: {self.unchanged}"
+            _print_lines([headline, *(f"note: {note}" for note in operation.notes)])
+        return EXIT_SUCCESS
+
+
+def _preview_lines(preview: VolumeOperation, verb: str) -> list[str]:
+    effects = (f"  {effect}" for effect in preview.effects)
+    return [f"{preview.request.subject} {verb}:", *effects, *(f"note: {note}" for note in preview.notes)]
+
+
+def _print_lines(lines: Iterable[str], **settings: Any) -> None:
+    print(*map(printable, lines), sep="\n", **settings)

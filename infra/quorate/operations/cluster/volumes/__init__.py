@@ -1,0 +1,1 @@
+"""The operator's side of `quorate cluster volume`. The leader carries out the requests."""

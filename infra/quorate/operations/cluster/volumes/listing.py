@@ -1,0 +1,154 @@
+"""Collects where a cluster's data is, durable or local, and when it was last copied."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import TypeVar
+
+from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, Role, VolumeRegistry
+from quorate.contract.inventory import MountKind
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.contract.reports import ReportedVolume
+from quorate.errors import Unknown
+from quorate.operations.cluster.access.find_nodes import running_nodes
+from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.swarm.cloud.inventory_store import LISTS, decode
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
+from quorate.swarm.state.inventories import NodeInventory
+
+_T = TypeVar("_T")
+
+DURABLE = "durable"
+_LOCAL_KINDS = {MountKind.VOLUME: "local", MountKind.ANONYMOUS: "anonymous", MountKind.BIND: "bind mount"}
+
+
+@dataclass(frozen=True)
+class ListedVolume:
+    """One place with data. `last_snapshot` is a Unix time, 0 if there is none, or None if unknown."""
+
+    name: str
+    storage: str
+    state: str
+    volume_id: str = ""
+    zone: str = ""
+    size_gib: int | None = None
+    used_percent: int | None = None
+    instance: str = ""
+    node: str = ""
+    services: tuple[str, ...] = ()
+    last_snapshot: float | None = 0.0
+    overdue: bool = False
+    waiting: str = ""
+
+
+@dataclass
+class Listing:
+    """`unknown` explains each source that could not be read."""
+
+    volumes: list[ListedVolume] = field(default_factory=list)
+    unknown: list[str] = field(default_factory=list)
+
+    def read(self, source: str, reader: Callable[[], _T]) -> _T | None:
+        try:
+            return reader()
+        except (Unknown, ValueError) as error:
+            self.unknown.append(f"cannot read {source}: {error}")
+            return None
+
+
+def list_volumes(client: VolumeClient) -> Listing:
+    """Read every source that responds, because the list is needed most during an outage."""
+    table, listing = client.table, Listing()
+    volumes = list(_durable_volumes(client, listing)) if client.is_enabled() else []
+    known = len(listing.unknown)
+    inventories = listing.read("the local volumes", lambda: table.read_item(INVENTORY_ITEM, decode))
+    if inventories is None and len(listing.unknown) == known:
+        listing.unknown.append("the leader has not listed the local volumes yet")
+    listing.unknown += [
+        f"{instance} may have further local data"
+        for instance, inventory in sorted((inventories or {}).items())
+        if inventory.truncated
+    ]
+    volumes += _local_volumes(inventories or {})
+    nodes = listing.read("the nodes' names", lambda: running_nodes(table)) or []
+    names = {node.instance: node.name for node in nodes}
+    named = (replace(volume, node=names.get(volume.instance, "")) for volume in volumes)
+    listing.volumes = sorted(
+        named, key=lambda volume: (volume.name, volume.storage != DURABLE, volume.instance)
+    )
+    return listing
+
+
+def _durable_volumes(client: VolumeClient, listing: Listing) -> Iterator[ListedVolume]:
+    table = client.table
+    registry = listing.read("the registry", lambda: table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json))
+    report = listing.read("the leader's report", table.report)
+    snapshots = listing.read("the snapshots", lambda: client.ebs.snapshots(table.cluster))
+    tagged = listing.read("the EBS volumes", lambda: client.ebs.tagged_volumes(table.cluster))
+    existing = {ebs.id: ebs for ebs in tagged or () if ebs.exists}
+    reported = {volume.name: volume for volume in report.volumes} if report else {}
+    names = set()
+    for volume in registry.volumes if registry else ():
+        ebs = existing.pop(volume.volume_id, None)
+        if ebs or tagged is None or volume.role is not Role.RETIRED:
+            names.add(volume.name)
+            row = _registered(volume, ebs, reported.get(volume.name), missing=tagged is not None and not ebs)
+            yield replace(row, last_snapshot=_latest(snapshots, volume.volume_id, volume.snapshot))
+    for ebs in existing.values():
+        names.add(ebs.name)
+        last = _latest(snapshots, ebs.id)
+        yield ListedVolume(
+            ebs.name, "unregistered", ebs.state, ebs.id, ebs.zone, ebs.size, last_snapshot=last
+        )
+    completed = sorted(
+        (snapshot for snapshot in snapshots or () if snapshot.completed), key=lambda s: s.started
+    )
+    for name, started in {s.name: s.started for s in completed if s.name not in names}.items():
+        yield ListedVolume(name, "snapshots only", "no volume", last_snapshot=started)
+
+
+def _registered(
+    volume: DurableVolume, ebs: EbsVolume | None, reported: ReportedVolume | None, *, missing: bool
+) -> ListedVolume:
+    states = (
+        (volume.failure or (ebs and ebs.state == "error"), "failed"),
+        (not volume.ready and volume.role is not Role.RETIRED, "creating"),
+        (missing, "missing"),
+        (volume.holder, "attached"),
+    )
+    row = ListedVolume(
+        volume.name,
+        DURABLE if volume.role is Role.ACTIVE else volume.role.value,
+        next((state for applies, state in states if applies), "detached"),
+        volume.volume_id,
+        volume.zone,
+        ebs.size if ebs else volume.options.size,
+        instance=volume.holder,
+    )
+    if reported is None or reported.volume_id != volume.volume_id:
+        return row
+    details = ("used_percent", "services", "overdue", "waiting")
+    return replace(row, **{name: getattr(reported, name) for name in details})
+
+
+def _latest(snapshots: Sequence[EbsSnapshot] | None, volume_id: str, source: str = "") -> float | None:
+    """Return the time of a volume's latest snapshot, or of the one that it was created from."""
+    if snapshots is None:
+        return None
+    own = (s for s in snapshots if s.completed and (s.volume_id == volume_id or s.id == source))
+    return max((snapshot.started for snapshot in own), default=0.0)
+
+
+def _local_volumes(inventories: Mapping[str, NodeInventory]) -> Iterator[ListedVolume]:
+    for instance, inventory in inventories.items():
+        for mount_class in LISTS:
+            state = "only copy" if mount_class == "data" else mount_class
+            for mount in getattr(inventory, mount_class):
+                yield ListedVolume(
+                    mount.name,
+                    _LOCAL_KINDS[mount.kind],
+                    f"{state} (assumed)" if inventory.from_specs else state,
+                    instance=instance,
+                    services=tuple(filter(None, mount.services)),
+                )

@@ -1,0 +1,213 @@
+"""The part of `volume import` that runs through the operator's logins.
+
+File contents pass only through SSH. No container carries them, so they reach no log.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import shlex
+import subprocess
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import IO
+
+from quorate.contract.volume_requests import COPY_STEP, REMOVE_STEP, VolumeOperation, VolumeRequest
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
+from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
+from quorate.operations.cluster.access.ssh import require_ssh
+from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.operations.waiting import polls
+from quorate.swarm.volume_copy import digest_command, pack_command, receive_command
+
+MIN_DEFAULT_GIB = 10
+OVERHEAD = 1.15  # ext4's journal, inode tables and reserved blocks
+UNUSED_SECONDS = 60.0  # Swarm removes the containers of stopped tasks in the background
+_RECEIVER_BUSY = "another import is writing"  # The receiver of an interrupted run has not ended yet.
+_STOPPED = frozenset({"created", "exited", "dead"})
+_CONTAINER = '{{.Names}} {{.State}} {{.Label "com.docker.swarm.task.id"}}'
+
+
+@dataclass(frozen=True)
+class _Container:
+    name: str
+    state: str
+    task: str = ""
+
+
+@dataclass(frozen=True)
+class _LocalVolume:
+    login: EngineTunnel
+    name: str
+
+    def exists(self) -> bool:
+        return self.name in self._docker("volume", "ls", "--quiet", "--filter=driver=local").split()
+
+    def directory(self) -> str:
+        if not self.exists():
+            raise Failed(
+                f"{self.login.node} has no local volume {self.name}. Check `quorate cluster volume list`"
+            )
+        (volume,) = json.loads(self._docker("volume", "inspect", self.name))
+        if "device" in (volume.get("Options") or {}):
+            raise Failed(f"volume {self.name} only points to other storage, so there is nothing to import")
+        return str(volume["Mountpoint"])
+
+    def containers(self) -> list[_Container]:
+        listed = self._docker("ps", "--all", f"--filter=volume={self.name}", f"--format={_CONTAINER}")
+        return [_Container(*line.split()[:3]) for line in listed.splitlines()]
+
+    def await_unused(self) -> None:
+        for _ in polls(1.0, UNUSED_SECONDS):
+            if not (running := [found for found in self.containers() if found.state not in _STOPPED]):
+                return
+        raise Failed(f"container {running[0].name} on {self.login.node} is using {self.name}. Stop it")
+
+    def remove(self) -> None:
+        for elapsed in polls(1.0):
+            try:
+                for container in self.containers():
+                    if container.task and container.state in _STOPPED:
+                        self._docker("rm", container.name)
+                if self.exists():
+                    self._docker("volume", "rm", self.name)
+            except Unknown:
+                if elapsed >= UNUSED_SECONDS or self.login.lost:
+                    raise
+            else:
+                return
+
+    def _docker(self, *arguments: str) -> str:
+        return self.login.run(shlex.join(["docker", *arguments]), b"").decode(errors="replace")
+
+
+def measure(client: VolumeClient, request: VolumeRequest) -> int:
+    """Return the local volume's size in bytes. Raises Failed if it cannot be imported."""
+    with _login(client, request.node) as login:
+        volume = _LocalVolume(login, request.name)
+        directory = volume.directory()
+        if other := next((found.name for found in volume.containers() if not found.task), ""):
+            raise Failed(f"container {other} on {login.node} has {request.name} mounted. Remove that first")
+        # du also fails if a running task deletes a file.
+        output = login.run(f"{_as_root(['du', '-sk', directory])} 2>&1 | tail -n 1", b"").decode(
+            errors="replace"
+        )
+    if not (kibibytes := output.partition("\t")[0]).isdecimal():
+        raise Unknown(f"cannot measure {request.name} on {login.node}: {output.strip():.200}")
+    return int(kibibytes) * 1024
+
+
+def choose_size(used_bytes: int, given: int | None) -> int:
+    """Return the new volume's size in GiB."""
+    needed = math.ceil(used_bytes * OVERHEAD / 2**30)
+    if given is not None and given < needed:
+        raise Failed(
+            f"--size {given} is too small for {used_bytes / 2**30:.1f} GiB of data. Pass at least {needed}"
+        )
+    return given or max(MIN_DEFAULT_GIB, math.ceil(2 * used_bytes / 2**30))
+
+
+@dataclass
+class ImportSteps:
+    """Call it with each state of an import. It performs the operator's steps, each once."""
+
+    client: VolumeClient
+    _done: str = ""
+
+    def __call__(self, operation: VolumeOperation) -> None:
+        request = operation.request
+        if operation.step == self._done or request.cancel:
+            return
+        if operation.step == COPY_STEP and request.target != request.node:
+            self._copy(request)
+        elif operation.step == REMOVE_STEP:
+            self._remove(request)
+        self._done = operation.step
+
+    def _copy(self, request: VolumeRequest) -> None:
+        try:
+            stream(self.client, request)
+        except (Failed, Unknown) as error:
+            # An earlier run may have completed the copy, or the leader may have given up.
+            operation = self.client.registry().operation
+            if operation and (operation.request.id, operation.step) == (request.id, COPY_STEP):
+                self.client.amend(request, cancel=True)
+                self.client.acknowledge(self.client.wait(request).request)
+                raise Failed(
+                    f"{error}. The import was cancelled, and the local volume is unchanged"
+                ) from error
+
+    def _remove(self, request: VolumeRequest) -> None:
+        try:
+            remove_local(self.client, request)
+        except (Failed, Unknown) as error:
+            raise Failed(
+                f"the data is imported, but the local volume cannot be removed: {error}. Repeat the command, "
+                "or start the service with `quorate cluster volume cancel`"
+            ) from error
+        self.client.amend(request, local_removed=True)
+
+
+def remove_local(client: VolumeClient, request: VolumeRequest) -> None:
+    with _login(client, request.node) as login:
+        _LocalVolume(login, request.name).remove()
+
+
+def stream(client: VolumeClient, request: VolumeRequest) -> None:
+    """Pipe the local volume to the target node, which verifies it against the original's digest."""
+    with _login(client, request.node) as source:
+        volume = _LocalVolume(source, request.name)
+        directory = volume.directory()
+        volume.await_unused()
+        digest = source.run(_as_root(digest_command(directory)), b"").decode().strip()
+        with _login(client, request.target) as target:
+            client.report(request.name, f"streaming from {source.node} to {target.node}")
+            pack, receive = pack_command(directory), receive_command(request.name, digest)
+            for _ in polls(2.0, UNUSED_SECONDS):
+                error = _pipe(source.argv(_as_root(pack)), target.argv(_as_root(receive)))
+                if _RECEIVER_BUSY not in error:
+                    break
+    if error:
+        raise Failed(error)
+
+
+def _pipe(sender: Sequence[str], receiver: Sequence[str]) -> str:
+    """Return why the copy failed, or an empty string. The receiver's digest covers the sender's errors."""
+    with (
+        tempfile.TemporaryFile() as send_errors,
+        tempfile.TemporaryFile() as receive_errors,
+        subprocess.Popen(
+            sender, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=send_errors
+        ) as send,
+    ):
+        try:
+            code = subprocess.call(
+                receiver, stdin=send.stdout, stdout=subprocess.DEVNULL, stderr=receive_errors
+            )
+        finally:
+            send.terminate()
+        errors = filter(None, map(_last_line, (receive_errors, send_errors)))
+        return ("; ".join(errors) or f"the copy ended with exit code {code}") if code else ""
+
+
+def _last_line(file: IO[bytes]) -> str:
+    file.seek(0)
+    return file.read().decode(errors="replace").strip().rpartition("\n")[2][:300]
+
+
+def _as_root(argv: Sequence[str]) -> str:
+    return shlex.join(["sudo", "-n", *argv])
+
+
+@contextmanager
+def _login(client: VolumeClient, instance: str) -> Iterator[EngineTunnel]:
+    require_ssh()
+    nodes = running_nodes(client.table)
+    if instance not in {node.instance for node in nodes}:
+        raise Unknown(f"{instance} is not running")
+    with engine_tunnel(client.table.session, named_node(instance, nodes)) as login:
+        yield login

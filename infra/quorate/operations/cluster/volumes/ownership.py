@@ -1,0 +1,79 @@
+"""The parts of `volume delete` and `volume adopt` that need recoveryPolicy."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from quorate.contract.durable_volumes import BLANK, READY, TAG_STATE, Role
+from quorate.contract.volume_requests import VolumeRequest
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.operations.waiting import polls
+from quorate.swarm.cloud.ebs import error_code
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
+
+DETACHED_SECONDS = 30.0  # EC2 can describe a volume as available before it can be deleted
+
+
+def delete_retired(client: VolumeClient, request: VolumeRequest) -> None:
+    """Delete the request's EBS volumes, provided that the registry lists them as retired."""
+    for volume in client.registry().named(request.name):
+        if volume.volume_id and volume.volume_id in request.volume_ids and volume.role is Role.RETIRED:
+            _delete(client, volume.volume_id)
+            client.report(request.name, f"deleted {volume.volume_id}")
+
+
+def _delete(client: VolumeClient, volume_id: str) -> None:
+    for elapsed in polls(1.0):
+        try:
+            return client.ebs.delete_volume(volume_id)
+        except Unknown as error:
+            if error_code(error) == "IncorrectState":  # It is already being deleted.
+                if not any(ebs.exists for ebs in client.ebs.volumes([volume_id])):
+                    return None
+            elif error_code(error) != "VolumeInUse":
+                raise
+            if elapsed >= DETACHED_SECONDS:
+                raise
+    return None
+
+
+@dataclass(frozen=True)
+class Adoption:
+    """Another cluster's volumes, the latest first, and its snapshots."""
+
+    volumes: tuple[EbsVolume, ...]
+    snapshots: tuple[EbsSnapshot, ...]
+
+
+def find_adoptable(client: VolumeClient, owner: str, names: set[str]) -> Adoption:
+    """Return what `owner` has of these names, or of all. Raises Failed if any of it cannot be adopted."""
+    if owner == client.table.cluster:
+        return Adoption((), ())
+    volumes = [
+        ebs for ebs in client.ebs.tagged_volumes(owner) if ebs.exists and (ebs.name in names or not names)
+    ]
+    snapshots = [found for found in client.ebs.snapshots(owner) if found.name in names or not names]
+    registry = client.registry()
+    for ebs in volumes:
+        if ebs.attachment:
+            raise Failed(
+                f"{ebs.name} ({ebs.id}) is attached to {ebs.attachment.instance}. Remove its service from "
+                f"{owner} or destroy that stack, or name only the other volumes"
+            )
+        own = registry.active(ebs.name)
+        if own and own.volume_id != ebs.id and ebs.tags.get(TAG_STATE) in {READY, BLANK}:
+            raise Failed(
+                f"this cluster already has a volume {ebs.name}. Run `quorate cluster volume delete "
+                f"{ebs.name}` first, or name only the other volumes"
+            )
+    return Adoption(tuple(sorted(volumes, key=lambda ebs: -ebs.serial)), tuple(snapshots))
+
+
+def take_over(client: VolumeClient, adoption: Adoption) -> None:
+    """Retag the snapshots first: they keep a task from getting a blank volume if this is interrupted."""
+    for snapshot in adoption.snapshots:
+        client.ebs.assign(snapshot.id, client.table.cluster)
+    for ebs in adoption.volumes:
+        client.ebs.assign(ebs.id, client.table.cluster)
+        client.report(ebs.name, f"{ebs.id} now belongs to {client.table.cluster}")
