@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.swarm.rules.local_data import why_not_pinnable
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, invalid_marks, marked_class
@@ -20,7 +21,8 @@ def data_warnings(specs: Iterable[Raw], *, recommend_pins: bool = False) -> tupl
         warnings += [f"{service.name}: {message}" for message in invalid_marks(service.labels)]
         classes = {mount: marked_class(mount, service.spec) for mount in local_mounts(service.spec)}
         advice = {
-            MountClass.DATA: f"Use shared storage, or label it {LABEL_DISPOSABLE} or {LABEL_REPLICATED}"
+            MountClass.DATA: f"Use a durable volume (`{IMPORT_COMMAND}` converts a named one) or shared "
+            f"storage, or label it {LABEL_DISPOSABLE} or {LABEL_REPLICATED}"
         }
         if service.replicas == 1:
             advice[MountClass.REPLICATED] = "It is marked as replicated but has only one replica"

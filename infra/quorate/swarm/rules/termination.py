@@ -10,6 +10,7 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.inventory import LocalMount
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
 from quorate.contract.requests import ReasonCode, RequestRefused
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.errors import Refused
 
 
@@ -27,7 +28,7 @@ class Outcome(StrEnum):
 REMEDIES = {
     Outcome.WAIT: "Wait until the service is healthy",
     Outcome.DATA: (
-        f"Move the data, label its service {LABEL_DISPOSABLE} or {LABEL_REPLICATED}, "
+        f"Run `{IMPORT_COMMAND} NAME`, label its service {LABEL_DISPOSABLE} or {LABEL_REPLICATED}, "
         "or pass --delete-volumes to `scale`, `roll`, `replace` or `upgrade`"
     ),
     Outcome.PROTECTED: "Remove the protection with `aws autoscaling set-instance-protection`",

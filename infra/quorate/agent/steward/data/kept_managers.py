@@ -12,6 +12,7 @@ from quorate.agent.steward.state.actions import CompleteHook
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MANAGER_KEPT
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.swarm.rules.termination import Assessment, Outcome
 
 
@@ -66,7 +67,7 @@ def _remedy(assessment: Assessment) -> str:
     command = f"quorate cluster replace {assessment.instance} --interrupt --delete-volumes"
     match assessment.outcome:
         case Outcome.DATA:
-            return f"Copy the data that you need, then run `{command}`"
+            return f"Save its data with `{IMPORT_COMMAND}`, or run `{command}`"
         case Outcome.UNKNOWN:
             return f"Check quorate-sampler on the node, or give up its data with `{command}`"
         case Outcome.WAIT:

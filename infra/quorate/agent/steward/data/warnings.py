@@ -11,7 +11,9 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import MountKind
 from quorate.contract.reports import ReportedWarning
+from quorate.contract.volume_requests import IMPORT_COMMAND
 
+RECOMMEND_IMPORT = f". Run `{IMPORT_COMMAND}`"
 RECOMMEND_PIN = ". A restarted task can land on another node, without it: set `pinVolumes: true`"
 MAX_NODES = 5  # nodes listed per warning
 MAX_MOUNTS = 20  # mounts that get an individual warning
@@ -52,7 +54,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
     for subject, names in sorted(holders.items())[:MAX_MOUNTS]:
         message = f"{subject} on {_some(names)} exists on one disk only and is lost if the instance fails"
         movable = not view.plan.pin_volumes and subject in pinnable
-        draft.warn("local-data", subject, message + RECOMMEND_PIN * movable)
+        importable = subject.startswith(f"{MountKind.VOLUME} ")
+        draft.warn("local-data", subject, message + RECOMMEND_IMPORT * importable + RECOMMEND_PIN * movable)
     if (more := len(holders) - MAX_MOUNTS) > 0:
         draft.warn("local-data", "other mounts", f"further mounts that exist on one disk only: {more}")
     draft.warnings += (

@@ -11,6 +11,7 @@ from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes
 from quorate.placement.addresses import MAX_NEEDED_TO_MOVE
 from quorate.placement.filters import suits
@@ -87,6 +88,7 @@ def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> di
             elif mounts and service.replicas is not None:
                 empty = f"A moved task of {service.name} starts with an empty volume"
                 texts.insert(0, f"{empty}: the data in {', '.join(mounts)} is not copied to its new node")
+                texts.append(f"To move a named volume with its task, run `{IMPORT_COMMAND}` first")
             if texts:
                 notes[service.name] = ". ".join(texts)
     return notes
