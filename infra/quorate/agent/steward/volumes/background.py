@@ -21,10 +21,11 @@ from quorate.contract.user_data import UserData
 from quorate.swarm.cloud.ebs import Ebs
 from quorate.swarm.cloud.volume_table import VolumeTable
 from quorate.swarm.docker.client import Engine
-from quorate.swarm.docker.local_socket import ServiceEvents
+from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
 from quorate.swarm.state.snapshot import Snapshot
 
 WAKE_SECONDS = 0.2  # how soon the thread notices a new snapshot or the end of the term
+MOVE_WAKE_SECONDS = 0.05  # the same, and a node event, while some service has a durable volume
 
 
 @dataclass
@@ -89,15 +90,21 @@ class BackgroundMover:
         self._term = None
 
     def _run(self, mover: Mover, ended: Event) -> None:
-        with self._running, ServiceEvents(self.docker) as events:
+        observer = mover.observer
+        with self._running, ServiceEvents(self.docker) as services, NodeEvents(self.docker) as nodes:
             mover.resync()
-            events.wait(0.0)  # subscribe before the first read
-            mover.observer.services_changed = True
+            services.wait(0.0)  # subscribe before the first read
+            observer.services_changed = True
             while not ended.is_set() and (snapshot := self._snapshot):
                 due = mover.step(snapshot) + time.monotonic()
+                wake = MOVE_WAKE_SECONDS if observer.has_durable_services else WAKE_SECONDS
                 while not ended.is_set():
-                    if events.wait(min(WAKE_SECONDS, due - time.monotonic())):
-                        mover.observer.services_changed = True
+                    if services.wait(min(wake, due - time.monotonic())):
+                        observer.services_changed = True
+                        break
+                    # A drain starts a move, and the main loop reports it only after its next poll.
+                    if nodes.wait(0.0) and observer.has_durable_services:
+                        observer.nodes_changed = True
                         break
                     if time.monotonic() >= due or self._snapshot is not snapshot:
                         break

@@ -74,6 +74,8 @@ class Mover:
         changed = self.observer.services_changed
         view = replace(self.observer.read(snapshot, registry, self._last), outcomes=self.applier.outcomes)
         last = self._last if self._last and view.now - self._last.view.now <= MAX_GAP_SECONDS else None
+        if changed or (last and _swarm_state(last.view) != _swarm_state(view)):
+            self._alert_until = view.now + ALERT_SECONDS
         draft = VolumeDraft(view, last.since if last else {}, self.timers)
         if registry is NO_REGISTRY:
             rebuild(draft, self.observer.ebs.tagged_volumes(view.cluster), self.observer.table.read_request())
@@ -86,8 +88,6 @@ class Mover:
             self.applier.publish(snapshot, grants_of(registry, draft.refusals), registry.revision, view.utc)
         if self.applier.run(snapshot, draft.actions) or registry is not view.registry:
             return 0.0
-        if changed or (last and _swarm_state(last.view) != _swarm_state(view)):
-            self._alert_until = view.now + ALERT_SECONDS
         return self._pause(view, draft)
 
     def _load(self, snapshot: Snapshot) -> VolumeRegistry:

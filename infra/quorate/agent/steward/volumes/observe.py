@@ -49,6 +49,7 @@ class VolumeObserver:
     wall_clock: Callable[[], float] = time.time
     problems: dict[str, str] = field(default_factory=dict)
     services_changed: bool = True
+    nodes_changed: bool = False
     has_durable_services: bool = False
     _read_at: dict[str, float] = field(default_factory=dict)
     _services: tuple[SwarmService, ...] = ()
@@ -111,8 +112,9 @@ class VolumeObserver:
         tasks = tuple(self.engine.tasks(services=watched)) if watched else ()
         if snapshot.now > self._nodes_at:
             self._nodes, self._nodes_at = snapshot.nodes, snapshot.now
-        if tasks != self._tasks or (awaiting and self.clock() - self._nodes_at >= NODES_SECONDS):
-            self._nodes_at, self._nodes = self.clock(), self.engine.nodes()
+        is_old = awaiting and self.clock() - self._nodes_at >= NODES_SECONDS
+        if self.nodes_changed or is_old or tasks != self._tasks:
+            self._nodes_at, self._nodes, self.nodes_changed = self.clock(), self.engine.nodes(), False
         self._tasks, self.has_durable_services = tasks, bool(watched)
 
     def _read_volumes(

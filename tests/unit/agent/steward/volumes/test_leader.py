@@ -121,7 +121,10 @@ def test_a_hanging_step_does_not_block_the_main_loop_and_ends_with_the_term():
         None, "unix:///absent", None, Journal("x"), DEFAULT_TIMERS, lambda: 1
     )
     volumes._mover = SimpleNamespace(
-        step=step, resync=lambda: None, observer=SimpleNamespace(), status=VolumeStatus(())
+        step=step,
+        resync=lambda: None,
+        observer=SimpleNamespace(has_durable_services=False),
+        status=VolumeStatus(()),
     )
     snapshot = World().snapshot()
     with volumes.term():

@@ -39,7 +39,7 @@ def forced(world):
 def test_a_drain_adds_little_to_the_time_that_the_stop_and_ec2_take():
     world, old = running(tick=0.02)
     world.aws.delay, world.stop_seconds, old.availability = 2.0, 2.0, "drain"
-    world.leader.due = 0  # The main loop passes on the node event.
+    world.leader.due, world.leader.mover.observer.nodes_changed = 0, True
 
     assert moved(world, old) < 1.1 * (2 + 2 + 2)
     assert [event.action for event in world.events] == [
