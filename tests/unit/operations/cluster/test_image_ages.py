@@ -10,6 +10,7 @@ from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.errors import Unknown
 from quorate.operations.cluster import image_ages as ages_module
 from quorate.operations.cluster.image_ages import image_ages
+from quorate.operations.cluster.pools import group_states
 
 from .test_scripts_cluster import CLUSTER, REGION, _aws, cluster
 
@@ -50,18 +51,9 @@ def test_the_age_is_the_build_time_or_else_the_creation_or_launch_time():
 
 @pytest.mark.parametrize("readable", [True, False])
 def test_status_reports_the_images_of_the_clusters_groups_if_it_can_read_them(readable, capsys, monkeypatch):
-    autoscaling, image = boto3.client("autoscaling", region_name=REGION), built(days_ago=60)
-    autoscaling.create_launch_configuration(
-        LaunchConfigurationName="node", ImageId=image, InstanceType="t3.small"
-    )
-    autoscaling.create_auto_scaling_group(
-        AutoScalingGroupName="nodes",
-        LaunchConfigurationName="node",
-        MinSize=1,
-        MaxSize=1,
-        AvailabilityZones=[f"{REGION}a"],
-        Tags=[{"Key": "quorate:cluster", "Value": CLUSTER}],
-    )
+    image = built(days_ago=60)
+    group = group_states.GroupState("nodes", 1, {"InService": 1}, ids=(launch(image),))
+    monkeypatch.setattr(group_states, "group_states", lambda *_: (group,))
 
     def deny(_client):
         raise Unknown("access denied")

@@ -144,7 +144,7 @@ def resumed(monkeypatch):
     table.report.return_value = report(3, 20, now=now)
     command = recovery.Recovery(table, print)
     survivor = forcing(now - 600)["i-0"]
-    command._documents = Mock(read=lambda item, _: REQUEST if item == "request#recover" else survivor)
+    table.read_item = lambda item, _: REQUEST if item == "request#recover" else survivor
     command._managers = lambda: instances("running", "running", "running")
     monkeypatch.setattr(recovery, "Backoff", partial(Backoff, sleep=lambda _: None))
     return command, table, command.plan(Deadline(0))
@@ -164,4 +164,4 @@ def test_a_new_healthy_report_closes_the_recovery_request(resumed):
     command, table, plan = resumed
     table.report.return_value = report(3, 0, now=time.time())
     command.run(plan, Deadline(0))
-    command._documents.swap.assert_called_once_with("request#recover", REQUEST.to_json(), None)
+    table.swap.assert_called_once_with("request#recover", REQUEST.to_json(), None)
