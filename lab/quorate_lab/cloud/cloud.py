@@ -70,7 +70,7 @@ class Cloud:
         self.timing = timing or Timing()
         self.judge = judge or allow
         self.faults = Faults()
-        self.ebs = EbsSettings(self.timing.ebs, self.timing.clock)
+        self.ebs = EbsSettings(self.timing)
         self.consistency = Consistency()
         self.ecr = ContainerRegistry(self._authorize)
         self.denials = Denials()

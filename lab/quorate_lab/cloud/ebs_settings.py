@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any, Protocol
 
 from quorate.errors import UsageError
-from quorate_lab.cloud.timing import Clock, EbsTiming
+from quorate_lab.cloud.timing import EbsTiming, Timing
 
 STUCK = ("create", "attach", "detach", "snapshot", "modify")
 """The operations that can get stuck."""
@@ -39,13 +39,13 @@ class Disks(Protocol):
 class EbsSettings:
     """How EBS behaves in one cloud. Without `disks`, volumes have no contents and no devices."""
 
-    def __init__(self, timing: EbsTiming, clock: Clock) -> None:
-        self.timing = timing
-        self.clock = clock
+    def __init__(self, timing: Timing) -> None:
+        self.timing = timing.ebs
+        self.clock = timing.clock
         self.disks: Disks | None = None
         self.holding = False
         """Whether stuck operations stay stuck."""
-        self._default_timing = timing
+        self._default_timing = timing.ebs
         self._stuck: Counter[str] = Counter()
         self._failing: Counter[str] = Counter()
 

@@ -43,14 +43,16 @@ ACCOUNT: str = DEFAULT_ACCOUNT_ID
 PARTITION = "aws"
 
 
-def create(timing: Timing, closed_zones: set[ZoneId], ebs: EbsSettings) -> DomainDispatcherApplication:
+def create(
+    timing: Timing, closed_zones: set[ZoneId], ebs: EbsSettings | None = None
+) -> DomainDispatcherApplication:
     """Create an empty simulated AWS, and return its WSGI application.
 
     moto keeps its state in module globals, so a process can have only one at a time.
     """
     fast_import.without_images()
     clear()
-    ec2.install(closed_zones, ebs)
+    ec2.install(closed_zones, ebs or EbsSettings(timing))
     elb.install(timing)
     hosted_zones.install()
     certificates.install()

@@ -8,12 +8,10 @@ from threading import RLock
 from moto.moto_api._internal import mock_random
 
 from quorate_lab.cloud import control_paths, http_listener, metadata_service, moto_backends, request_pipeline
-from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.timing import Timing
 
 __all__ = ["control_paths", "http_listener", "metadata_service", "request_pipeline"]
 
-_timing = Timing()
-moto_backends.preload(moto_backends.create(_timing, set(), EbsSettings(_timing.ebs, _timing.clock)), RLock())
+moto_backends.preload(moto_backends.create(Timing(), set()), RLock())
 moto_backends.clear()
 os.register_at_fork(after_in_child=mock_random.seed)  # Each forked cloud must generate different IDs.

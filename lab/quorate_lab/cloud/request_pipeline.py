@@ -60,8 +60,8 @@ class RequestPipeline:
         control: ControlHandler,
         changed: Callable[[], None],
         sessions: Sessions,
-        lifecycle_policies: LifecyclePolicies,
         consistency: Consistency | None = None,
+        lifecycle_policies: LifecyclePolicies | None = None,
     ) -> None:
         self._moto = moto
         self._lock = lock
@@ -73,7 +73,7 @@ class RequestPipeline:
         self._control = control
         self._changed = changed
         self._sessions = sessions
-        self._lifecycle_policies = lifecycle_policies
+        self._lifecycle_policies = lifecycle_policies or LifecyclePolicies()
         self._consistency = consistency or Consistency()
         self._counts: Counter[tuple[str, str]] = Counter()
         self._counts_lock = Lock()

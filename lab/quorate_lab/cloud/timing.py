@@ -60,5 +60,5 @@ class Timing:
     credentials: int = 6 * 3600
     """The lifetime of a role's temporary credentials."""
     balancer: BalancerTiming = BalancerTiming()
-    ebs: EbsTiming = EbsTiming()
     clock: Clock = time.monotonic
+    ebs: EbsTiming = EbsTiming()

@@ -59,7 +59,7 @@ class Inventory:
         storage_driver: str,
         say: Callable[[str], None],
         fork_server: ForkServer,
-        disks: HostDisks,
+        disks: HostDisks | None = None,
     ) -> None:
         self.names = names
         self.fabric = fabric
@@ -68,7 +68,7 @@ class Inventory:
         self._storage_driver = storage_driver
         self._log = say
         self._fork_server = fork_server
-        self._disks = disks
+        self._disks = disks or HostDisks(names, say)
         self._hosts: dict[str, HostPower] = {}
         self._seen: dict[str, HostedInstance] = {}
         self.outages = Outages()

@@ -95,8 +95,8 @@ class HostBoot:
         configures: bool,
         say: Callable[[str], None],
         fork_server: ForkServer,
-        disks: HostDisks,
-        mounts_volumes: bool,
+        disks: HostDisks | None = None,
+        mounts_volumes: bool = False,
     ) -> None:
         self.host = host
         self.dockerd = Dockerd(host, say=say)
@@ -115,7 +115,7 @@ class HostBoot:
         self._threads: list[threading.Thread] = []
         self._unit: subprocess.Popen[bytes] | ForkedProgram | None = None
         self._fork_server = fork_server
-        self._disks = disks
+        self._disks = disks or HostDisks(host.names, say)
         self._mounts_volumes = mounts_volumes
 
     @property

@@ -16,11 +16,12 @@ from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.ec2.compute_backend import CONSTRAINED_ZONE, ComputeBackend
 from quorate_lab.cloud.ec2.instances import ComputeInstance, LaunchLocation
 from quorate_lab.cloud.ec2.spot_requests import SpotRequest
+from quorate_lab.cloud.timing import Timing
 
 __all__ = ["ComputeBackend", "ComputeInstance", "LaunchLocation", "SpotRequest", "install"]
 
 
-def install(closed_zones: set[ZoneId], ebs: EbsSettings) -> None:
+def install(closed_zones: set[ZoneId], ebs: EbsSettings | None = None) -> None:
     """Replace moto's EC2 classes with this package's. Launches fail in the zones in `closed_zones`."""
     import moto.ec2.models.elastic_block_store as moto_ebs
     import moto.ec2.models.instances as moto_instances
@@ -37,7 +38,7 @@ def install(closed_zones: set[ZoneId], ebs: EbsSettings) -> None:
 
     ComputeBackend.closed_zones = closed_zones
     ComputeBackend.unlisted_seconds = 0.0
-    Ebs.settings = ebs
+    Ebs.settings = ebs or EbsSettings(Timing())
     moto_ebs.Volume = EbsVolume  # type: ignore[misc]
     moto_ebs.Snapshot = EbsSnapshot  # type: ignore[misc]
     moto_instances.Instance = ComputeInstance  # type: ignore[misc]

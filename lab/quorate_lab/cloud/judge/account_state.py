@@ -80,6 +80,10 @@ class AccountState:
                 return StoredRole(user.arn, (*user.policies.values(), *managed))
         return None
 
+    def instance_tags(self, region: str, instance_id: str) -> dict[str, str]:
+        """Return the tags of an instance."""
+        return self.ec2_tags(region, instance_id)
+
     def ec2_tags(self, region: str, resource_id: str) -> dict[str, str]:
         """Return the tags of an instance, volume or snapshot."""
         return dict(ec2_backends[ACCOUNT][region].tags.get(resource_id, {}))

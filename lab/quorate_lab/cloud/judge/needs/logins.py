@@ -35,7 +35,7 @@ def on_instance(
     """Return the permission for a call on an instance, with its tags as condition keys."""
     if instance_id is None:
         return call.needs(call.name, None)
-    tags = call.account.ec2_tags(call.region, instance_id)
+    tags = call.account.instance_tags(call.region, instance_id)
     keys = _tag_keys(service)
     tagged = [(key.replace("*", name), value) for key in keys for name, value in tags.items()]
     return call.needs(call.name, call.arn("ec2", f"instance/{instance_id}"), [*pairs, *tagged], keys)
