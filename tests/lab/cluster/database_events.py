@@ -15,7 +15,7 @@ from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, VolumeRegistry
 
 from ..agent.cluster import Cluster
 from ..waiting import eventually
-from .database_cluster import VOLUME
+from .database_cluster import VOLUME, ZONE
 from .operator_user import CLUSTER
 
 FAULT_KINDS = ("error", "throttle", "cut", "lost")
@@ -56,7 +56,8 @@ class Events:
             workers = [node for node in self.cluster.nodes() if node["Spec"]["Role"] == "worker"]
             assert {member["LifecycleState"] for member in members} == {"InService"}
             assert {node["Spec"]["Availability"] for node in workers} == {"active"}
-            assert not self.lab.status().trouble
+            trouble = self.lab.status().trouble
+            assert not trouble, trouble
             return True
 
         eventually(is_settled, pause=1)
@@ -86,6 +87,10 @@ class Events:
 
     def drain_with_killed_leader(self, writer):
         self._drain_and_meanwhile(writer, self.lab.switches.host_kill)
+        # A manager that is alone in its zone is not replaced, because its death looks like a zone outage.
+        for host in self.cluster.hosts("manager"):
+            if host.state == "off" and host.zone != ZONE:
+                self.lab.switches.host_start(host.instance_id)
 
     def upgrade(self, writer):
         old = {host.instance_id for host in self.lab.hosts()}

@@ -8,7 +8,7 @@ import pytest
 from .database_cluster import database_cluster
 from .database_events import Events
 
-SEED = int(os.environ.get("QUORATE_SEED", "1"))
+SEED = int(os.environ.get("QUORATE_SEED", "22"))
 LONG_SEQUENCE = {
     "drain": 3,
     "drain_with_ec2_errors": 4,
