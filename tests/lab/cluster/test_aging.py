@@ -99,7 +99,7 @@ def take_sample(cluster):
 
 def roll_workers(cluster):
     before = {host.instance_id for host in cluster.lab.hosts() if host.role == "worker"}
-    cluster.lab.deploy({**cluster.config, "quorate:workerImage": "ami-785db401"})
+    cluster.lab.deploy({**cluster.config, "quorate:workerImage": "ami-0900d0900d0900d09"})
     cluster.command("roll", "general", "--bake-time", "1")
     eventually(lambda: not before & {host.instance_id for host in cluster.lab.hosts()})
 
