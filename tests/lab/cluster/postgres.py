@@ -30,14 +30,15 @@ exec busybox su -s /bin/sh nobody -c '
 """Like the official image, this initializes an empty volume, so a blank volume shows as lost rows."""
 
 
-def push_postgres(engine):
+def push_postgres(engine, name="postgres", start=START, clients=()):
     """Push an image with this machine's PostgreSQL server to the lab's registry, and return its name."""
     servers = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres"))
     assert servers, "PostgreSQL is not installed. Run: scripts/setup tests"
     home = servers[-1].parents[1]
     programs = [
-        home / name for name in ("bin/postgres", "bin/initdb", "lib/plpgsql.so", "lib/dict_snowball.so")
+        home / path for path in ("bin/postgres", "bin/initdb", "lib/plpgsql.so", "lib/dict_snowball.so")
     ]
+    programs += [home / "bin" / client for client in clients]
     linked = subprocess.run(["ldd", *programs], capture_output=True, text=True, check=True).stdout
     libraries = set(re.findall(r"(/\S+) \(0x", linked))
     rootfs = io.BytesIO(busybox_rootfs())
@@ -48,11 +49,11 @@ def push_postgres(engine):
         link.type, link.linkname = tarfile.SYMTYPE, str(home / "bin")
         archive.addfile(link)
         script = tarfile.TarInfo("start")
-        script.size = len(START)
-        archive.addfile(script, io.BytesIO(START.encode()))
+        script.size = len(start)
+        archive.addfile(script, io.BytesIO(start.encode()))
     rootfs.seek(0)
-    push_rootfs(engine, rootfs, "postgres", "1", ['CMD ["sh", "/start"]', "STOPSIGNAL SIGINT"])
-    return f"{ADDRESS}/postgres:1"
+    push_rootfs(engine, rootfs, name, "1", ['CMD ["sh", "/start"]', "STOPSIGNAL SIGINT", "ENV PATH=/bin:/pg"])
+    return f"{ADDRESS}/{name}:1"
 
 
 class Connection:
