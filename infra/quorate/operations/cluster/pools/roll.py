@@ -267,7 +267,8 @@ class _Roll:
             # AWS has terminated an old node, or an interrupted roll or a volume has needed more. The extra
             # nodes may span zones that the pool did not cover before.
             request = replace(self.request, accept_exposure=True)
-            scale_in(self.table, pool, size, request, self.say, require_held=self._heartbeat.require_held)
+            held = self._heartbeat.require_held
+            self.went += scale_in(self.table, pool, size, request, self.say, require_held=held).went
 
     def _make_room(self, leaving: list[str]) -> None:
         launch = partial(self._launch, bake=False)

@@ -57,7 +57,8 @@ def world(monkeypatch):
 
 def test_a_roll_launches_until_a_node_is_in_the_zone_and_returns_to_its_size(world):
     world.on_step = lambda: world.db.tasks or pytest.fail("the database has no node")
-    world.roll(interrupt=True)
+    done = world.roll(interrupt=True)
+    assert len(done.came) == len(done.went) > 3
     assert list(world.pool.members.values()) == [NEW] * 3 and world.pool.desired == 3
     assert world.db.running() and any("needs one in its volume's zone" in line for line in world.lines)
 
