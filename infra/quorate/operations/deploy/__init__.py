@@ -9,6 +9,8 @@ stack_specs.py     those specs and their references
 content_names.py   name configs and secrets by their content
 prepare.py         run the checks
 validation.py      find what the engine would reject
+durable_checks.py  find the uses of durable volumes that cannot work
+durable_zones.py   choose the zone of each service with durable volumes
 ports.py           find reserved and conflicting ports
 capacity.py        find unschedulable tasks and their cause
 pool_growth.py     read the limits of autoscaled pools
