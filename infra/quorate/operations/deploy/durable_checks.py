@@ -31,6 +31,8 @@ def spec_problems(service: SwarmService) -> Iterator[Problem]:
         except ValueError as error:
             yield Problem("volume-options", name, f"volume {mount.source:.80} of {name}: {error}")
     shared = next((mount.source for mount in mounts if not mount.per_slot), None)
+    names = [mount.volume_name(name, 1) for mount in mounts]
+    repeated = next((volume for volume in names if names.count(volume) > 1), None)
     job = (service.spec.get("Mode") or {}).get("ReplicatedJob")
     concurrent = min(job.get("MaxConcurrent", 1), job.get("TotalCompletions", 1)) if job else 1
     rules = (
@@ -58,6 +60,12 @@ def spec_problems(service: SwarmService) -> Iterator[Problem]:
         if applies:
             message = f"{name} cannot use a durable volume, which serves one task at a time: {reason}"
             yield Problem(f"volume-{code}", name, message)
+    if repeated:
+        message = (
+            f"{name} mounts durable volume {repeated:.80} more than once, so its task could never start. "
+            "Mount it once, or use a separate volume for each path"
+        )
+        yield Problem("volume-repeated", name, message)
 
 
 @dataclass(frozen=True)

@@ -105,6 +105,13 @@ def test_a_service_that_cannot_work_is_refused_with_the_fix(spec, code, fix):
     assert problem.startswith(f"volume-{code}: ") and fix in problem
 
 
+def test_a_volume_cannot_be_mounted_at_two_paths():
+    spec = spec_of()
+    mounts = spec["TaskTemplate"]["ContainerSpec"]["Mounts"]
+    mounts.append({**mounts[0], "Target": "/backup"})
+    assert only_problem(plan(spec)).startswith("volume-repeated: db mounts durable volume data more than")
+
+
 def test_durable_volumes_need_their_key():
     facts = VolumeFacts(replace(PLAN, durable_volumes=None))
     assert "durableVolumes: true" in only_problem(plan(spec_of(), facts=facts))
