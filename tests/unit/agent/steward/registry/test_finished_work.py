@@ -206,6 +206,12 @@ def test_a_task_that_finishes_between_the_decision_and_the_write_is_not_rerun():
     assert not swarm.renews() and "it has finished" in swarm.notes
 
 
+def test_a_periodic_task_that_starts_to_pull_between_the_decision_and_the_write_is_not_replaced():
+    app = service(HOURLY)
+    swarm = Swarm(app, between_runs(app), after_read=between_runs(app, "preparing"))
+    assert not swarm.renews() and "start early" in swarm.notes
+
+
 UPDATES = {
     "move": lambda app: moved_spec(app, ["n1"], 1),
     "rebalance": widened_spec,
