@@ -16,7 +16,6 @@ from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.node_reports import node_report_item
 from quorate.contract.recovery import survivor_item
 from quorate.contract.reports import Report, ReportedManager
-from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.recover import recovery
 from quorate.operations.cluster.recover.choose import RecoverFailed, plan_recovery
@@ -208,7 +207,7 @@ def test_a_raft_snapshot_counts_as_part_of_the_log(cluster):
 
 def store_volume(cluster, number):
     inventory = NodeInventory(data=(LocalMount(MountKind.VOLUME, "rows", ("db",)),))
-    Documents(cluster.table).write(INVENTORY_ITEM, encode({cluster.ids[number]: inventory}))
+    cluster.table.write(INVENTORY_ITEM, document=encode({cluster.ids[number]: inventory}))
 
 
 def test_a_manager_with_data_is_terminated_only_with_consent(cluster, capsys):
