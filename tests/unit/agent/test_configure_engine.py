@@ -57,7 +57,9 @@ def boot(node: Environment, service: Service, monkeypatch: pytest.MonkeyPatch) -
     return run
 
 
-def test_engine_files_are_unchanged_if_user_data_has_no_engine_keys(boot: Boot, node: Environment) -> None:
+def test_engine_configuration_files_are_unchanged_without_settings_in_user_data(
+    boot: Boot, node: Environment
+) -> None:
     assert boot() == {"daemon.json": (ROOTFS / "engine/etc/docker/daemon.json").read_text()}
     assert node.engine_record.exists()
 
@@ -88,7 +90,7 @@ def test_default_log_options_apply_only_to_the_default_driver_on_every_boot(
     assert boot(**keys) == first
 
 
-def test_a_proxy_goes_into_proxy_env_and_excludes_metadata_and_all_vpc_ranges(boot: Boot) -> None:
+def test_an_http_proxy_is_configured_for_the_engine_and_skips_metadata_and_the_vpc(boot: Boot) -> None:
     files = boot(engine_proxy="http://proxy.example.com:3128", engine_no_proxy=".amazonaws.com")
 
     assert json.loads(files["daemon.json"]) == IMAGE
@@ -116,7 +118,7 @@ def test_a_node_does_not_join_if_its_engine_started_without_its_configuration(
     join_main._require_configured_engine(user_data, node)
 
 
-def test_the_systemd_units_refer_to_the_files_that_configure_engine_writes() -> None:
+def test_the_systemd_units_refer_to_the_engine_configuration_files_that_are_written() -> None:
     node = Environment("", "", Path(), Path("/var/lib/quorate"), Path())
     own = (ROOTFS / "agent/usr/lib/systemd/system/quorate-configure-engine.service").read_text().splitlines()
     engine = (ROOTFS / "engine/etc/systemd/system/docker.service.d/10-quorate.conf").read_text().splitlines()
@@ -125,7 +127,7 @@ def test_the_systemd_units_refer_to_the_files_that_configure_engine_writes() -> 
     assert f"EnvironmentFile=-{node.engine_files / configure_engine.PROXY_FILE}" in engine
 
 
-def test_configure_engine_imports_neither_botocore_nor_docker() -> None:
+def test_the_engine_configuration_program_imports_neither_botocore_nor_docker() -> None:
     script = "import sys, quorate.agent.configure_engine; print({'botocore', 'docker'} & sys.modules.keys())"
     variables = os.environ | {"PYTHONPATH": str(ROOT / "infra")}
     assert subprocess.check_output([sys.executable, "-c", script], env=variables, text=True) == "set()\n"
@@ -140,7 +142,7 @@ def test_a_log_group_selects_non_blocking_awslogs_that_bypasses_the_proxy(boot: 
     assert "logs.us-east-1.amazonaws.com" in files["proxy.env"]
 
 
-def test_join_reports_why_the_engine_was_not_configured(node, monkeypatch):
+def test_a_failed_join_reports_why_the_engine_was_not_configured(node, monkeypatch):
     monkeypatch.setattr(configure_engine, "read_environment", lambda: node)
     monkeypatch.setattr(configure_engine, "configure", Mock(side_effect=OSError("read-only file system")))
     user_data = read_user_data(json.dumps(WORKER | {"engine_log_driver": "local"}).encode())

@@ -111,14 +111,14 @@ def node(tmp_path):
     return FakeNode(tmp_path / "state/last-use.json")
 
 
-def test_nothing_is_removed_below_the_limit(node):
+def test_disk_cleanup_removes_nothing_while_usage_is_below_the_limit(node):
     node.add_images(*"abcdefg")
     node.other_data = 9
 
     assert (node.run_guard(), node.run_guard(after=30 * DAY), node.deletions) == ("", "", [])
 
 
-def test_the_least_recently_used_images_are_removed_until_usage_is_below_the_limit(node):
+def test_disk_cleanup_removes_least_recently_used_images_until_usage_is_low_enough(node):
     node.add_images(*"abcde")  # in the order of their build
     node.add_container("web", "a", "running")
     node.run_guard()
@@ -147,7 +147,7 @@ def test_the_least_recently_used_images_are_removed_until_usage_is_below_the_lim
     ],
     ids=str,
 )
-def test_needed_images_and_user_data_are_kept_and_reported(node, container):
+def test_disk_cleanup_keeps_and_reports_needed_images_and_user_data(node, container):
     node.add_images("needed", "warm", "unused")
     node.add_container("kept", "needed", age=30 * DAY, **container)
 
@@ -157,7 +157,7 @@ def test_needed_images_and_user_data_are_kept_and_reported(node, container):
     assert problem.startswith("its disk is 96% full, and no image can be removed (1 in warmImages, 1 used by")
 
 
-def test_a_finished_task_does_not_keep_its_image(node):
+def test_disk_cleanup_removes_an_image_that_only_a_finished_task_used(node):
     node.add_images("old")
     node.tags["old"].append("mirror:1")
     node.add_container("migration", "old", "exited")
@@ -166,7 +166,7 @@ def test_a_finished_task_does_not_keep_its_image(node):
     assert node.deletions == ["migration", "mirror:1", "old"]
 
 
-def test_finished_tasks_of_a_needed_image_are_removed_only_after_a_day(node):
+def test_disk_cleanup_removes_finished_tasks_of_a_needed_image_only_after_a_day(node):
     node.add_images("app")
     node.add_container("web", "app", "running")
     node.add_container("old-job", "app", "exited", age=2 * DAY)
@@ -177,7 +177,7 @@ def test_finished_tasks_of_a_needed_image_are_removed_only_after_a_day(node):
     assert node.deletions == ["old-job"]
 
 
-def test_an_image_that_was_just_pulled_is_kept_until_its_task_starts(node):
+def test_disk_cleanup_keeps_a_freshly_pulled_image_until_its_task_starts(node):
     node.pull("new")
     node.during_sleep = lambda: node.add_container("web", "new", "created")
 
@@ -185,7 +185,7 @@ def test_an_image_that_was_just_pulled_is_kept_until_its_task_starts(node):
     assert node.deletions == []
 
 
-def test_an_image_that_is_pulled_again_during_a_pass_is_kept(node):
+def test_disk_cleanup_keeps_an_image_that_is_pulled_again_while_it_runs(node):
     node.add_images("a", "b")
     node.run_guard()
     node.after_deletion = node.during_sleep = lambda: node.pull("b")
@@ -194,7 +194,7 @@ def test_an_image_that_is_pulled_again_during_a_pass_is_kept(node):
     assert node.deletions == ["a"]
 
 
-def test_an_image_that_the_engine_refuses_to_remove_is_skipped_and_reported(node):
+def test_disk_cleanup_skips_and_reports_an_image_that_the_engine_will_not_remove(node):
     node.add_images("a", "b")
     node.responses["DELETE", "/images/a"] = 500, b'{"message": "device or resource busy"}'
 
@@ -206,7 +206,7 @@ def test_an_image_that_the_engine_refuses_to_remove_is_skipped_and_reported(node
 @pytest.mark.parametrize(
     "response", [(500, b"[]"), (200, b"{}"), (200, b"null"), (200, b"[{}]"), (200, b"[")]
 )
-def test_an_unknown_response_changes_nothing(node, path, response):
+def test_disk_cleanup_removes_nothing_after_an_unexpected_engine_response(node, path, response):
     node.add_images("warm", "unused")
     node.run_guard()
     ledger = node.ledger.read_text()
@@ -219,7 +219,7 @@ def test_an_unknown_response_changes_nothing(node, path, response):
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"a": NaN}', '{"a": null}', '{"a": 1e15}', "\0\xff"])
-def test_a_damaged_record_or_a_time_in_the_future_does_not_stop_the_guard(node, text):
+def test_disk_cleanup_works_despite_a_corrupt_state_file_or_a_future_timestamp(node, text):
     node.add_images("a")
     node.ledger.parent.mkdir()
     node.ledger.write_text(text)
@@ -227,7 +227,7 @@ def test_a_damaged_record_or_a_time_in_the_future_does_not_stop_the_guard(node, 
     assert (node.run_guard(full=True), node.deletions) == ("", ["a"])
 
 
-def test_the_guard_works_if_it_cannot_write_its_record(node):
+def test_disk_cleanup_works_even_if_it_cannot_write_its_state_file(node):
     node.add_images("a")
     node.ledger.parent.touch()
 

@@ -41,7 +41,7 @@ def test_an_engine_that_ignores_sigterm_is_killed(tmp_path, monkeypatch):
         assert process.wait(10) == -signal.SIGKILL
 
 
-def test_a_successor_with_the_same_process_id_is_not_killed(tmp_path):
+def test_stopping_the_engine_does_not_kill_a_new_process_that_reuses_its_pid(tmp_path):
     with dockerd(tmp_path, "os.utime('docker.pid', (1, 1))") as process:
         stop(tmp_path)
 

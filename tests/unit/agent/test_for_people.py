@@ -40,7 +40,7 @@ BROKEN: dict[str, Callable[[Path], None]] = {
 
 
 @pytest.mark.parametrize("how", BROKEN)
-def test_a_failed_status_file_write_is_logged_once_and_retried(how: str, tmp_path: Path) -> None:
+def test_a_failed_agent_status_file_write_is_logged_once_and_retried(how: str, tmp_path: Path) -> None:
     run, journal = tmp_path / "run", Lines("steward")
     status_file = StatusFile(run, journal)
     status_file.follows("n1", "has a leader")
@@ -56,7 +56,7 @@ def test_a_failed_status_file_write_is_logged_once_and_retried(how: str, tmp_pat
     assert len(journal.lines) == 1
 
 
-def test_a_deleted_status_directory_is_recreated(tmp_path: Path) -> None:
+def test_a_deleted_agent_status_directory_is_recreated(tmp_path: Path) -> None:
     status_file = StatusFile(tmp_path / "run", Lines("steward"))
     status_file.follows("n1", None)
     shutil.rmtree(tmp_path / "run")
@@ -98,7 +98,9 @@ def test_an_agent_keeps_running_if_its_stderr_is_blocked_or_closed(reader: str) 
             os.close(fd)
 
 
-def test_a_working_journal_receives_every_line_except_repeats(capfd: pytest.CaptureFixture[str]) -> None:
+def test_the_agent_logs_every_line_except_repeats_while_stderr_works(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
     journal = Journal("steward")
     journal.say("one")
     journal.say_once("topic", "two")

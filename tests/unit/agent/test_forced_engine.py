@@ -31,7 +31,7 @@ def dockerd(environment, monkeypatch):
         process.kill()
 
 
-def test_no_steward_leads_until_the_forced_process_is_replaced(environment, dockerd):
+def test_after_force_new_cluster_the_steward_restarts_the_engine_before_leading(environment, dockerd):
     follower = Follower(Mock(), Mock(), Mock(), environment, Mock(), Mock())
     follower.look, follower._lead = lambda: LocalNode("node", True), Mock(side_effect=SystemExit)
     with pytest.raises(Unknown):
@@ -45,7 +45,7 @@ def test_no_steward_leads_until_the_forced_process_is_replaced(environment, dock
         follower.run(lambda: False)
 
 
-def test_an_engine_with_the_same_process_id_after_a_reboot_is_not_stopped(environment, dockerd):
+def test_the_restart_after_force_new_cluster_spares_a_new_engine_with_the_same_pid(environment, dockerd):
     os.utime(environment.run / "docker.pid", (1, 1))
     ForcedEngine(environment).restart()
     dockerd.kill()

@@ -28,13 +28,13 @@ def parameters(text):
     return dict(re.findall(r"^([\w.-]+) = (\d+)$", text, re.MULTILINE))
 
 
-def test_the_image_sets_debian_13s_max_map_count():
+def test_the_image_sets_the_max_map_count_sysctl_to_debian_13s_default():
     files = sorted(ROOTFS.glob("*/etc/sysctl.d/*.conf"), key=lambda path: path.name)
 
     assert parameters("".join(path.read_text() for path in files))["vm.max_map_count"] == "1048576"
 
 
-def test_a_pool_cannot_override_the_images_hardening():
+def test_a_pool_cannot_override_the_images_hardening_sysctls():
     hardening = parameters((ROOTFS / "hardening/etc/sysctl.d/60-quorate-hardening.conf").read_text())
 
     assert hardening and not hardening.keys() & ALLOWED_SYSCTLS.keys()
@@ -84,7 +84,7 @@ def test_an_older_image_rejects_only_user_data_with_sysctls(monkeypatch):
     assert without_key == WORKER
 
 
-def test_the_unit_applies_the_agents_file_before_docker_starts():
+def test_a_systemd_unit_applies_the_agents_sysctl_file_before_docker_starts():
     unit = (ROOTFS / "agent/usr/lib/systemd/system/quorate-sysctl.service").read_text().splitlines()
     settings = dict(line.split("=", 1) for line in unit if re.match(r"\w+=", line))
 
@@ -94,7 +94,7 @@ def test_the_unit_applies_the_agents_file_before_docker_starts():
     assert not {"ProtectKernelTunables", "ProcSubset", "PrivateNetwork"} & settings.keys()
 
 
-def test_neither_the_agent_nor_the_lab_can_apply_the_file():
+def test_neither_the_agent_nor_the_lab_can_apply_sysctls_to_the_running_kernel():
     """Lab hosts share the machine's kernel."""
     sources = [
         *resource_path("infra/quorate/agent").rglob("*.py"),
@@ -124,7 +124,7 @@ def test_a_nearly_full_conntrack_table_is_a_warning(tmp_path, count, size, warns
     assert "80% full (800 of 1000)" in warning if warns else warning == ""
 
 
-def test_memory_usage_excludes_caches(tmp_path):
+def test_reported_host_memory_usage_excludes_caches(tmp_path):
     meminfo = tmp_path / "meminfo"
     with pytest.raises(Unknown):
         memory_percent(meminfo)

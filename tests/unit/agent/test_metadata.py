@@ -69,7 +69,7 @@ def client(service: Service) -> Metadata:
     return Metadata(f"http://127.0.0.1:{service.server_address[1]}")
 
 
-def test_one_metadata_session_is_reused_for_all_requests(service: Service) -> None:
+def test_one_instance_metadata_session_is_reused_for_all_requests(service: Service) -> None:
     metadata = client(service)
     identity = metadata.identity(Deadline(5))
     assert (identity.instance, identity.address) == ("i-1", "10.20.0.4")
@@ -78,14 +78,14 @@ def test_one_metadata_session_is_reused_for_all_requests(service: Service) -> No
     assert service.sessions == 1
 
 
-def test_an_expired_metadata_session_is_renewed(service: Service) -> None:
+def test_an_expired_instance_metadata_session_is_renewed(service: Service) -> None:
     metadata = client(service)
     assert metadata.get("user-data") == b"{}"
     service.sessions += 1
     assert metadata.get("user-data") == b"{}"
 
 
-def test_a_missing_metadata_path_returns_none(service: Service) -> None:
+def test_a_missing_instance_metadata_path_returns_none(service: Service) -> None:
     assert client(service).get("meta-data/tags") is None
 
 
@@ -103,6 +103,6 @@ def test_a_persistent_metadata_error_is_reported_with_its_status_code(service: S
         client(service).wait_for("user-data", Deadline(0.5))
 
 
-def test_an_unreachable_metadata_service_raises_unknown() -> None:
+def test_an_unreachable_metadata_service_raises_the_unknown_state_error() -> None:
     with pytest.raises(Unknown, match="no response"):
         Metadata("http://127.0.0.1:9").get("user-data")

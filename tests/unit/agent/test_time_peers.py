@@ -24,7 +24,7 @@ def node(name: str, zone: str | None, address: str | None) -> dict[str, Any]:
     return {"ID": name, "Spec": {"Labels": {"quorate.zone": zone} if zone else None}, **member}
 
 
-def test_the_measured_handshake_time_is_positive_and_within_the_call_duration(port: str) -> None:
+def test_the_tcp_handshake_time_to_a_peer_is_positive_and_within_the_elapsed_time(port: str) -> None:
     before = time.monotonic()
     milliseconds = handshake_milliseconds(port)
     assert 0 < milliseconds <= (time.monotonic() - before) * 1000

@@ -24,6 +24,6 @@ def test_an_unresponsive_instance_is_replaced_when_its_timer_expires(text, secon
 @pytest.mark.parametrize(
     "text", ["x=1", "handover", "handover=0", "handover=nan", "handover=inf", "handover=²"]
 )
-def test_an_invalid_timer_is_a_usage_error(text):
+def test_an_invalid_steward_timer_override_is_a_usage_error(text):
     with pytest.raises(UsageError, match="invalid QUORATE_TIMERS entry"):
         read_environment({"QUORATE_TIMERS": text})

@@ -40,20 +40,22 @@ def manager(tmp_path, monkeypatch):
         ([info("locked"), NO_LEADER], False),
     ],
 )
-def test_a_rebooted_manager_without_a_leader_is_offered_for_recovery(manager, responses, offered):
+def test_a_rebooted_manager_that_finds_no_leader_reports_itself_for_quorum_recovery(
+    manager, responses, offered
+):
     manager.ask.side_effect = responses
     assert not RestoreWait(manager, manager.hook)()
     assert manager.survivor.poll.called == offered
 
 
-def test_join_continues_if_the_recovery_report_is_denied(manager):
+def test_a_manager_keeps_rejoining_if_iam_denies_its_quorum_recovery_report(manager):
     manager.ask.return_value = NO_LEADER
     manager.survivor.poll.side_effect = Unknown("AccessDenied")
     assert not RestoreWait(manager, manager.hook)()
     assert manager.survivor.poll.called
 
 
-def test_an_ordinary_reboot_is_not_delayed(manager, monkeypatch):
+def test_the_check_for_lost_quorum_does_not_delay_an_ordinary_manager_reboot(manager, monkeypatch):
     monkeypatch.setattr(leader_watch, "LEADERLESS_SECONDS", 3600)
     assert not RestoreWait(manager, manager.hook)()
     assert not manager.ask.called

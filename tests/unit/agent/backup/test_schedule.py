@@ -56,14 +56,14 @@ def test_backups_start_when_enabled_and_keep_their_interval_across_leaders():
     assert [leader.attempts_after(3599), leader.attempts_after(1)] == [1, 2]
 
 
-def test_a_request_made_during_a_backup_gets_a_backup_of_its_own():
+def test_a_backup_requested_while_another_is_running_is_taken_afterwards():
     leader = Leader()
     leader.store.mark_superseded.side_effect = lambda _: leader.requests.request("late")
     assert leader.attempts_after(0) == 1 and leader.requests.progress().pending
     assert [leader.attempts_after(3), leader.attempts_after(3)] == [2, 2]
 
 
-def test_a_failed_backup_is_reported_and_retried_and_supersedes_nothing():
+def test_a_failed_backup_is_reported_and_retried_and_expires_no_older_backup():
     leader = Leader()
     leader.attempts_after(0)
     leader.take.side_effect = BackupError(BackupReason.UPLOAD, "S3 failed")
@@ -73,7 +73,7 @@ def test_a_failed_backup_is_reported_and_retried_and_supersedes_nothing():
     leader.store.mark_superseded.assert_called_once_with("b1")
 
 
-def test_a_failed_status_write_does_not_repeat_the_backup():
+def test_a_backup_is_not_repeated_if_writing_its_status_fails():
     leader = Leader()
     leader.writable = False
     with pytest.raises(Unknown):
@@ -99,7 +99,9 @@ OLD, NEW = SwarmObject("web", 5, "old"), SwarmObject("web", 20, "new")
         (None, OLD, None, False),
     ],
 )
-def test_only_changes_made_during_the_copy_may_differ(before, copy, after, matches):
+def test_a_backup_may_differ_from_the_swarm_only_in_objects_changed_while_copying(
+    before, copy, after, matches
+):
     other = {"db": SwarmObject("db", 10, "db")}
     listings = [
         {"services": other | ({"web": version} if version else {})} for version in (before, copy, after)

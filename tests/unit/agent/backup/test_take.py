@@ -30,7 +30,7 @@ def back_up(tmp_path, monkeypatch):
     return run
 
 
-def test_a_matching_copy_is_uploaded(back_up):
+def test_a_backup_that_matches_the_live_swarm_is_uploaded(back_up):
     store = Mock()
     assert back_up(SERVICES, store).services == ("web",)
     store.upload.assert_called_once()
@@ -41,7 +41,7 @@ def test_a_matching_copy_is_uploaded(back_up):
     [{}, {"s": SwarmObject("web", 6, "digest")}, {"s": SwarmObject("web", 7, "other")}],
     ids=["missing", "outdated", "different"],
 )
-def test_a_copy_that_does_not_match_is_not_uploaded(back_up, copied):
+def test_a_backup_that_does_not_match_the_live_swarm_is_not_uploaded(back_up, copied):
     store = Mock()
     with pytest.raises(BackupError, match="services/web") as raised:
         back_up(copied, store)

@@ -103,7 +103,7 @@ def test_any_join_error_abandons_the_launch_hook_and_logs_one_line(
     ],
     ids=["member", "member without a leader", "claim lost", "claim unknown"],
 )
-def test_an_instance_that_may_be_a_member_is_not_abandoned(
+def test_a_failed_join_does_not_abandon_the_launch_hook_of_a_possible_member(
     join: FailingJoin, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert join.run(monkeypatch) == EXIT_UNKNOWN
@@ -111,7 +111,9 @@ def test_an_instance_that_may_be_a_member_is_not_abandoned(
     assert "not abandoned because this node may be a member" in join.lines[-1]
 
 
-def test_a_node_left_in_another_swarm_is_abandoned(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_that_is_still_in_another_swarm_abandons_its_launch_hook(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     join = FailingJoin(Failed("joined swarm theirs"), swarm="theirs", state="active")
     assert join.run(monkeypatch) == 1
     assert join.answers == ["ABANDON: joined swarm theirs"]

@@ -50,7 +50,7 @@ def swarm_subject(cluster: str, role: str) -> list[tuple[x509.ObjectIdentifier, 
     serial=st.integers(1, 2**159 - 1),
 )
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_organisation_and_unit_are_read_from_the_first_certificate(
+def test_the_cluster_id_and_role_are_read_from_a_nodes_first_certificate(
     tmp_path: Path, cluster: str, serial: int
 ) -> None:
     path = tmp_path / "swarm-node.crt"
@@ -59,7 +59,7 @@ def test_organisation_and_unit_are_read_from_the_first_certificate(
     assert read_certificate(path) == NodeCertificate(cluster, "swarm-worker", NODE)
 
 
-def test_a_missing_certificate_file_means_no_previous_membership(tmp_path: Path) -> None:
+def test_a_node_without_a_certificate_file_was_never_in_a_swarm(tmp_path: Path) -> None:
     assert read_certificate(tmp_path / "none.crt") is None
 
 
@@ -82,7 +82,7 @@ def test_an_invalid_node_certificate_gives_a_clear_error(tmp_path: Path, text: s
 
 @given(cut=st.integers(0, 400))
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_a_truncated_certificate_is_rejected_without_a_traceback(tmp_path: Path, cut: int) -> None:
+def test_a_truncated_node_certificate_is_rejected_without_a_traceback(tmp_path: Path, cut: int) -> None:
     path = tmp_path / "swarm-node.crt"
     complete = issue(swarm_subject("cluster", "swarm-manager"))
     path.write_text(complete[:cut] + "\n-----END CERTIFICATE-----\n")

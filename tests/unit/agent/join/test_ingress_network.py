@@ -30,14 +30,14 @@ class SlowEngine:
             raise EngineRefused("network create", 409, "network with name ingress already exists")
 
 
-def test_only_an_allocated_network_is_removed_and_a_taken_name_is_retried(monkeypatch):
+def test_enlarging_the_ingress_network_waits_for_allocation_and_retries_a_taken_name(monkeypatch):
     monkeypatch.setattr(ingress_network, "Backoff", partial(Backoff, sleep=lambda _: None))
     engine = SlowEngine("", "10.128.0.0/24", None, None, "", "10.128.0.0/16")
     ingress_network.enlarge_ingress(engine, "10.128.0.0/12")
     assert (engine.writes, engine.subnets) == (["remove", "create", "create"], [])
 
 
-def test_a_network_that_is_never_allocated_is_not_a_success(monkeypatch):
+def test_enlarging_the_ingress_network_fails_if_swarm_never_allocates_the_new_one(monkeypatch):
     monkeypatch.setattr(ingress_network, "REPLACE_SECONDS", 0)
     with pytest.raises(Unknown, match="has not allocated"):
         ingress_network.enlarge_ingress(SlowEngine(""), "10.128.0.0/12")

@@ -25,7 +25,7 @@ def context():
     ("cause", "kind"),
     [("missing selected ALPN property", Unknown), ("no leader", joining.ManagersUnreachable)],
 )
-def test_a_refused_leave_does_not_hide_why_the_join_failed(context, monkeypatch, cause, kind):
+def test_a_refused_swarm_leave_does_not_hide_why_the_join_failed(context, monkeypatch, cause, kind):
     monkeypatch.setattr(joining, "listening", lambda addresses, seconds: addresses)
     context.engine.join.side_effect = EngineRefused("swarm join", 503, cause)
 
@@ -35,7 +35,7 @@ def test_a_refused_leave_does_not_hide_why_the_join_failed(context, monkeypatch,
     assert raised.type is kind
 
 
-def test_the_engine_stays_idle_while_no_manager_listens(context, monkeypatch):
+def test_a_node_does_not_try_to_join_while_no_manager_accepts_connections(context, monkeypatch):
     monkeypatch.setattr(joining, "listening", lambda addresses, seconds: ())
 
     with pytest.raises(joining.ManagersUnreachable):

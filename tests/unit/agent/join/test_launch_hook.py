@@ -134,7 +134,7 @@ def test_a_lost_launch_hook_response_does_not_cause_endless_retries(hook_of: Hoo
         assert hook.was_completed
 
 
-def test_an_in_service_record_on_a_copied_disk_is_ignored_by_the_new_instance(
+def test_a_new_instance_ignores_a_launch_hook_completion_recorded_on_a_copied_disk(
     hook_of: Hook, tmp_path: Path
 ) -> None:
     ServiceRecord(tmp_path / "state/in-service").write("i-other")
@@ -143,7 +143,7 @@ def test_an_in_service_record_on_a_copied_disk_is_ignored_by_the_new_instance(
     assert aws.state == "InService"
 
 
-def test_abandoning_a_launch_also_completes_the_termination_hook(hook_of: Hook) -> None:
+def test_abandoning_a_launch_hook_also_completes_the_termination_hook(hook_of: Hook) -> None:
     aws = AutoScaling(waits_at=20.0)
     hook_of(aws).abandon("no JSON")
     assert aws.answers == ["launch ABANDON", "termination CONTINUE"]

@@ -125,14 +125,14 @@ def test_any_sign_of_an_existing_swarm_makes_a_manager_wait_and_log_why(
     assert "SWMTKN" not in journal_text(boot)
 
 
-def test_a_claim_written_during_the_check_causes_no_warning_and_no_second_init() -> None:
+def test_a_manager_that_sees_a_claim_appear_during_its_check_creates_no_second_swarm() -> None:
     founder = Founder(epoch=lambda *_: 1, claim=READY)
     boot = founder.boot()
     assert boot.step(None) is False
     assert journal_text(boot) == "" and not founder.made
 
 
-def test_a_member_that_reboots_without_a_claim_resumes_so_it_can_restore_the_claim() -> None:
+def test_a_member_that_reboots_while_the_claim_is_missing_rejoins_and_can_restore_it() -> None:
     founder = Founder(swarm="ours", served=True)
     boot = founder.boot()
     boot.become_member()

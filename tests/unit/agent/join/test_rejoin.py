@@ -120,7 +120,7 @@ def test_a_node_that_was_removed_from_the_swarm_logs_it_and_rejoins(
     ],
     ids=["no leader", "worker, no leader", "still listed", "not in its slot", "locked", "unreadable log"],
 )
-def test_a_member_that_may_recover_keeps_its_swarm_state_and_logs_why_it_waits(
+def test_a_manager_that_may_recover_keeps_its_swarm_state_and_logs_why_it_waits(
     member: Member, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert not member.boot(monkeypatch)
@@ -133,7 +133,9 @@ def test_a_worker_whose_engine_is_in_the_error_state_rejoins(monkeypatch: pytest
     assert member.boot(monkeypatch) and member.left
 
 
-def test_a_member_waits_for_its_engine_beyond_the_join_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_rebooted_member_waits_for_its_engine_beyond_the_join_timeout(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     member = Member(engine=Membership("active"), silent_until=HOUR / 2)
     assert not member.boot(monkeypatch)
     assert member.lines[-1] == "resumed membership in swarm ours"

@@ -65,7 +65,7 @@ class Instance:
         self.done.append(image)
 
 
-def test_a_warm_instance_pulls_the_available_images_and_joins_at_its_second_start(
+def test_a_warm_pool_instance_pulls_images_and_joins_only_at_its_second_start(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     instance = Instance(tmp_path)

@@ -21,7 +21,7 @@ def world():
         yield world
 
 
-def test_partitioned_workers_cause_only_one_replacement_across_a_leader_change(world):
+def test_in_the_fault_model_partitioned_workers_cause_only_one_replacement(world):
     fleet = [instance for instance in world.cloud.instances.values() if "worker" in instance.group]
     world.do(do="wait", seconds=200)
     assert sum(instance.ended for instance in fleet) == 1
@@ -33,7 +33,7 @@ def test_partitioned_workers_cause_only_one_replacement_across_a_leader_change(w
     assert sum(instance.ended for instance in fleet) == 1
 
 
-def test_the_model_detects_a_steward_that_replaces_workers_without_pausing(world, monkeypatch):
+def test_the_fault_model_detects_a_steward_that_replaces_workers_without_pausing(world, monkeypatch):
     monkeypatch.setattr(ReplacementBrake, "reason_to_wait", lambda *_: None)
     with pytest.raises(Violation, match="before a successor"):
         world.do(do="wait", seconds=300)

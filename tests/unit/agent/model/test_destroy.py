@@ -17,7 +17,7 @@ ORDERS = [
 
 @pytest.mark.parametrize("delay", [0.0, 1.0, 10.0, 60.0, 400.0])
 @pytest.mark.parametrize("order", ORDERS, ids="-".join)
-def test_destroying_a_cluster_never_waits_for_a_hook_to_time_out(
+def test_destroying_a_cluster_never_waits_for_a_lifecycle_hook_to_time_out(
     order: tuple[str, ...], delay: float
 ) -> None:
     """Pulumi deletes groups in parallel, and AWS is slow with each."""

@@ -10,7 +10,7 @@ from .traces import replay
 
 
 @pytest.mark.parametrize(("event", "law"), [("write volume", "with its volume"), ("protect", "protected")])
-def test_the_data_gate_stops_a_new_leader_from_replacing_a_worker_with_data(monkeypatch, event, law):
+def test_the_termination_check_stops_a_new_leader_from_replacing_a_worker_with_data(monkeypatch, event, law):
     events = [
         {"do": "launch"},
         {"do": "expect whole"},

@@ -68,7 +68,7 @@ def test_a_removed_service_with_a_task_on_a_dead_worker_does_not_block_repair(wo
 
 @pytest.mark.parametrize("listing", ["services", "tasks"])
 @pytest.mark.parametrize("kind", ["error", "timeout", "bug"])
-def test_an_unreadable_workload_is_reported_and_does_not_block_repair(world, listing, kind):
+def test_failing_to_read_services_and_tasks_is_reported_and_does_not_block_repair(world, listing, kind):
     world.do(do="workload fault", listing=listing, kind=kind)
     world.do(do="check", where="worker")
     wait_until(world, lambda: "drains" in warnings(world), 30)
@@ -96,14 +96,16 @@ def test_an_unreadable_workload_is_reported_and_does_not_block_repair(world, lis
         (leader.InventoryCollector, "step", "volume inventories"),
     ],
 )
-def test_a_bug_in_one_feature_skips_only_that_feature(world, monkeypatch, owner, name, feature):
+def test_an_exception_in_one_steward_feature_skips_only_that_feature(
+    world, monkeypatch, owner, name, feature
+):
     monkeypatch.setattr(owner, name, crash)
     assert_replaces_a_manager(world)
     world.pass_by(20)
     assert warnings(world) == {feature: f"skipped {feature}: unexpected InjectedBug"}
 
 
-def test_a_service_that_cannot_be_moved_keeps_running_while_the_others_move(world, monkeypatch):
+def test_a_drain_keeps_an_unmovable_service_running_and_moves_the_others(world, monkeypatch):
     moved_spec = apply.moved_spec
     monkeypatch.setattr(
         apply,
@@ -120,7 +122,7 @@ def test_a_service_that_cannot_be_moved_keeps_running_while_the_others_move(worl
 
 
 @pytest.mark.parametrize("event", [{"do": "end in order"}, {"do": "ask", "kind": "drain"}])
-def test_a_node_with_unknown_tasks_is_not_treated_as_empty(world, event):
+def test_a_node_whose_tasks_cannot_be_read_is_not_treated_as_empty(world, event):
     node = worker_node(world)
     world.do(do="workload fault", listing="tasks", kind="error")
     world.do(**event, where="worker")
@@ -153,7 +155,7 @@ def test_a_hung_manager_is_replaced_on_time_despite_occasional_failed_polls(worl
     assert failures
 
 
-def test_the_timer_for_a_hung_manager_restarts_after_a_long_outage(world):
+def test_the_replacement_timer_for_a_hung_manager_restarts_after_a_long_outage(world):
     hung = follower(world)
     hung.powered = False
     world.pass_by(40)
@@ -165,7 +167,7 @@ def test_the_timer_for_a_hung_manager_restarts_after_a_long_outage(world):
     wait_until(world, lambda: not world.cloud.instances[hung.instance].stays, 60)
 
 
-def test_an_abandoned_drain_check_expires_and_the_next_one_is_served(world):
+def test_an_abandoned_drain_dry_run_expires_and_the_steward_serves_the_next_one(world):
     world.do(do="workload fault", listing="tasks", kind="timeout")
     world.do(do="check", where="worker")
     world.pass_by(130)
@@ -178,7 +180,7 @@ def test_an_abandoned_drain_check_expires_and_the_next_one_is_served(world):
 
 
 @pytest.mark.parametrize("failing", ["put_parameter", "put_item"])
-def test_a_failing_write_backs_off_and_recovers(world, monkeypatch, failing):
+def test_the_steward_backs_off_from_a_failing_write_and_recovers(world, monkeypatch, failing):
     call, node = ModelAws._call, world.cluster().nodes[world.cluster().leader]
     version = node.version
 
@@ -196,7 +198,7 @@ def test_a_failing_write_backs_off_and_recovers(world, monkeypatch, failing):
     world.do(do="expect whole", seconds=35)
 
 
-def test_a_slow_workload_read_does_not_delay_every_step_of_a_repair(world, monkeypatch):
+def test_slow_reads_of_services_and_tasks_do_not_delay_every_step_of_a_repair(world, monkeypatch):
     read = read_workload.WorkloadReader.read
     monkeypatch.setattr(read_workload.WorkloadReader, "read", lambda *a: world.clock.sleep(30) or read(*a))
     assert_replaces_a_manager(world)
@@ -218,13 +220,13 @@ def test_one_failed_request_to_replace_a_hung_manager_is_retried(world, monkeypa
     assert attempts == [hung.instance] * 2
 
 
-def test_the_model_detects_a_membership_poll_that_reads_tasks(world, monkeypatch):
+def test_the_fault_model_detects_a_steward_that_reads_tasks_to_decide_on_membership(world, monkeypatch):
     monkeypatch.setattr(Observer, "_token_published", lambda observer, _: observer.engine.tasks())
     with pytest.raises(Violation, match="the poll for membership reads tasks"):
         world.pass_by(20)
 
 
-def test_the_model_detects_a_workload_fault_that_stops_repair(world, monkeypatch):
+def test_the_fault_model_detects_a_steward_that_stops_repair_on_a_task_read_error(world, monkeypatch):
     repair = leader.Leader._repair_membership
     monkeypatch.setattr(
         leader.Leader, "_repair_membership", lambda *a: not world.workload_faults and repair(*a)

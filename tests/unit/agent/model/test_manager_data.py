@@ -86,7 +86,7 @@ def replace(world, old, **options):
     ("event", "remedy"),
     [("write volume", "replace i-01 --interrupt --delete-volumes"), ("protect", "set-instance-protection")],
 )
-def test_a_retained_manager_with_data_or_protection_is_kept(start, event, remedy):
+def test_a_manager_with_data_or_protection_that_aws_retains_is_not_terminated(start, event, remedy):
     world = start()
     old = stop_and_start(world, event)
     assert old.lifecycle == "Terminating:Retained" and world.managers_healthy()
@@ -98,7 +98,7 @@ def test_a_retained_manager_with_data_or_protection_is_kept(start, event, remedy
     assert old.ended
 
 
-def test_the_suggested_command_survives_truncation_of_a_long_volume_list(start):
+def test_a_warning_with_a_truncated_volume_list_still_has_its_suggested_command(start):
     world = start()
     old = instance(world, "leader")
     world.hosts[old.id].mounts = tuple(LocalMount(MountKind.VOLUME, f"shop_{n}") for n in range(40))
@@ -107,7 +107,7 @@ def test_the_suggested_command_survives_truncation_of_a_long_volume_list(start):
     assert "--delete-volumes" in kept(world)[old.id] and "holds volume shop_0" in kept(world)[old.id]
 
 
-def test_replace_releases_a_kept_manager_only_with_consent_to_delete_its_volume(start):
+def test_replace_terminates_a_retained_manager_only_with_consent_to_delete_its_data(start):
     world = start()
     old = stop_and_start(world)
     assert replace(world, old, delete_volumes=["other"]).code == "holds-data" and not old.ended
@@ -115,7 +115,7 @@ def test_replace_releases_a_kept_manager_only_with_consent_to_delete_its_volume(
     assert len(world.hosts) == 2
 
 
-def test_replace_releases_a_kept_manager_whose_slot_was_removed(start):
+def test_replace_terminates_a_retained_manager_whose_slot_was_removed(start):
     world = start((3,))
     old = instance(world, "manager-use1-az1-3")
     world.do(do="write volume", where=old.id)
@@ -135,7 +135,7 @@ def test_data_written_to_a_manager_that_awaits_its_successor_is_kept(start, cons
     assert not old.ended and world.managers_healthy() and old.id in kept(world)
 
 
-def test_a_roll_stops_when_the_current_manager_gets_data(start):
+def test_a_roll_stops_when_data_appears_on_the_manager_being_replaced(start):
     world = start()
     old = instance(world, "leader")
     world.do(do="roll managers")
@@ -173,7 +173,7 @@ def test_a_paused_manager_is_reactivated_for_a_service_that_only_it_can_run(star
     assert node(world, old).availability == "active"
 
 
-def test_termination_of_a_manager_with_data_is_delayed_if_its_group_cannot_retain(start):
+def test_a_managers_termination_is_delayed_for_its_data_if_aws_cannot_retain_it(start):
     world = start(retain=False)
     old = instance(world, "leader")
     world.do(do="write volume", where=old.id)
@@ -182,7 +182,7 @@ def test_termination_of_a_manager_with_data_is_delayed_if_its_group_cannot_retai
     assert old.lifecycle == "Terminating:Wait" and "pulumi up" in kept(world)[old.id]
 
 
-def test_quorum_repair_waits_neither_for_data_nor_for_a_kept_manager(start):
+def test_quorum_repair_does_not_wait_for_a_manager_that_is_retained_for_its_data(start):
     world = start((1, 1, 1), workers=3)  # with a worker in each zone, so that no zone looks failed
     first, second = instance(world, FOLLOWER), instance(world, LAST_FOLLOWER)
     world.do(do="write volume", where=first.id)
@@ -194,7 +194,7 @@ def test_quorum_repair_waits_neither_for_data_nor_for_a_kept_manager(start):
     assert (first.ended, second.ended, list(kept(world))) == (False, True, [first.id])
 
 
-def test_destroying_the_cluster_releases_a_kept_manager(start):
+def test_destroying_the_cluster_terminates_a_manager_that_was_retained_for_its_data(start):
     world = start()
     old = stop_and_start(world)
     world.do(do="destroy")
@@ -204,7 +204,7 @@ def test_destroying_the_cluster_releases_a_kept_manager(start):
 
 @pytest.mark.parametrize("enforced", [True, False])
 @pytest.mark.parametrize("retained", [True, False], ids=["retained", "hook"])
-def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_it(
+def test_the_last_termination_check_protects_a_volume_even_if_an_earlier_rule_fails(
     start, monkeypatch, retained, enforced
 ):
     world = start()
@@ -230,7 +230,7 @@ def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_it(
             run()
 
 
-def test_an_instance_that_never_joined_is_inventoried_before_it_is_terminated(start):
+def test_an_instance_that_never_joined_is_checked_for_volumes_before_termination(start):
     world = start()
     world.cloud.deregistration = 5.0
     world.do(do="image", image="no agent")
@@ -243,7 +243,7 @@ def test_an_instance_that_never_joined_is_inventoried_before_it_is_terminated(st
     assert not new.ended and new.id in kept(world)
 
 
-def test_the_model_detects_a_termination_without_a_fresh_inventory(start, monkeypatch):
+def test_the_fault_model_detects_a_termination_without_a_fresh_volume_check(start, monkeypatch):
     world = start()
     world.pass_by(40)
     monkeypatch.setattr(collector, "poll", lambda known, *_: known)

@@ -105,7 +105,9 @@ def life() -> Iterator[type[Life]]:
 
 
 @pytest.mark.parametrize("rule", FOUND)
-def test_random_search_finds_a_violation_when_an_agent_rule_is_removed(rule: str, life: type[Life]) -> None:
+def test_the_fault_model_finds_a_violation_when_an_agent_safety_rule_is_removed(
+    rule: str, life: type[Life]
+) -> None:
     mutate, violation_pattern = FOUND[rule]
     search = settings(
         max_examples=100,
@@ -370,7 +372,7 @@ def impatient(self: Boot, done: Callable[[], bool], trouble: str, **_: Any) -> N
 
 
 @pytest.mark.parametrize("rule", GIVEN)
-def test_a_scripted_run_violates_an_invariant_when_an_agent_rule_is_removed(rule: str) -> None:
+def test_a_scripted_fault_violates_an_invariant_when_an_agent_safety_rule_is_removed(rule: str) -> None:
     mutate, violation_pattern, kind, events = GIVEN[rule]
     replay(kind, events)
     with mutate(), pytest.raises(AssertionError, match=violation_pattern):
@@ -402,7 +404,7 @@ CALLS = range(1, 16)
 
 
 @pytest.mark.parametrize("rule", STOPPED)
-def test_pausing_before_any_call_is_safe_only_with_conditional_table_writes(rule: str) -> None:
+def test_an_agent_can_stall_safely_at_any_call_only_with_conditional_table_writes(rule: str) -> None:
     mutate, violation_pattern, before, after = STOPPED[rule]
     unit, where = after[0]["unit"], after[0]["where"]
     broken = []

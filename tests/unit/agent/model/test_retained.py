@@ -47,7 +47,7 @@ def test_managers_stopped_past_their_hook_timeout_return_and_are_then_replaced(
 
 
 @pytest.mark.parametrize("order", [("manager", "worker"), ("worker", "manager")], ids="-".join)
-def test_a_cluster_with_retained_managers_and_a_leader_can_be_destroyed(
+def test_a_cluster_with_a_leader_can_be_destroyed_although_aws_retains_its_managers(
     world: World, order: tuple[str, ...]
 ) -> None:
     """The managers return, and the cluster is destroyed before their successors have joined."""
@@ -78,7 +78,7 @@ def test_repeated_launches_of_a_broken_image_leave_no_retained_instance(world: W
     assert len(world.swarms["s1"].members()) == 3
 
 
-def test_new_managers_that_time_out_while_the_old_are_stopped_are_not_retained(world: World) -> None:
+def test_successors_that_time_out_while_all_managers_are_stopped_are_not_retained(world: World) -> None:
     """AWS lets a launch hook wait for 100 timeouts, here two, and then replaces the new instances."""
     world.cloud.timeouts = 2
     old = set(world.cloud.instances)

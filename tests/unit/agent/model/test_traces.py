@@ -15,14 +15,14 @@ LAB |= {"zone down", "zone partition", "zones up", "fault"}
 
 
 @pytest.mark.parametrize("path", TRACES, ids=lambda path: path.stem)
-def test_a_recorded_trace_violates_no_invariant_and_ends_in_its_expected_state(path: Path) -> None:
+def test_a_recorded_fault_sequence_violates_no_invariant_and_ends_as_expected(path: Path) -> None:
     trace = json.loads(path.read_text())
     world = replay(trace["world"], trace["events"])
     assert world.lost() == trace.get("lost", False)
     assert len(world.witness.published) == 1
 
 
-def test_a_first_manager_that_cannot_publish_its_swarm_creates_no_second_one() -> None:
+def test_a_first_manager_that_cannot_write_the_claim_creates_no_second_swarm() -> None:
     events = [
         {"do": "fault", "service": "ssm", "kind": "error"},
         {"do": "launch"},
@@ -33,7 +33,7 @@ def test_a_first_manager_that_cannot_publish_its_swarm_creates_no_second_one() -
     assert len(world.swarms) == 1
 
 
-def test_traces_marked_for_the_lab_use_only_events_that_the_lab_supports() -> None:
+def test_fault_sequences_marked_for_the_lab_use_only_events_that_the_lab_supports() -> None:
     labs = [trace for trace in map(json.loads, (path.read_text() for path in TRACES)) if trace["lab"]]
     assert len(labs) >= 3
     assert {event["do"] for trace in labs for event in trace["events"]} <= LAB

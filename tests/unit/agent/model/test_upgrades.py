@@ -74,7 +74,7 @@ def test_replacing_a_single_manager_upgrades_it_and_restores_its_raft_settings(s
 
 
 @pytest.mark.parametrize("proof", [True, False])
-def test_the_log_check_keeps_a_manager_whose_successor_lacks_the_raft_log(start, monkeypatch, proof):
+def test_a_manager_is_not_removed_while_its_successor_lacks_the_raft_log(start, monkeypatch, proof):
     world = start()
     before = voters(world)
     monkeypatch.setattr(mixed_engines, "_needs_snapshot", lambda *_: False)
@@ -131,7 +131,7 @@ def test_a_roll_survives_a_killed_leader_and_pauses_for_a_lost_zone(start):
 
 
 @pytest.mark.parametrize(("image", "seconds"), [("engine fails", 900), ("no agent", 60)])
-def test_an_image_that_cannot_join_stops_the_roll_and_keeps_every_voter(start, image, seconds):
+def test_an_image_that_cannot_join_stops_the_roll_and_keeps_every_manager(start, image, seconds):
     world = start((1,))
     before = voters(world)
     world.do(do="image", image=image)
@@ -139,7 +139,7 @@ def test_an_image_that_cannot_join_stops_the_roll_and_keeps_every_voter(start, i
     assert (run_until(world).code, voters(world)) == ("launch-failed", before)
 
 
-def test_cancel_lets_only_the_current_replacement_finish(start):
+def test_cancelling_a_roll_lets_only_the_current_manager_replacement_finish(start):
     world = start()
     before = voters(world)
     world.do(do="roll managers")
@@ -173,7 +173,7 @@ def test_data_written_during_a_roll_stops_it_until_the_operator_consents(start):
     assert_upgraded(world)
 
 
-def test_replace_repairs_an_unreachable_manager_but_spares_the_healthy_ones(start):
+def test_the_replace_command_replaces_an_unreachable_manager_but_no_healthy_one(start):
     world = start()
     world.do(do="host stop", where=FOLLOWER)
     world.pass_by(12)
@@ -183,7 +183,7 @@ def test_replace_repairs_an_unreachable_manager_but_spares_the_healthy_ones(star
     assert run_until(world, full=False).state == "done"
 
 
-def test_a_downgrade_is_refused_even_if_the_image_has_no_tag(start):
+def test_an_engine_downgrade_is_refused_even_if_the_image_has_no_tag(start):
     world = start((1,), NEW_ENGINE)
     before = voters(world)
     world.do(do="engine", version=OLD_ENGINE)
@@ -198,7 +198,7 @@ def test_a_downgrade_is_refused_even_if_the_image_has_no_tag(start):
 
 
 @pytest.mark.parametrize(("failure", "code", "hosts"), [("", "", 2), ("disk full", "backup-failed", 1)])
-def test_a_roll_waits_for_its_own_backup(start, failure, code, hosts):
+def test_a_manager_roll_waits_for_the_backup_that_it_requested(start, failure, code, hosts):
     world = start((1,))
     plan = replace(TableItems(world.cloud.table).plan(), backup=BackupConfig("bucket", 3600, 7))
     put(world, "plan", json.dumps(plan.to_json()))

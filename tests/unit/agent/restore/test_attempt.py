@@ -80,7 +80,7 @@ def restore(tmp_path, monkeypatch):
     return Restore(tmp_path, monkeypatch)
 
 
-def test_the_swarm_starts_only_after_the_workers_have_stopped_their_tasks(restore):
+def test_a_restored_swarm_starts_only_after_the_workers_have_stopped_their_tasks(restore):
     restore.run()
     assert restore.done_at_start == [Phase.CONTACTING, Phase.STOPPING]
 
@@ -88,14 +88,14 @@ def test_the_swarm_starts_only_after_the_workers_have_stopped_their_tasks(restor
 @pytest.mark.parametrize(
     ("state", "listening"), [("stopped", ()), ("running", ()), ("terminated", ["i-worker:2377"])]
 )
-def test_an_old_manager_stops_the_restore_before_any_worker_is_contacted(restore, state, listening):
+def test_a_surviving_old_manager_stops_a_restore_before_any_worker_is_contacted(restore, state, listening):
     restore.states["i-old"], restore.managers_listening = state, set(listening)
     with pytest.raises(RestoreFailed) as raised:
         restore.run()
     assert (raised.value.code, restore.polls, restore.done_at_start) == ("managers-remain", 0, None)
 
 
-def test_placement_is_checked_after_the_tasks_are_steady_and_released(restore):
+def test_a_restore_checks_task_placement_only_after_the_tasks_run_steadily(restore):
     restore.hold.await_steady_tasks.side_effect = [False, True]
     restore.hold.check_placement.side_effect = lambda: restore.hold.warnings.add("db moved")
     restore.run()
@@ -105,7 +105,7 @@ def test_placement_is_checked_after_the_tasks_are_steady_and_released(restore):
 
 
 @pytest.mark.parametrize(("cluster", "consent"), [("shop", True), ("old", False)])
-def test_an_old_manager_in_a_failed_zone_stops_the_restore(restore, cluster, consent):
+def test_an_old_manager_in_a_failed_zone_blocks_a_restore(restore, cluster, consent):
     restore.states["i-old"], restore.manifest.cluster = None, cluster
     restore.request = replace(restore.request, source_is_down=consent)
     with pytest.raises(Unknown):
@@ -113,7 +113,7 @@ def test_an_old_manager_in_a_failed_zone_stops_the_restore(restore, cluster, con
     assert restore.done_at_start is None
 
 
-def test_with_consent_only_another_stacks_managers_in_the_failed_zone_are_ignored(restore):
+def test_with_consent_a_restore_ignores_only_old_stack_managers_in_the_failed_zone(restore):
     restore.manifest.cluster, restore.request = "old", replace(restore.request, source_is_down=True)
     restore.manifest.nodes += (ManifestNode("m", "i-other", "manager", "i-other"),)
     restore.states |= {"i-old": None, "i-other": "stopped"}

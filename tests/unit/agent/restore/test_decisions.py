@@ -32,7 +32,7 @@ from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance
         ("InService", None, True, None),
     ],
 )
-def test_a_manager_blocks_a_restore_until_it_is_terminated(lifecycle, state, known, blocks_as):
+def test_an_old_manager_blocks_a_restore_until_it_is_terminated(lifecycle, state, known, blocks_as):
     group = Group("prod-manager-use1-az1-1", 1, (GroupInstance("i-1", lifecycle),) if lifecycle else ())
     instances = {"i-1": Instance("i-1", state, None)} if state else {}
 
@@ -42,7 +42,7 @@ def test_a_manager_blocks_a_restore_until_it_is_terminated(lifecycle, state, kno
 
 
 @pytest.mark.parametrize("other", [Claim("READY", cluster_id="other"), Claim("CREATING", owner="i-1")])
-def test_a_backup_never_replaces_another_swarm(other):
+def test_a_restore_never_overwrites_a_different_swarm(other):
     with pytest.raises(RestoreFailed) as raised:
         require_same_swarm(Mock(cluster_id="ours"), other)
     assert raised.value.code == "other-swarm"
@@ -55,7 +55,7 @@ def test_a_backup_never_replaces_another_swarm(other):
         (Survivors({}, {"i-1": "running"}, ()), "workers-remain"),
     ],
 )
-def test_source_is_down_is_refused_if_the_source_stack_is_known_to_be_running(source, code):
+def test_the_source_is_down_option_is_refused_if_the_backed_up_cluster_is_running(source, code):
     client = Mock(claim=lambda: None, survivors=Mock(side_effect=[source]))
     client.plan().restore_from, client.store().manifest().nodes = "bucket", ()
 
@@ -76,7 +76,9 @@ def test_source_is_down_is_refused_if_the_source_stack_is_known_to_be_running(so
         ("db{{.Task.Slot}}", 3, {1: "a", 2: "b", 3: "a"}, {}, ["a", "b", "a"]),
     ],
 )
-def test_a_task_returns_to_the_node_that_last_ran_it(volume, replicas, reported, backed_up, nodes):
+def test_after_a_restore_a_task_returns_to_the_node_that_last_ran_it(
+    volume, replicas, reported, backed_up, nodes
+):
     template = {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": volume}]}}
     service = SwarmService("s", 1, {"Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": template})
     assert choose_nodes(service, reported, backed_up) == nodes
@@ -97,7 +99,7 @@ def node(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped", "shutting-down", "terminated"])
-def test_a_restore_is_taken_over_only_if_its_owner_is_terminated(node, state):
+def test_a_restore_is_taken_over_only_if_the_manager_running_it_is_terminated(node, state):
     node.items.progress.return_value = RestoreProgress("r", "a", "i-owner")
     node.aws.instances.return_value = {"i-owner": Instance("i-owner", state, None)}
     assert node.step()
@@ -119,7 +121,7 @@ def test_an_expired_restore_request_is_ignored(node):
 
 
 @pytest.mark.parametrize("claimed", ["r", "withdrawn"])
-def test_an_expired_restore_request_is_taken_over_only_if_it_was_claimed(node, claimed):
+def test_an_expired_restore_request_is_taken_over_only_if_a_manager_had_started_it(node, claimed):
     node.items.request.return_value = RestoreRequest("r", time.time() - CLAIM_SECONDS - 1)
     node.items.progress.return_value = RestoreProgress(claimed, "a", "i-owner")
     node.aws.instances.return_value = {}
@@ -133,7 +135,7 @@ def test_a_node_with_swarm_state_never_claims_a_restore_request(node):
 
 
 @pytest.mark.parametrize("phase", Phase)
-def test_a_restarted_owner_discards_its_swarm_only_if_the_restore_is_unfinished(node, tmp_path, phase):
+def test_a_manager_that_restarts_mid_restore_discards_its_unfinished_swarm(node, tmp_path, phase):
     (tmp_path / "restoring").touch()
     node.items.progress.side_effect = [Unknown("no response"), RestoreProgress("r", "a", "i-me", phase)]
     with pytest.raises(Unknown):
@@ -150,7 +152,7 @@ def test_a_restarted_owner_discards_its_swarm_only_if_the_restore_is_unfinished(
         ("0500140A:0949 0400140A:C350 01", False),
     ],
 )
-def test_only_an_established_outgoing_connection_counts_as_connected_to_a_manager(
+def test_only_an_established_outgoing_tcp_connection_counts_as_reaching_a_manager(
     tmp_path, monkeypatch, sockets, connected
 ):
     monkeypatch.setattr(rejoin, "CONNECTIONS", tmp_path / "tcp")

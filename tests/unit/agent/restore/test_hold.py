@@ -54,7 +54,7 @@ def restore(swarm, *arguments, **options):
     return sorted(hold.warnings)
 
 
-def test_a_task_that_fails_until_its_dependency_starts_never_leaves_its_node(swarm):
+def test_a_restore_keeps_a_task_on_its_node_while_it_waits_for_a_dependency(swarm):
     swarm.add(spec("app", "uploads"), "b")
     swarm.add(spec("cache"), "a")
     swarm.fails_until["app"] = 50
@@ -70,7 +70,7 @@ def test_a_task_that_fails_until_its_dependency_starts_never_leaves_its_node(swa
 
 @pytest.mark.parametrize("homes", ["cb", "cbc", "bbc"])
 @pytest.mark.parametrize("failing", [0, 50])
-def test_each_slot_ends_on_the_node_that_has_its_volume(swarm, homes, failing):
+def test_after_a_restore_each_replica_runs_on_the_node_that_has_its_volume(swarm, homes, failing):
     original = spec("db", "db{{.Task.Slot}}", len(homes))
     swarm.add(original, *homes)
     swarm.fails_until["db"] = failing
@@ -83,14 +83,14 @@ def test_each_slot_ends_on_the_node_that_has_its_volume(swarm, homes, failing):
     assert {node.availability for node in swarm.nodes() if node.id != "manager"} == {"active"}
 
 
-def test_a_replica_whose_node_is_lost_starts_with_the_others_on_a_free_node(swarm):
+def test_after_a_restore_a_replica_whose_node_is_lost_starts_on_a_free_node(swarm):
     swarm.add(spec("db", "rows", 2), "b", "c")
     hold = start(swarm, "ab")
     assert swarm.placement("db") == ["b", "a"]
     assert hold.warnings == {"db has tasks that could not return to their node and its local data"}
 
 
-def test_a_task_that_never_runs_steadily_stays_constrained_with_a_warning(swarm):
+def test_a_restored_task_that_keeps_failing_stays_constrained_to_its_node_and_warns(swarm):
     swarm.add(spec("app", "uploads"), "b")
     swarm.fails_until["app"] = float("inf")
 
@@ -102,7 +102,7 @@ def test_a_task_that_never_runs_steadily_stays_constrained_with_a_warning(swarm)
     assert {task.node for task in swarm.runs} == {"b"}
 
 
-def test_a_task_that_moves_after_the_hold_is_reported(swarm):
+def test_a_restore_warns_about_a_task_that_moves_away_from_its_local_data(swarm):
     swarm.add(spec("app", "uploads"), "b")
     hold = start(swarm)
     while not hold.await_steady_tasks():
@@ -116,7 +116,7 @@ def test_a_task_that_moves_after_the_hold_is_reported(swarm):
     assert hold.warnings == {"app has tasks that could not return to their node and its local data"}
 
 
-def test_neither_a_steady_nor_a_completed_task_runs_twice(swarm):
+def test_a_restore_runs_neither_a_running_nor_a_completed_task_twice(swarm):
     swarm.add(spec("db", "rows"), "b")
     swarm.add(spec("migrate", "state"), "c")
     swarm.completes.add("migrate")
@@ -125,7 +125,7 @@ def test_neither_a_steady_nor_a_completed_task_runs_twice(swarm):
 
 
 @pytest.mark.parametrize(("volume", "runs"), [(None, []), ("rows", ["b"])])
-def test_a_waiting_periodic_service_runs_early_only_to_stay_with_its_data(swarm, volume, runs):
+def test_a_restore_runs_a_periodic_service_early_only_to_keep_it_with_its_data(swarm, volume, runs):
     report = spec("report", volume)
     report["TaskTemplate"]["RestartPolicy"] = {"Delay": 3600 * 10**9}
     swarm.add(report, "b", state="ready", wanted="ready")
@@ -142,7 +142,7 @@ def test_a_service_that_cannot_lose_data_by_moving_does_not_delay_the_restore(sw
     assert (swarm.now, swarm.read_service("db").spec) == (0, service)
 
 
-def test_a_pin_overrides_a_workers_report_and_gets_no_further_constraint(swarm):
+def test_in_a_restore_a_pin_overrides_where_a_worker_says_the_task_ran(swarm):
     swarm.add(pinned("b"), "b")
 
     (warning,) = restore(swarm, reported={"c": ["db.1"]})
@@ -152,7 +152,7 @@ def test_a_pin_overrides_a_workers_report_and_gets_no_further_constraint(swarm):
     assert "i-c" in warning
 
 
-def test_a_service_that_is_pinned_to_a_lost_instance_stays_stopped(swarm):
+def test_a_restored_service_that_is_pinned_to_a_lost_instance_stays_stopped(swarm):
     swarm.add(pinned("c"), "c")
 
     warnings = restore(swarm, "ab")
@@ -161,7 +161,7 @@ def test_a_service_that_is_pinned_to_a_lost_instance_stays_stopped(swarm):
     assert (swarm.runs, swarm.read_service("db").spec) == ([], pinned("c"))
 
 
-def test_a_service_that_is_pinned_to_a_drained_node_stays_stopped(swarm):
+def test_a_restored_service_that_is_pinned_to_a_drained_node_stays_stopped(swarm):
     swarm.update_node(swarm.read_node("c"), availability="drain")
     swarm.add(pinned("c"), "")
 
@@ -172,7 +172,7 @@ def test_a_service_that_is_pinned_to_a_drained_node_stays_stopped(swarm):
     assert constraints_of(swarm.read_service("db").spec) == constraints_of(pinned("c"))
 
 
-def test_steady_time_counts_only_once_the_other_services_have_started_or_timed_out():
+def test_a_restore_times_task_stability_only_once_the_other_services_have_started():
     app, cache = ServiceTask("t1", "app", "a"), ServiceTask("t2", "cache", "b", state="starting")
     waiting, started = Steadiness(0), Steadiness(0)
     for now in (0, STEADY_SECONDS, STARTUP_SECONDS):

@@ -13,7 +13,9 @@ ANONYMOUS = "5f" * 32
 
 
 @pytest.mark.parametrize(("leaked", "steps"), [(True, ["mark", "restart", "join"]), (False, ["join"])])
-def test_an_engine_that_kept_its_gossip_port_is_restarted_first(tmp_path, monkeypatch, leaked, steps):
+def test_a_rejoining_worker_first_restarts_an_engine_that_kept_its_gossip_port(
+    tmp_path, monkeypatch, leaked, steps
+):
     context, calls = MagicMock(swarm=tmp_path), Mock()
     context.environment.rejoin_record = tmp_path / "rejoin.json"
     context.environment.rejoin_record.write_text('{"left": true}')
@@ -55,7 +57,7 @@ class Daemon:
             self.remove_container(container, v=True)
 
 
-def test_a_worker_keeps_and_records_its_anonymous_volumes_when_it_leaves(tmp_path, monkeypatch):
+def test_a_worker_keeps_and_records_its_anonymous_volumes_when_it_rejoins_a_restore(tmp_path, monkeypatch):
     daemon, context = Daemon(), MagicMock(swarm=tmp_path / "swarm", engine=RecoveryEngine("unix:///none"))
     monkeypatch.setattr(context.engine, "_client", lambda: daemon)
     monkeypatch.setattr(context.engine, "leave", daemon.leave)

@@ -42,7 +42,7 @@ def read(pid: int, container: str, root: Path) -> CgroupCounters | None:
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_counters_are_read_from_recorded_cgroup_files(name: str, tmp_path: Path) -> None:
+def test_cpu_and_memory_counters_are_read_from_sample_cgroup_files(name: str, tmp_path: Path) -> None:
     assert read(*unpack(name, tmp_path), tmp_path) == COUNTERS[name]
 
 
@@ -56,7 +56,9 @@ def test_inactive_file_cache_does_not_count_as_used_memory(name: str, tmp_path: 
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_a_task_whose_init_is_in_a_child_cgroup_is_measured_in_full(name: str, tmp_path: Path) -> None:
+def test_a_task_whose_init_process_is_in_a_child_cgroup_is_measured_in_full(
+    name: str, tmp_path: Path
+) -> None:
     pid, container = unpack(name, tmp_path)
     edit(tmp_path / f"proc/{pid}/cgroup", r"(?<=.)$", "/init.scope")
 
@@ -74,7 +76,7 @@ def test_an_exited_or_reused_pid_has_no_cgroup_counters(name: str, tmp_path: Pat
     assert found and found.read() is None
 
 
-def test_co_mounted_controllers_with_a_subtree_as_mount_root_are_found(tmp_path: Path) -> None:
+def test_the_sampler_finds_cgroup_controllers_that_share_a_mount_of_a_subtree(tmp_path: Path) -> None:
     """Most machines mount cpu and cpuacct together, and a container sees only its own subtree."""
     pid, container = unpack("lab-v1", tmp_path)
     groups = tmp_path / "sys/fs/cgroup"

@@ -54,7 +54,7 @@ def complete(collector: SampleCollector, *nodes: Node) -> None:
         time.sleep(0.005)
 
 
-def test_the_metric_label_is_sent_to_the_node_and_its_value_returned_to_the_leader(
+def test_the_leader_sends_a_services_metric_label_to_the_sampler_and_gets_its_value(
     busy: PlayedNode, stack: ExitStack
 ) -> None:
     own = socketserver.TCPServer(
@@ -68,7 +68,7 @@ def test_the_metric_label_is_sent_to_the_node_and_its_value_returned_to_the_lead
     assert (found.samples["a"].cpu, found.samples["a"].metric, found.troubles) == (0.5, 12, ())
 
 
-def test_samples_that_a_node_reports_for_tasks_of_another_node_are_ignored(
+def test_load_samples_that_a_node_reports_for_tasks_of_another_node_are_ignored(
     busy: PlayedNode, stack: ExitStack
 ) -> None:
     text = "".join(
@@ -82,7 +82,9 @@ def test_samples_that_a_node_reports_for_tasks_of_another_node_are_ignored(
 
 @given(st.lists(st.tuples(st.floats(), st.floats(), st.floats()), min_size=1, max_size=30))
 @example([(0.0, 1e18, 60.0)] * 10 + [(0.0, 0.0, 60.0)] * 20)
-def test_no_reported_sample_moves_a_service_outside_min_and_max(reported: list[tuple[float, ...]]) -> None:
+def test_no_load_sample_scales_a_service_beyond_its_min_and_max_replicas(
+    reported: list[tuple[float, ...]],
+) -> None:
     labels = {"min": "2", "max": "9", "cpu": "70%", "metric": "http://:1/ n value 1e-9", "down-window": "30s"}
     rule, count, history = read_rule(labels), 4, ScaleHistory()
     for number, values in enumerate(reported):
@@ -100,7 +102,7 @@ def test_no_reported_sample_moves_a_service_outside_min_and_max(reported: list[t
 
 
 @pytest.mark.parametrize("value", ["NaN", "+Inf", "-1", "1.1"])
-def test_an_out_of_range_sample_is_dropped_and_reported(
+def test_an_out_of_range_load_sample_is_dropped_and_reported(
     busy: PlayedNode, stack: ExitStack, value: str
 ) -> None:
     text = f'quorate_task_cpu_cores{{task="b"}} {value}\nquorate_task_memory_bytes{{task="b"}} 1000\n'
@@ -111,7 +113,9 @@ def test_an_out_of_range_sample_is_dropped_and_reported(
     assert found.troubles == (f"service web on two: ignoring out-of-range cpu sample {float(value):g}",)
 
 
-def test_an_error_message_from_a_node_is_sanitized_and_truncated(busy: PlayedNode, stack: ExitStack) -> None:
+def test_an_error_message_from_a_sampler_is_sanitized_and_truncated(
+    busy: PlayedNode, stack: ExitStack
+) -> None:
     text = f'quorate_task_metric_error{{task="b",reason="\x1b[2J\\n{"x" * 999}"}} 1\n'
 
     (trouble,) = collect_with_fake_node(text, busy, stack).troubles
@@ -138,7 +142,7 @@ def test_a_slow_node_does_not_block_the_sample_collector(busy: PlayedNode, stack
     assert list(collector.latest()) == ["a"]
 
 
-def test_samples_are_collected_every_fifteen_seconds_and_old_ones_expire(busy: PlayedNode) -> None:
+def test_load_samples_are_collected_every_fifteen_seconds_and_old_ones_expire(busy: PlayedNode) -> None:
     collector = SampleCollector(port=busy.port, clock=lambda: busy.now)
     assert not any(thread.name == "samples" for thread in threading.enumerate())
     complete(collector, ONE)

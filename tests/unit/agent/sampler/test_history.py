@@ -23,7 +23,7 @@ def stored(file: Path) -> list[dict[str, Any]]:
     return [json.loads(line) for line in file.read_text().splitlines()]
 
 
-def test_a_period_stores_the_mean_p95_and_maximum_over_all_tasks_of_a_service(tmp_path: Path) -> None:
+def test_a_usage_history_period_stores_the_mean_p95_and_maximum_of_a_services_tasks(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
     for number in range(1, 101):
         history.add(
@@ -48,7 +48,7 @@ def record_periods(history: HistoryFile, periods: range, services: int = 1) -> N
         history.store(NOON + 300 * (period + 1))
 
 
-def test_one_day_of_history_is_kept_and_older_periods_are_dropped(tmp_path: Path) -> None:
+def test_one_day_of_usage_history_is_kept_and_older_periods_are_dropped(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
 
     record_periods(history, range(400))
@@ -57,7 +57,7 @@ def test_one_day_of_history_is_kept_and_older_periods_are_dropped(tmp_path: Path
     assert starts == list(range(starts[0], 400)) and 288 <= len(starts) <= 288 + 13
 
 
-def test_the_history_file_keeps_the_newest_periods_within_its_size_limit(tmp_path: Path) -> None:
+def test_the_usage_history_file_keeps_the_newest_periods_within_its_size_limit(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET, most_bytes=20_000)
 
     for period in range(30):
@@ -69,7 +69,7 @@ def test_the_history_file_keeps_the_newest_periods_within_its_size_limit(tmp_pat
     )
 
 
-def test_history_survives_a_restart_and_a_partially_written_line(tmp_path: Path) -> None:
+def test_usage_history_survives_a_restart_and_a_partially_written_line(tmp_path: Path) -> None:
     first = HistoryFile(tmp_path / "history", QUIET)
     first.add(NOON, task(), TaskSample(0.5, 1000), 15)
     first.store(NOON + 1, everything=True)
@@ -81,7 +81,7 @@ def test_history_survives_a_restart_and_a_partially_written_line(tmp_path: Path)
     assert [period["start"] - NOON for period in stored(tmp_path / "history")] == [0, 600, 900]
 
 
-def test_history_is_filtered_by_time_and_service_and_includes_the_current_period(tmp_path: Path) -> None:
+def test_usage_history_is_filtered_by_time_and_service_and_has_the_current_period(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
     record_periods(history, range(4), services=2)
     history.add(NOON + 1200, task("service-1"), TaskSample(0.5, 1000), 15)
@@ -93,7 +93,9 @@ def test_history_is_filtered_by_time_and_service_and_includes_the_current_period
     ]
 
 
-def test_a_failed_history_write_is_logged_once_and_sampling_continues(tmp_path: Path, capfd: Any) -> None:
+def test_a_failed_usage_history_write_is_logged_once_and_sampling_continues(
+    tmp_path: Path, capfd: Any
+) -> None:
     (tmp_path / "history.new").mkdir()
 
     record_periods(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))

@@ -59,7 +59,7 @@ def host(node, stack):
     return Host(node, stack)
 
 
-def test_named_volumes_used_anonymous_volumes_and_writable_binds_are_data(host):
+def test_named_volumes_used_anonymous_volumes_and_writable_binds_count_as_local_data(host):
     host.volume("unused")
     host.run("db", host.volume("rows"), host.volume(ANONYMOUS), bind("/srv/"))
     host.run("", host.volume("6e" * 32), state="exited")
@@ -72,7 +72,7 @@ def test_named_volumes_used_anonymous_volumes_and_writable_binds_are_data(host):
     }
 
 
-def test_read_only_binds_sockets_tmpfs_and_remote_volumes_are_not_data(host):
+def test_read_only_bind_mounts_sockets_tmpfs_and_remote_volumes_are_not_local_data(host):
     os.mkfifo(host.node.root / "pipe")
     host.run("web", bind("/srv", writable=False), bind("/var/run/docker.sock"), bind("/e"), bind("/pipe"))
     host.run("web", host.volume("efs", type="nfs"), host.volume("ram", type="tmpfs"), {"Type": "tmpfs"})
@@ -80,7 +80,7 @@ def test_read_only_binds_sockets_tmpfs_and_remote_volumes_are_not_data(host):
     assert host.inventory() == {}
 
 
-def test_mounts_are_remembered_across_stack_rm_and_restart_until_deleted(host):
+def test_the_sampler_remembers_mounts_after_stack_rm_or_a_restart_until_deleted(host):
     host.run("db", host.volume("rows"), bind("/srv"))
     before = host.inventory()
     host.containers.clear()
@@ -91,7 +91,7 @@ def test_mounts_are_remembered_across_stack_rm_and_restart_until_deleted(host):
     assert host.inventory() == {}
 
 
-def test_an_anonymous_volume_that_a_restore_kept_is_data_until_it_is_removed(host):
+def test_an_anonymous_volume_that_a_restore_kept_is_local_data_until_it_is_removed(host):
     host.volume(ANONYMOUS)
     host.volume("6e" * 32)
     (host.node.root / "kept-volumes").mkdir()
@@ -101,30 +101,30 @@ def test_an_anonymous_volume_that_a_restore_kept_is_data_until_it_is_removed(hos
     assert host.inventory() == {}
 
 
-def test_an_unreadable_record_of_a_kept_volume_is_an_error(host):
+def test_the_sampler_fails_if_its_list_of_volumes_kept_by_a_restore_is_unreadable(host):
     host.volume(ANONYMOUS)
     (host.node.root / "kept-volumes" / ANONYMOUS).mkdir(parents=True)
     assert host.page().trouble == "HTTP status 503"
 
 
-def test_a_path_that_the_sandbox_hides_counts_as_data(host):
+def test_a_bind_mount_that_the_samplers_sandbox_hides_counts_as_local_data(host):
     (host.node.root / "link").symlink_to("home/app")
     host.run("db", bind("/home/app"), bind("/var/tmp/db"), bind("/link"))
     assert len(host.inventory()) == 3
 
 
 @pytest.mark.parametrize("response", [{}, "busy", {"Volumes": [{}]}])
-def test_an_unexpected_engine_response_is_an_error_and_not_an_empty_inventory(host, response):
+def test_an_unexpected_engine_response_is_an_error_and_not_an_empty_volume_list(host, response):
     host.responses["/volumes"] = response
     assert host.page().trouble == "HTTP status 503"
 
 
-def test_only_managers_may_read_the_inventory(host):
+def test_only_managers_may_read_a_nodes_volume_list(host):
     host.node.managers = ["10.0.0.1"]
     assert host.page().trouble == "HTTP status 403"
 
 
-def test_the_sampler_looks_for_kept_volumes_where_a_restore_records_them(tmp_path, monkeypatch):
+def test_the_sampler_reads_the_list_of_kept_volumes_from_where_a_restore_writes_it(tmp_path, monkeypatch):
     reader, environment = Mock(), read_environment({"QUORATE_STATE": str(tmp_path)})
     monkeypatch.setattr(sampler, "read_environment", lambda: environment)
     monkeypatch.setattr(sampler, "InventoryReader", reader)

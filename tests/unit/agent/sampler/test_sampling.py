@@ -50,7 +50,7 @@ def exposing(stack: ExitStack, page: bytes, status: int = 200) -> int:
     return stack.enter_context(serving(server)).server_address[1]
 
 
-def test_the_metrics_page_has_cpu_memory_and_throttling_for_each_task(node: PlayedNode) -> None:
+def test_the_samplers_metrics_page_has_cpu_memory_and_throttling_for_each_task(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.4)
@@ -69,7 +69,7 @@ def test_the_metrics_page_has_cpu_memory_and_throttling_for_each_task(node: Play
     } <= set(text.decode().splitlines())
 
 
-def test_the_first_query_from_a_leader_gets_the_load_up_to_that_moment(node: PlayedNode) -> None:
+def test_a_leaders_first_query_to_a_sampler_gets_the_load_up_to_that_moment(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.1)
@@ -79,7 +79,7 @@ def test_the_first_query_from_a_leader_gets_the_load_up_to_that_moment(node: Pla
     assert query_samples(node)["a"].cpu == pytest.approx(0.9)
 
 
-def test_a_query_just_after_a_reading_averages_over_the_previous_interval_too(node: PlayedNode) -> None:
+def test_a_cpu_query_just_after_a_sample_also_averages_over_the_previous_interval(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.2)
@@ -89,7 +89,7 @@ def test_a_query_just_after_a_reading_averages_over_the_previous_interval_too(no
     assert query_samples(node)["a"].cpu == pytest.approx(4 / 16)
 
 
-def test_the_first_reading_of_a_task_has_memory_but_no_cpu_rate(node: PlayedNode) -> None:
+def test_the_first_sample_of_a_task_has_memory_but_no_cpu_rate(node: PlayedNode) -> None:
     node.start("a")
     node.use("a", cpu=3, memory=MIB)
 
@@ -98,7 +98,7 @@ def test_the_first_reading_of_a_task_has_memory_but_no_cpu_rate(node: PlayedNode
     assert (sample.cpu, sample.memory) == (None, MIB)
 
 
-def test_a_polled_sampler_takes_no_extra_readings_and_inspects_each_task_once(node: PlayedNode) -> None:
+def test_a_sampler_takes_no_extra_samples_when_polled_and_inspects_each_task_once(node: PlayedNode) -> None:
     node.start("a")
     for _ in range(4):
         query_samples(node)
@@ -140,7 +140,7 @@ def test_a_slow_engine_delays_no_sample_and_its_late_response_is_still_used(
 # Custom service metrics
 
 
-def test_a_gauge_is_read_at_the_task_gateway_address_and_its_series_are_summed(
+def test_a_custom_gauge_is_scraped_at_the_tasks_gateway_address_and_summed(
     node: PlayedNode, stack: ExitStack
 ) -> None:
     page = b'# HELP queue x\nqueue{name="a} 9"} 3 1700000000\nqueue { name="b", } 4e0\nqueue_age 100\n'
@@ -166,7 +166,9 @@ def test_a_task_without_an_overlay_network_is_scraped_at_its_bridge_address(
 @pytest.mark.parametrize(
     ("before", "after", "rate"), [(100, 850, 50), (5000, 150, 10)], ids=["grows", "reset"]
 )
-def test_a_counter_is_converted_to_a_rate_per_second(before: float, after: float, rate: float) -> None:
+def test_a_custom_counter_metric_is_converted_to_a_rate_per_second(
+    before: float, after: float, rate: float
+) -> None:
     metric, counters = OwnMetric(80, "/", "n", "rate"), CgroupCounters(0, 0, 0, 0, 0)
     first = TaskReading(0, counters, MetricReading(metric, 1, before))
     other = TaskReading(5, counters, MetricReading(OwnMetric(80, "/", "other", "rate"), 5, 1))
@@ -181,7 +183,9 @@ def test_a_counter_is_converted_to_a_rate_per_second(before: float, after: float
     [(b"", 50), (b'n{code="404"} 150', 60), (b'n{code="404"} 9000\nn{code="500"} 777777', 50)],
     ids=["a series expires", "a series is reset", "a series appears"],
 )
-def test_rates_are_computed_per_series_before_they_are_summed(node, monkeypatch, others, rate) -> None:
+def test_custom_metric_rates_are_computed_per_series_before_they_are_summed(
+    node, monkeypatch, others, rate
+) -> None:
     pages = [b'n{code="404"} 9000\nn{code="200",a="b"} 5000000', b'n{a="b",code="200"} 5000750\n' + others]
     fetch = "quorate.agent.sampler.take_samples.fetch_pages"
     monkeypatch.setattr(fetch, lambda *_: [FetchedPage(pages.pop(0), node.now)])
@@ -218,7 +222,7 @@ def test_custom_metrics_are_scraped_for_a_limited_time_after_the_last_query(
         (b"n 1", 200, None, "the task has no address on docker_gwbridge"),
     ],
 )
-def test_an_unreadable_metric_reports_its_reason_and_other_samples_are_kept(
+def test_an_unreadable_custom_metric_is_reported_and_other_samples_are_kept(
     node: PlayedNode, stack: ExitStack, *, page: bytes, status: int, address: str | None, reason: str
 ) -> None:
     node.start("a")
@@ -234,14 +238,14 @@ def test_an_unreadable_metric_reports_its_reason_and_other_samples_are_kept(
 # Authorization
 
 
-def test_a_client_that_is_not_a_manager_can_read_only_the_latest_samples(node: PlayedNode) -> None:
+def test_a_sampler_client_that_is_not_a_manager_can_read_only_the_latest_samples(node: PlayedNode) -> None:
     paths = ["/metrics", "/metrics?metric=id-web+80+/admin+n+value", "/history", "/"]
 
     assert [get(node, path, source="127.0.0.9")[0] for path in paths] == [200, 403, 403, 404]
     assert [get(node, path)[0] for path in paths] == [200, 200, 200, 404]
 
 
-def test_a_new_manager_is_authorized_once_the_manager_list_is_refreshed(
+def test_a_sampler_authorizes_a_new_manager_once_its_manager_list_is_refreshed(
     node: PlayedNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert get(node, "/history", source="127.0.0.9")[0] == 403
@@ -261,7 +265,7 @@ def test_a_new_manager_is_authorized_once_the_manager_list_is_refreshed(
         "metric=x+80+/+n+sum",
     ],
 )
-def test_a_malformed_sample_query_is_rejected(node: PlayedNode, query: str) -> None:
+def test_the_sampler_rejects_a_malformed_query(node: PlayedNode, query: str) -> None:
     assert get(node, f"/metrics?{query}")[0] == 400
 
 

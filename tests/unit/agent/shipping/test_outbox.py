@@ -7,7 +7,7 @@ from quorate.agent.shipping import outbox
 from quorate.agent.shipping.outbox import CAPACITY, Outbox
 
 
-def test_a_stalled_sender_blocks_no_caller_and_only_the_oldest_entries_are_dropped():
+def test_a_stalled_log_upload_never_blocks_logging_and_drops_only_the_oldest_lines():
     sent, stalled, resume = [], threading.Event(), threading.Event()
 
     def send(batch):
@@ -27,7 +27,7 @@ def test_a_stalled_sender_blocks_no_caller_and_only_the_oldest_entries_are_dropp
     assert sent == ["first", *range(5, CAPACITY + 5)]
 
 
-def test_failures_are_reported_once_and_lose_nothing(monkeypatch):
+def test_failed_log_uploads_are_reported_once_and_retried_without_losing_lines(monkeypatch):
     monkeypatch.setattr(outbox, "PAUSE_SECONDS", 0.001)
     send, errors = Mock(side_effect=[KeyError, KeyError, None]), []
     box = Outbox(Mock(side_effect=[ImportError, send]), errors.append)

@@ -60,7 +60,7 @@ def subjects(output):
     return [entry["subject"] for entry in json.loads(output.out)["events"]]
 
 
-def test_lines_and_events_are_shipped_without_secrets(account, table, show):
+def test_agent_logs_and_events_are_sent_to_cloudwatch_without_secrets(account, table, show):
     account.client("logs").create_log_group(logGroupName="agents")
     journal = Journal("join")
     shipper = Shipper(journal, account.endpoint)
@@ -80,13 +80,13 @@ def test_lines_and_events_are_shipped_without_secrets(account, table, show):
     assert "hunter2" not in first + output.out + output.err
 
 
-def test_a_worker_without_an_agent_log_group_ships_nothing():
+def test_a_worker_without_an_agent_log_group_sends_no_logs_to_cloudwatch():
     journal = Journal("join")
     Shipper(journal, "").start(SimpleNamespace(region=REGION, manages=False, agent_log_group=UNSET), "i-1")
     assert (journal.on_line, journal.on_event) == (None, None)
 
 
-def test_event_history_is_bounded_per_kind_and_filtered_by_since(table, show):
+def test_the_event_history_has_a_size_limit_per_kind_and_can_be_filtered_by_time(table, show):
     assert "pulumi up" in show().out
     table.append([event("old", age=7200), *(event(str(number), "scaling") for number in range(3000))])
 
@@ -110,7 +110,7 @@ def test_concurrent_and_repeated_writes_store_each_event_once(table, show, monke
     assert subjects(show("--json")) == ["mine", "other", "other"]
 
 
-def test_a_corrupt_item_is_skipped_and_then_rewritten(account, table, show):
+def test_a_corrupt_event_history_item_is_skipped_and_then_rewritten(account, table, show):
     item = {"id": {"S": f"{EVENTS_PREFIX}drain"}, "document": {"S": "{"}}
     account.client("dynamodb").put_item(TableName="shop", Item=item)
     table.append([event("a")])
@@ -122,7 +122,7 @@ def test_a_corrupt_item_is_skipped_and_then_rewritten(account, table, show):
     assert subjects(show("--json")) == ["a", "b"]
 
 
-def test_follow_prints_each_event_once_even_if_it_is_stored_late(table, show, capsys, monkeypatch):
+def test_following_events_prints_each_event_once_even_if_it_is_stored_late(table, show, capsys, monkeypatch):
     first = event("first")
     table.append([first])
     pending = [[], [replace(first, id="late", at=first.at - 60)]]

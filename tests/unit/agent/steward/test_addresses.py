@@ -50,14 +50,14 @@ class Swarm:
 
 
 @pytest.mark.parametrize(("seconds", "counts"), [(0.0, 20), (2.0, 1)])
-def test_an_idle_leader_counts_rarely_and_less_often_if_it_is_slow(seconds, counts):
+def test_an_idle_leader_counts_overlay_addresses_rarely_and_less_often_if_slow(seconds, counts):
     swarm = Swarm(seconds=seconds)
     for _ in range(600):
         swarm.without_ingress(after=1)
     assert swarm.counts == counts
 
 
-def test_a_node_that_joins_a_full_ingress_network_is_found_in_its_first_pass():
+def test_a_node_that_joins_a_full_ingress_network_is_detected_at_the_first_poll():
     swarm = Swarm(size=3)
     assert swarm.without_ingress() == ""
     swarm.nodes += "d"
@@ -65,11 +65,11 @@ def test_a_node_that_joins_a_full_ingress_network_is_found_in_its_first_pass():
 
 
 @pytest.mark.parametrize(("size", "gossip", "expected"), [(2, "ac", "b"), (2, "", "c"), (3, "a", "")])
-def test_gossip_decides_which_nodes_lack_ingress_but_not_how_many(size, gossip, expected):
+def test_gossip_shows_which_nodes_lack_an_ingress_address_but_not_how_many_do(size, gossip, expected):
     assert Swarm(size=size, gossip=gossip).without_ingress() == expected
 
 
-def test_a_node_lacks_ingress_until_it_is_on_the_network_even_if_addresses_are_freed():
+def test_a_node_is_reported_as_lacking_an_ingress_address_until_it_gets_one():
     swarm = Swarm(size=2, gossip="ab")
     assert swarm.without_ingress() == "c"
     swarm.nodes = "ac"
@@ -78,7 +78,7 @@ def test_a_node_lacks_ingress_until_it_is_on_the_network_even_if_addresses_are_f
     assert swarm.without_ingress() == ""
 
 
-def test_a_failed_count_skips_only_addresses(monkeypatch):
+def test_a_failed_count_of_overlay_addresses_does_not_affect_other_steward_work(monkeypatch):
     def fail(_):
         raise Unknown("network list: the engine did not respond")
 
@@ -98,7 +98,7 @@ def report_of(network, without_ingress=()):
     return compose(snapshot, decide(snapshot, Memory()), (), FragileServices())
 
 
-def test_a_node_without_ingress_is_reported_as_unschedulable():
+def test_a_node_without_an_ingress_address_is_reported_as_unschedulable():
     ingress = NetworkUse("n", "ingress", "10.0.0.0/29", 5, ingress=True, all_nodes=tuple("abcdef"))
     report = report_of(ingress, ["n-w2"])
     assert report.pools[0].nodes == {"i-w1": True, "i-w2": False}
@@ -120,7 +120,7 @@ def test_a_node_without_ingress_is_reported_as_unschedulable():
         ("", 0, {"api": 1}, "has no subnet"),
     ],
 )
-def test_a_shortage_is_reported_with_the_tasks_that_wait(subnet, size, waiting, text):
+def test_a_shortage_of_overlay_addresses_is_reported_with_the_waiting_tasks(subnet, size, waiting, text):
     network = NetworkUse("n", "back", subnet, size, tasks=(("s", "a"),) * 17, waiting=waiting)
     assert [text in warning.message for warning in report_of(network).warnings] == [True] * bool(text)
 

@@ -27,7 +27,7 @@ CASES = sorted((Path(__file__).parents[1] / "cases").glob("*.json"))
 
 
 @pytest.mark.parametrize("path", CASES, ids=lambda path: path.stem)
-def test_each_poll_of_a_case_file_produces_the_expected_decision(path: Path) -> None:
+def test_the_steward_makes_the_expected_decision_at_each_poll_of_a_scenario_file(path: Path) -> None:
     case = json.loads(path.read_text())
     scene = changed(whole(case.get("layout", [2, 2, 1]), case.get("workers", 2)), case.get("begin", {}))
     transcript = [f"{path.stem}: {case['about']}", "", *describe_change("begin", case.get("begin", {}))]
@@ -82,5 +82,5 @@ def describe_change(title: str, change: Mapping[str, Any]) -> Iterator[str]:
     yield from (f"  {title}: {key} {value}" for key, value in change.items() if key != "hosts")
 
 
-def test_there_are_case_files() -> None:
+def test_at_least_fifty_steward_scenario_files_are_found() -> None:
     assert len(CASES) >= 50

@@ -300,7 +300,7 @@ World.TestCase.settings = settings(max_examples=2 * settings().max_examples, sta
 TestWorld = World.TestCase
 
 
-def test_the_model_does_not_count_an_abandoned_promotion_as_a_manager() -> None:
+def test_the_fault_model_does_not_count_an_abandoned_promotion_as_a_manager() -> None:
     """A promoted node goes down before it joins Raft, is removed, and the next node is promoted."""
     world = World()
     world.begin(layout=(1, 1, 1), formed=False)

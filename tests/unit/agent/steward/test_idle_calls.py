@@ -49,7 +49,7 @@ def test_an_idle_cluster_makes_at_most_12_api_and_40_table_calls_a_minute() -> N
     assert table["put_item"] <= 2 * MINUTES, "while all is well only the report is written, after its proof"
 
 
-def test_spot_requests_are_polled_every_five_seconds_only_with_spot_instances() -> None:
+def test_the_leader_polls_spot_requests_every_five_seconds_only_if_it_has_spot_nodes() -> None:
     operation = "describe_spot_instance_requests"
     assert calls_of_an_idle_hour()[operation] == 0
     assert 11 * MINUTES <= calls_of_an_idle_hour(spot=True)[operation] <= 12 * MINUTES

@@ -83,19 +83,19 @@ def published(node, after=0):
         ("a", 0, 0),
     ],
 )
-def test_margin_and_goal_count_reachable_managers(zones, margin, goal):
+def test_the_quorum_margin_and_survival_goal_metrics_count_reachable_managers(zones, margin, goal):
     values = health_metrics(observed(zones))
     assert (values[Metric.QUORUM_MARGIN], values[Metric.SURVIVAL_GOAL_MET]) == (margin, goal)
 
 
-def test_drained_launching_and_terminating_workers_are_not_unresponsive():
+def test_drained_launching_and_terminating_workers_do_not_count_as_unresponsive():
     states = ["InService", "InService", "Pending:Wait", "Terminating:Wait"]
     group = Group(POOL, 3, tuple(GroupInstance(f"i-{n}", state) for n, state in enumerate(states)))
     workers = [Node("a", "", name="i-0", availability="drain"), Node("b", "", name="i-1", state="down")]
     assert health_metrics(observed(workers=workers, groups=[group]))[Metric.UNRESPONSIVE_WORKERS] == 1
 
 
-def test_unknown_values_are_omitted_and_a_frozen_leader_does_not_count():
+def test_unknown_metrics_are_omitted_and_a_frozen_leader_counts_as_no_leader():
     latest = LeaderPass(replace(observed().snapshot, groups=None), PLAN, None, False)
     assert health_metrics(latest) == {
         "LeaderPresent": 0,
@@ -105,7 +105,7 @@ def test_unknown_values_are_omitted_and_a_frozen_leader_does_not_count():
     }
 
 
-def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
+def test_cloudwatch_and_prometheus_get_the_same_metric_values(node, monkeypatch):
     monkeypatch.setattr(probes, "fetch_pages", lambda *_: [FetchedPage(b"100"), FetchedPage(b"<html>")])
     node.aws.launch_failure.return_value = "no capacity"
     node.monitor.leads(observed(groups=[Group(POOL, 1), Group("empty", 0)]))
@@ -127,7 +127,7 @@ def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
         ({}, (None, None)),
     ],
 )
-def test_memory_and_worker_disks_are_the_highest_of_the_nodes_that_respond(
+def test_memory_and_disk_metrics_are_the_highest_values_of_the_nodes_that_respond(
     node, monkeypatch, pages, expected
 ):
     def fetch(addresses, *_limits):
@@ -143,7 +143,7 @@ def test_memory_and_worker_disks_are_the_highest_of_the_nodes_that_respond(
     assert (values.get("ManagerMemoryPercent"), values.get("WorkerDiskPercent")) == expected
 
 
-def test_an_aws_outage_keeps_the_backup_age_and_the_prometheus_metrics(node):
+def test_backup_age_and_prometheus_metrics_stay_available_during_an_aws_outage(node):
     status = BackupStatus("id", time.time() - 5000, failure="denied")
     node.aws.get_items.return_value = {BACKUP_STATUS_ITEM: {"document": {"S": status.to_json()}}}
     node.monitor.leads(observed(groups=[Group(POOL, 1)]))
@@ -155,13 +155,13 @@ def test_an_aws_outage_keeps_the_backup_age_and_the_prometheus_metrics(node):
     assert "leader_present" in node.file.read() and "failed_launches" not in node.file.read()
 
 
-def test_a_new_leader_that_cannot_read_the_backup_status_publishes_no_age(node):
+def test_a_new_leader_that_cannot_read_the_backup_status_publishes_no_backup_age(node):
     node.aws.get_items.side_effect = Unknown("denied")
     node.monitor.leads(observed())
     assert not {"BackupAgeSeconds", "BackupFailing"} & published(node).keys()
 
 
-def test_a_probe_that_crashes_does_not_leave_its_previous_values(node, monkeypatch):
+def test_a_metric_whose_collection_crashes_does_not_keep_its_previous_value(node, monkeypatch):
     node.monitor.leads(observed())
     assert "ManagerDiskPercent" in published(node)
     monkeypatch.setattr(probes, "disk_percent", Mock(side_effect=OSError))
@@ -169,21 +169,21 @@ def test_a_probe_that_crashes_does_not_leave_its_previous_values(node, monkeypat
     assert "ManagerDiskPercent" not in published(node, after=1)
 
 
-def test_the_values_of_an_old_pass_are_not_published(node):
+def test_metrics_from_an_outdated_steward_poll_are_not_published(node):
     node.monitor.leads(observed())
     assert published(node, after=monitor_module.CURRENT_SECONDS + 1) == {"LeaderPresent": 1}
     assert "quorum_margin" not in node.file.read()
 
 
 @pytest.mark.parametrize(("leads", "after"), [(False, 0), (True, monitor_module.STALE_SECONDS)])
-def test_a_deposed_or_stalled_leader_stops_publishing(node, leads, after):
+def test_a_deposed_or_stalled_leader_stops_publishing_metrics(node, leads, after):
     node.monitor.leads(observed())
     assert published(node)
     node.leads = leads
     assert not published(node, after) and not node.file.read()
 
 
-def test_a_follower_reports_no_leader_but_not_an_election_or_a_pending_promotion(node):
+def test_a_follower_publishes_the_no_leader_metric_but_not_during_a_brief_election(node):
     node.monitor.follows(has_leader=False)
     assert not published(node, after=10)
     assert published(node, after=10) == {"LeaderPresent": 0}
@@ -194,7 +194,7 @@ def test_a_follower_reports_no_leader_but_not_an_election_or_a_pending_promotion
     assert not published(node, after=60)
 
 
-def test_nothing_is_published_unless_monitoring_is_enabled(node):
+def test_no_metric_is_published_unless_monitoring_is_enabled(node):
     latest = observed(monitoring=False)
     node.monitor.leads(latest)
     assert not published(node) and not node.aws.mock_calls
@@ -203,7 +203,7 @@ def test_nothing_is_published_unless_monitoring_is_enabled(node):
     assert not published(node, after=60) and not node.file.read()
 
 
-def test_the_steward_does_not_wait_for_a_hanging_publication(node):
+def test_the_steward_does_not_wait_for_a_hanging_metrics_upload(node):
     entered, release = Event(), Event()
     node.aws.put_metrics.side_effect = lambda *_: (entered.set(), release.wait(30))
     node.monitor.leads(observed())
@@ -217,7 +217,7 @@ def test_the_steward_does_not_wait_for_a_hanging_publication(node):
     thread.join()
 
 
-def test_damaged_and_stale_series_are_not_served(tmp_path):
+def test_corrupt_and_stale_metrics_are_not_served_to_prometheus(tmp_path):
     path = tmp_path / "metrics.prom"
     path.write_bytes(b"\xff\0\nquorate_leader_present{\nquorate_quorum_margin 1\r\nquorate_quorum_margin 2")
     assert MetricsFile(tmp_path).read().splitlines()[2:] == ["quorate_quorum_margin{} 2.0"]

@@ -134,7 +134,9 @@ def cluster() -> HealthyCluster:
     return HealthyCluster()
 
 
-def test_a_healthy_cluster_needs_one_ec2_call_instead_of_one_per_zone(cluster: HealthyCluster) -> None:
+def test_polling_a_healthy_cluster_needs_one_ec2_call_instead_of_one_per_zone(
+    cluster: HealthyCluster,
+) -> None:
     once = cluster.look()
     assert cluster.aws.count_ec2_calls() == 1
     assert once == cluster.poll_by_zone()
@@ -145,7 +147,7 @@ def test_a_healthy_cluster_needs_one_ec2_call_instead_of_one_per_zone(cluster: H
 
 
 @pytest.mark.parametrize("zone", ZONES)
-def test_an_unresponsive_zone_is_unknown_while_the_same_poll_sees_the_others(
+def test_the_steward_treats_an_unresponsive_zone_as_unknown_and_reads_the_others(
     cluster: HealthyCluster, zone: str
 ) -> None:
     before = cluster.look()
@@ -167,7 +169,9 @@ def test_an_unresponsive_zone_is_unknown_while_the_same_poll_sees_the_others(
     assert cluster.aws.count_ec2_calls() == 1
 
 
-def test_a_poll_marks_a_request_as_seen_even_if_auto_scaling_fails(cluster: HealthyCluster) -> None:
+def test_the_steward_marks_a_request_as_seen_even_if_the_auto_scaling_call_fails(
+    cluster: HealthyCluster,
+) -> None:
     """The leader polls at once for an unseen request, so it would otherwise poll in a busy loop."""
     cluster.look()
     request = Request("r1", "drain", nodes=("i-02",)).to_json()
@@ -207,7 +211,7 @@ KNOWN_FROM_EC2_RESPONSE = (be_terminated, vanish)
 
 
 @pytest.mark.parametrize("change", [*KNOWN_BEFORE_EC2_CALL, *KNOWN_FROM_EC2_RESPONSE])
-def test_any_unhealthy_node_or_instance_makes_the_poll_query_each_zone(
+def test_any_unhealthy_node_or_instance_makes_the_steward_query_ec2_zone_by_zone(
     cluster: HealthyCluster, change: Callable[[HealthyCluster], None]
 ) -> None:
     change(cluster)
@@ -218,7 +222,7 @@ def test_any_unhealthy_node_or_instance_makes_the_poll_query_each_zone(
     assert set(snapshot.zones) == set(ZONES)
 
 
-def test_each_poll_reads_all_table_items_in_one_consistent_read(cluster: HealthyCluster) -> None:
+def test_each_steward_poll_reads_all_table_items_in_one_consistent_read(cluster: HealthyCluster) -> None:
     snapshot = cluster.look()
     assert (
         snapshot.claim == Claim("READY", cluster_id="c")
@@ -243,7 +247,9 @@ def test_each_poll_reads_all_table_items_in_one_consistent_read(cluster: Healthy
     assert snapshot.claim is None and snapshot.claim_known and snapshot.dissolve == "c"
 
 
-def test_an_unreadable_table_item_does_not_affect_the_others(cluster: HealthyCluster) -> None:
+def test_an_unreadable_table_item_does_not_stop_the_steward_reading_the_others(
+    cluster: HealthyCluster,
+) -> None:
     cluster.world.cloud.table["claim"] = {"id": {"S": "claim"}, "state": {"S": "ready"}}
     snapshot = cluster.look()
     assert snapshot.plan is not None and snapshot.groups is not None
@@ -270,7 +276,7 @@ def test_a_missing_table_or_plan_is_reported_with_the_command_that_recreates_it(
     ]
 
 
-def test_a_node_that_joins_during_a_poll_is_seen_in_that_poll(cluster: HealthyCluster) -> None:
+def test_a_node_that_joins_during_a_steward_poll_is_seen_in_that_poll(cluster: HealthyCluster) -> None:
     """Its instance may already be in service, and would otherwise be reported as having no node."""
     late = cluster.nodes.pop("i-07")
     reads = iter([tuple(cluster.nodes.values()), (*cluster.nodes.values(), late)])
@@ -298,7 +304,7 @@ def test_instance_lookups_by_address_are_limited_to_the_cluster_vpc(cluster: Hea
     assert filters[1] == {"Name": "vpc-id", "Values": ["vpc-1"]}
 
 
-def test_a_leader_outside_every_group_is_distinguished_from_an_empty_response(
+def test_the_steward_tells_a_leader_without_a_group_from_an_empty_aws_response(
     cluster: HealthyCluster,
 ) -> None:
     cluster.world.cloud.instances[ME].lifecycle = None
@@ -311,7 +317,7 @@ def test_a_leader_outside_every_group_is_distinguished_from_an_empty_response(
     assert cluster.look().groups is None and not cluster.observer.unlisted
 
 
-def test_spot_requests_are_read_only_for_running_instances_in_responsive_zones(
+def test_the_steward_queries_spot_requests_only_of_running_nodes_in_responsive_zones(
     cluster: HealthyCluster,
 ) -> None:
     """The two spot workers are in different zones."""
@@ -334,7 +340,7 @@ def test_spot_requests_are_read_only_for_running_instances_in_responsive_zones(
     assert arguments["Filters"] == [{"Name": "instance-id", "Values": [second]}]
 
 
-def test_tasks_of_an_interrupted_instance_are_read_even_if_ec2_fails(
+def test_the_steward_reads_an_interrupted_spot_nodes_tasks_even_if_ec2_fails(
     cluster: HealthyCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Otherwise the node would look empty, and be drained with all its tasks still running."""
@@ -356,7 +362,7 @@ def test_tasks_of_an_interrupted_instance_are_read_even_if_ec2_fails(
     assert queried == [[f"n-{worker}"]] * 2
 
 
-def test_a_failed_spot_request_read_is_reported_and_the_poll_continues(
+def test_a_failed_spot_request_query_is_reported_and_the_steward_poll_continues(
     cluster: HealthyCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> None:
@@ -370,7 +376,7 @@ def test_a_failed_spot_request_read_is_reported_and_the_poll_continues(
     assert [trouble.split(":")[0] for trouble in cluster.observer.troubles] == ["spot requests"]
 
 
-def test_aws_responses_are_reused_only_while_tasks_move_and_nodes_do_not_change(cluster):
+def test_the_steward_caches_aws_responses_only_while_tasks_move_and_nodes_are_stable(cluster):
     def reuse(polls=2):
         for _ in range(polls):
             cluster.look()

@@ -15,13 +15,13 @@ def node(
     )  # fmt: skip
 
 
-def test_an_unreachable_member_that_is_still_ready_is_not_a_pending_change() -> None:
+def test_an_unreachable_manager_that_is_ready_is_not_a_pending_membership_change() -> None:
     pending = PendingChanges()
     assert not pending.update([node("n1"), node("n2")])
     assert not pending.update([node("n1"), node("n2", reachability="unreachable")])
 
 
-def test_a_promotion_is_pending_only_until_the_node_is_first_reachable() -> None:
+def test_a_promotion_is_pending_only_until_the_new_manager_is_first_reachable() -> None:
     pending = PendingChanges()
     assert pending.update([node("n1"), node("n2", reachability=None)])
     assert pending.update([node("n1"), node("n2", reachability="unreachable")])
@@ -29,7 +29,7 @@ def test_a_promotion_is_pending_only_until_the_node_is_first_reachable() -> None
     assert not pending.update([node("n1"), node("n2", reachability="unreachable")])
 
 
-def test_an_expected_promotion_is_pending_even_if_no_poll_saw_it_start() -> None:
+def test_a_promotion_that_the_steward_requested_is_pending_before_any_poll_shows_it() -> None:
     pending = PendingChanges()
     pending.expect(["n2"])
     assert pending.update([node("n1"), node("n2", reachability="unreachable")])

@@ -26,7 +26,7 @@ def closed_after(monkeypatch, samples):
     return closed
 
 
-def test_a_stalled_connection_is_closed_before_swarmkit_would_block_on_it(monkeypatch):
+def test_the_watchdog_closes_a_stalled_connection_before_swarmkit_would_block_on_it(monkeypatch):
     first, *_ = closed_after(monkeypatch, [(queued, 500) for queued in range(100, 110)])
 
     assert first > SWARMKIT_SEND_TIMEOUT_SECONDS
@@ -42,11 +42,11 @@ def test_a_stalled_connection_is_closed_before_swarmkit_would_block_on_it(monkey
         pytest.param([(100, 500), (100, 500), None] * 5, id="new connections from the same port"),
     ],
 )
-def test_a_working_connection_stays_open(monkeypatch, samples):
+def test_the_watchdog_leaves_a_working_raft_connection_open(monkeypatch, samples):
     assert closed_after(monkeypatch, samples) == []
 
 
-def test_a_connection_that_cannot_be_closed_is_reported_and_blocks_no_other(monkeypatch):
+def test_the_watchdog_reports_a_connection_that_it_cannot_close_and_closes_the_rest(monkeypatch):
     stalled = [Connection("10.0.0.1:40000", f"10.0.0.{host}:2377", 100, 1) for host in (2, 3)]
     close, journal = Mock(side_effect=[Failed("not permitted"), None]), Mock()
     monkeypatch.setattr(connections, "list_connections", stalled.copy)
@@ -95,7 +95,7 @@ def test_the_kernel_resets_only_the_stalled_connection_to_the_manager_port(manag
 
 
 @pytest.mark.slow  # needs `ss`
-def test_the_kernel_reports_the_acknowledged_bytes(manager_port):
+def test_the_watchdog_reads_a_connections_acknowledged_bytes_from_the_kernel(manager_port):
     with socket.create_connection(manager_port) as client:
         fill(client)
 
@@ -111,7 +111,7 @@ def test_a_missing_ss_command_gives_a_clear_error(monkeypatch, tmp_path):
         connections.list_connections()
 
 
-def test_only_the_manager_port_is_listed_and_a_refused_close_is_an_error(monkeypatch):
+def test_the_watchdog_lists_only_manager_port_connections_and_reports_a_failed_close(monkeypatch):
     row = "ESTAB 0 65663 10.0.0.1%eth0:40000 10.0.0.2:2377 cubic rto:204 bytes_acked:512 segs_out:9\n"
     run = Mock(return_value=Mock(stdout=row))
     monkeypatch.setattr(connections.subprocess, "run", run)

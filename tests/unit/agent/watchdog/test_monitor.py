@@ -101,7 +101,7 @@ def manager(tmp_path, monkeypatch):
         pytest.param(f"{FROZEN}\n{DIALER}", id="while a peer is being dialled"),
     ],
 )
-def test_a_blocked_raft_loop_is_restarted(manager, dump):
+def test_the_watchdog_restarts_an_engine_whose_raft_loop_is_blocked(manager, dump):
     manager.dump.return_value = dump
 
     manager.run(120)
@@ -127,7 +127,7 @@ def test_a_blocked_raft_loop_is_restarted(manager, dump):
         pytest.param("goroutine 1 [select]:\n\t\n\n<html>", id="malformed"),
     ],
 )
-def test_an_engine_that_is_not_frozen_is_left_alone(manager, dump):
+def test_the_watchdog_does_not_touch_an_engine_that_is_not_frozen(manager, dump):
     manager.dump.return_value = dump
 
     manager.run(300)
@@ -136,7 +136,7 @@ def test_an_engine_that_is_not_frozen_is_left_alone(manager, dump):
     assert (manager.steps, manager.events) == ([], [])
 
 
-def test_a_frozen_engine_is_dumped_then_disconnected_then_restarted(manager):
+def test_the_watchdog_dumps_a_frozen_engine_closes_its_connections_then_restarts_it(manager):
     manager.run(120)
 
     assert manager.steps == [(90, "close"), (110, "restart")]
@@ -148,7 +148,7 @@ def test_a_frozen_engine_is_dumped_then_disconnected_then_restarted(manager):
     assert str(manager.dumps()[0]) in manager.events[0].message
 
 
-def test_an_engine_that_the_disconnection_releases_is_not_restarted(manager):
+def test_the_watchdog_does_not_restart_an_engine_that_closing_connections_unfreezes(manager):
     manager.dump.side_effect = lambda _: CUT_OFF if manager.steps else FROZEN
 
     manager.run(600)
@@ -156,13 +156,13 @@ def test_an_engine_that_the_disconnection_releases_is_not_restarted(manager):
     assert [step for _, step in manager.steps] == ["close"]
 
 
-def test_an_engine_whose_log_changes_with_each_report_is_never_dumped(manager):
+def test_the_watchdog_takes_no_goroutine_dump_while_the_raft_log_keeps_changing(manager):
     manager.run(600, lambda: manager.now % REPORT_SECONDS or manager.write_log())
 
     manager.dump.assert_not_called()
 
 
-def test_a_node_without_a_raft_log_is_never_dumped(manager):
+def test_the_watchdog_takes_no_goroutine_dump_on_a_node_without_a_raft_log(manager):
     manager.log.unlink()
 
     manager.run(300)
@@ -187,7 +187,7 @@ def test_one_different_goroutine_dump_resets_freeze_detection(manager, other):
     assert manager.steps == []
 
 
-def test_disk_activity_in_some_dumps_only_delays_the_disconnect_and_restart(manager):
+def test_disk_activity_in_some_goroutine_dumps_only_delays_the_watchdogs_restart(manager):
     manager.dump.side_effect = cycle([FROZEN, FROZEN + SNAPSHOT_WRITER])
 
     manager.run(200)
@@ -195,7 +195,7 @@ def test_disk_activity_in_some_dumps_only_delays_the_disconnect_and_restart(mana
     assert manager.steps == [(110, "close"), (150, "restart")]
 
 
-def test_dumps_of_an_old_engine_process_never_cause_a_restart_of_its_successor(manager):
+def test_goroutine_dumps_of_an_old_engine_process_never_get_the_new_one_restarted(manager):
     manager.run(105)
     manager.start_engine()
 
@@ -204,7 +204,7 @@ def test_dumps_of_an_old_engine_process_never_cause_a_restart_of_its_successor(m
     assert manager.times("restart") == []
 
 
-def test_restarts_back_off_to_one_an_hour_even_if_the_watchdog_restarts(manager):
+def test_engine_restarts_back_off_to_one_an_hour_even_if_the_watchdog_restarts(manager):
     manager.run(120)
     manager.start_watchdog()
 
@@ -215,7 +215,7 @@ def test_restarts_back_off_to_one_an_hour_even_if_the_watchdog_restarts(manager)
     assert delays == [300, 600, 1200, 2400, HOUR]
 
 
-def test_only_the_newest_dumps_are_kept(manager):
+def test_the_watchdog_keeps_only_the_newest_goroutine_dumps(manager):
     (manager.environment.state / "watchdog").mkdir()
     for day in range(1, 9):
         (manager.environment.state / f"watchdog/goroutines-2020010{day}T000000Z.txt").touch()
@@ -227,7 +227,7 @@ def test_only_the_newest_dumps_are_kept(manager):
     ]
 
 
-def test_a_full_disk_and_a_failed_disconnection_do_not_prevent_the_restart(manager, monkeypatch):
+def test_the_watchdog_restarts_the_engine_despite_a_full_disk_or_a_failed_disconnect(manager, monkeypatch):
     monkeypatch.setattr(EngineMonitor, "_save", Mock(side_effect=OSError("No space left on device")))
     monkeypatch.setattr(monitor, "close_connection", Mock(side_effect=Failed("not permitted")))
 

@@ -61,7 +61,7 @@ def schedulable_on_new_node(cluster: PlayedPools) -> list[str]:
     headrooms=st.fixed_dictionaries({"headroom": st.booleans(), "zone_headroom": st.booleans()}),
     seed=st.integers(0, 99),
 )
-def test_pools_fit_any_load_and_stabilize_without_stopping_a_task(
+def test_autoscaled_pools_fit_any_load_and_stabilize_without_stopping_a_task(
     services: list[dict[str, Any]],
     loads: list[tuple[list[int], int]],
     most: int,
@@ -145,7 +145,7 @@ def thousand_nodes(seed: int) -> PlayedPools:
 
 @pytest.mark.part("autoscaling")
 @pytest.mark.parametrize("seed", [1, 2])
-def test_a_thousand_nodes_scale_out_until_every_schedulable_task_runs(seed: int) -> None:
+def test_autoscaling_grows_to_a_thousand_nodes_until_every_schedulable_task_runs(seed: int) -> None:
     cluster, draw = thousand_nodes(seed), random.Random(seed)
     assert sum(len(node.tasks) for node in cluster.workers()) == 20_000
     for name in draw.sample(sorted(cluster.swarm.apps), 60):

@@ -35,7 +35,7 @@ def test_scale_in_keeps_a_node_whose_volume_has_outlived_its_tasks(sampler, remo
     assert [node.id for node in cluster.workers()] == ["i-0005"]
 
 
-def test_a_volume_created_during_the_drain_cancels_it():
+def test_a_volume_created_during_a_scale_in_drain_cancels_the_scale_in():
     cluster = idle(2, least=1)
     cluster.swarm.deploy("web", 2)
     cluster.until(lambda: cluster.workers("pause"))
@@ -46,7 +46,7 @@ def test_a_volume_created_during_the_drain_cancels_it():
 
 
 @pytest.mark.parametrize("trouble", ["connection refused", "timed out", "HTTP status 503"])
-def test_a_node_whose_sampler_fails_is_not_treated_as_empty(trouble):
+def test_scale_in_does_not_assume_that_a_node_with_a_failed_sampler_has_no_volumes(trouble):
     cluster = idle()
     cluster.run(10)
     node = cluster.workers()[0]
@@ -62,13 +62,13 @@ def test_a_node_whose_sampler_fails_is_not_treated_as_empty(trouble):
     ids=["label", "pool"],
 )
 @pytest.mark.parametrize("replicas", [None, 4])
-def test_disposable_volumes_do_not_keep_nodes(labels, patterns, replicas):
+def test_volumes_marked_as_disposable_do_not_prevent_scale_in(labels, patterns, replicas):
     cluster = idle(least=1, disposable=patterns)
     cluster.swarm.deploy("cache", replicas, mounts=VOLUME, labels=labels)
     cluster.until(lambda: cluster.sizes() == {"web": 1}, 200)
 
 
-def test_a_read_only_bind_mount_does_not_keep_nodes():
+def test_a_read_only_bind_mount_does_not_prevent_scale_in():
     cluster = idle()
     cluster.swarm.deploy("web", 4, mounts=({"Type": "bind", "Source": "/etc/localtime", "ReadOnly": True},))
     cluster.until(lambda: cluster.sizes() == {"web": 1}, 200)
@@ -81,7 +81,7 @@ def test_a_read_only_bind_mount_does_not_keep_nodes():
     ids=["label", "pool"],
 )
 @pytest.mark.slow
-def test_nodes_with_replicated_data_are_removed_one_at_a_time_down_to_two(labels, patterns):
+def test_scale_in_removes_nodes_with_replicated_data_one_at_a_time_and_keeps_two(labels, patterns):
     cluster = idle(20, replicated=patterns)  # enough nodes for two drains at once
     cluster.swarm.deploy("db", None, mounts=VOLUME, labels=labels)
     cluster.run(5)

@@ -60,7 +60,7 @@ def test_the_replica_count_reverses_direction_no_more_often_than_the_load(
         )
 
 
-def test_a_load_that_oscillates_faster_than_the_window_causes_no_scale_in(
+def test_a_load_that_oscillates_faster_than_the_scale_in_window_causes_no_scale_in(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     counts = follow(monkeypatch, "fast sawtooth")
@@ -68,7 +68,7 @@ def test_a_load_that_oscillates_faster_than_the_window_causes_no_scale_in(
 
 
 @pytest.mark.parametrize("second", range(15))
-def test_a_service_scales_out_within_two_samples_of_a_load_step(
+def test_a_service_scales_out_within_two_samples_of_a_load_increase(
     monkeypatch: pytest.MonkeyPatch, second: int
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, service(replicas=4))
@@ -83,7 +83,7 @@ def test_a_service_scales_out_within_two_samples_of_a_load_step(
     targets=st.dictionaries(st.sampled_from(["cpu", "memory", "metric"]), st.integers(10, 150), min_size=1),
     window=st.integers(30, 900),
 )
-def test_a_replay_respects_min_and_max_and_reverses_at_most_twice_per_load_change(
+def test_replayed_scaling_stays_within_limits_and_reverses_at_most_twice_per_change(
     shape: str, minimum: int, more: int, targets: dict[str, int], window: int
 ) -> None:
     load, changes = SHAPES[shape]

@@ -30,7 +30,9 @@ def reduce(swarm):
 
 @pytest.mark.parametrize("election", [False, True], ids=["same-leader", "new-leader"])
 @pytest.mark.parametrize("labels", [FIXED, {"cpu": ""}, {}], ids=["fixed", "limits", "autoscaled"])
-def test_the_steward_restores_the_count_after_the_client_disappears(monkeypatch, labels, election):
+def test_the_steward_restores_the_replica_count_after_a_deploy_client_disappears(
+    monkeypatch, labels, election
+):
     swarm = crowded(monkeypatch, **labels)
     original = swarm.services["web"].spec
     reduce(swarm)
@@ -45,7 +47,7 @@ def test_the_steward_restores_the_count_after_the_client_disappears(monkeypatch,
 
 
 @pytest.mark.parametrize("labelled", [True, False], ids=["current-cli", "older-cli"])
-def test_a_new_leader_keeps_the_count_that_a_redeploy_restores(monkeypatch, labelled):
+def test_a_new_leader_keeps_the_replica_count_that_a_redeploy_restores(monkeypatch, labelled):
     swarm = crowded(monkeypatch)
     original = swarm.services["web"].spec
     reduce(swarm) if labelled else swarm.change(replicas=4)
@@ -55,14 +57,14 @@ def test_a_new_leader_keeps_the_count_that_a_redeploy_restores(monkeypatch, labe
     assert swarm.run(120) == 10, swarm.said
 
 
-def test_a_count_that_a_user_sets_after_an_interrupted_redeploy_is_kept(monkeypatch):
+def test_a_replica_count_that_a_user_sets_after_an_interrupted_redeploy_is_kept(monkeypatch):
     swarm = crowded(monkeypatch, **FIXED)
     reduce(swarm)
     swarm.change(replicas=6)
     assert swarm.run(SOON) == 6 and not swarm.services["web"].labels
 
 
-def test_a_paused_update_is_not_resumed_and_the_missing_tasks_are_reported(monkeypatch):
+def test_the_autoscaler_does_not_resume_a_paused_update_and_reports_missing_tasks(monkeypatch):
     swarm = crowded(monkeypatch, **FIXED)
     reduce(swarm)
     swarm.change(update="paused")
@@ -73,7 +75,7 @@ def test_a_paused_update_is_not_resumed_and_the_missing_tasks_are_reported(monke
     assert swarm.run(SOON) == 10
 
 
-def test_the_count_is_restored_once_the_engine_commits_again(monkeypatch):
+def test_a_reduced_replica_count_is_restored_once_the_engine_accepts_writes_again(monkeypatch):
     swarm = crowded(monkeypatch, **FIXED)
     reduce(swarm)
     swarm.cut = True
@@ -83,7 +85,7 @@ def test_the_count_is_restored_once_the_engine_commits_again(monkeypatch):
 
 
 @pytest.mark.parametrize("value", ["", "10/", "10/-1", "10/1e9", "10/" + "9" * 5000])
-def test_an_invalid_label_is_removed_without_changing_the_count(monkeypatch, value):
+def test_an_invalid_saved_replica_count_label_is_removed_without_scaling_the_service(monkeypatch, value):
     swarm = crowded(monkeypatch, **FIXED)
     swarm.room = 10
     swarm.run(10)
@@ -91,7 +93,7 @@ def test_an_invalid_label_is_removed_without_changing_the_count(monkeypatch, val
     assert swarm.run(SOON) == 10 and not swarm.services["web"].labels
 
 
-def test_another_client_cannot_raise_a_count_that_the_scaler_just_chose(monkeypatch):
+def test_the_autoscaler_undoes_another_clients_increase_of_its_new_replica_count(monkeypatch):
     swarm = PlayedSwarm(monkeypatch, service(replicas=1, min="2"))
     assert swarm.run(2) == 2
     swarm.change(replicas=3)

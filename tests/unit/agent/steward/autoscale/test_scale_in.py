@@ -72,7 +72,8 @@ def test_scale_in_removes_nodes_in_an_order_that_always_tolerates_a_zone_loss() 
     assert cluster.sizes() == {"web": 6} and not marked(cluster) and cluster.swarm.stopped == 0
 
 
-def test_osparc_5827_a_node_is_drained_and_removed_before_its_instance_terminates() -> None:
+def test_scale_in_drains_and_removes_a_node_before_its_instance_terminates() -> None:
+    """Guards against the failure in oSPARC issue 5827."""
     cluster = half_empty()
     cluster.swarm.deploy("logs", None)  # even an idle node holds overlay network addresses
     states: dict[str, list[str]] = {node.id: [] for node in cluster.workers()}
@@ -113,9 +114,10 @@ def protect_all(cluster: PlayedPools) -> None:
     ],
     ids=["min", "suspended", "protected", "held"],
 )
-def test_nomad_911_a_node_is_not_drained_if_its_group_cannot_terminate_it(
+def test_scale_in_does_not_drain_a_node_that_auto_scaling_cannot_terminate(
     forbid: Callable[[PlayedPools], None], expected: str
 ) -> None:
+    """Guards against the failure in Nomad Autoscaler issue 911."""
     cluster = half_empty(Fleet(desired=6, unneeded=30))
     forbid(cluster)
     cluster.run(90, lambda: is_unchanged(cluster) or pytest.fail("a drain has begun"))
@@ -126,7 +128,8 @@ def test_nomad_911_a_node_is_not_drained_if_its_group_cannot_terminate_it(
     late.until(lambda: is_unchanged(late), 30)
 
 
-def test_nomad_672_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
+def test_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
+    """Guards against the failure in Nomad Autoscaler issue 672."""
     cluster = PlayedPools(Fleet("batch", 1, autoscale=False), Fleet(desired=6, unneeded=10))
     held = {"quorate.drain": "hold"}
     cluster.swarm.deploy("job", 1, constraint="node.labels.quorate.pool==batch", labels=held)
@@ -140,7 +143,8 @@ def test_nomad_672_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None
     assert cluster.swarm.nodes[terminating.id].availability == "pause", "it was draining all the time"
 
 
-def test_nomad_272_scale_in_and_scale_out_do_not_delay_each_other() -> None:
+def test_scale_in_and_scale_out_do_not_delay_each_other() -> None:
+    """Guards against the failure in Nomad Autoscaler issue 272."""
     cluster = PlayedPools(Fleet("gpu", 0, labels={"gpu": "yes"}, price=3), Fleet(desired=6))
     cluster.swarm.deploy("shop", 4, cpus=1, constraint="node.labels.gpu!=yes")
     cluster.run(630)
@@ -213,7 +217,7 @@ def test_a_roll_halts_scale_in_only_in_its_own_pool() -> None:
     )
 
 
-def test_failed_drains_back_off_and_scale_in_resumes_once_they_can_succeed() -> None:
+def test_failed_scale_in_drains_back_off_and_resume_once_they_can_succeed() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.swarm.apps["shop"].refused = True
     cluster.run(1900)
@@ -279,7 +283,7 @@ def test_scale_in_is_cancelled_without_downtime_if_moved_tasks_do_not_start() ->
     assert cluster.swarm.stopped == 0 and ": timed out after 120 s" in cluster.said()
 
 
-def test_the_costliest_pool_scales_in_first_and_a_fixed_pool_never_does() -> None:
+def test_the_most_expensive_pool_scales_in_first_and_a_fixed_pool_never_does() -> None:
     one_zone = Fleet(zones=("a",))
     fleets = (
         replace(one_zone, name="dear", price=0.3),

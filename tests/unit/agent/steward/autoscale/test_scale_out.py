@@ -47,7 +47,7 @@ def test_pending_tasks_get_exactly_the_missing_nodes_within_five_to_ten_seconds(
     assert resizes(cluster) == [("web", nodes)] and not cluster.swarm.pending()
 
 
-def test_a_scale_out_is_explained_in_one_line_with_its_numbers() -> None:
+def test_a_scale_out_is_logged_in_one_line_with_the_figures_behind_it() -> None:
     cluster = warmed_up()
     cluster.swarm.deploy("shop", 9, cpus=1)
     cluster.until(lambda: cluster.calls)
@@ -155,7 +155,8 @@ def test_a_pool_at_its_max_is_reported_and_the_next_pool_takes_the_rest() -> Non
     assert both.sizes()["big"] == 1 and not both.swarm.pending()
 
 
-def test_nomad_610_scale_out_is_not_repeated_while_nodes_boot_or_aws_is_stale() -> None:
+def test_scale_out_is_not_repeated_while_nodes_boot_or_aws_responses_are_stale() -> None:
+    """Guards against the failure in Nomad Autoscaler issue 610."""
     cluster = warmed_up()
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.stale_groups = cluster.groups()
@@ -168,7 +169,7 @@ def test_nomad_610_scale_out_is_not_repeated_while_nodes_boot_or_aws_is_stale() 
     assert resizes(cluster) == [("web", 4), ("web", 5)]
 
 
-def test_a_new_leader_waits_a_minute_and_counts_instances_already_launching() -> None:
+def test_a_new_leader_delays_scale_out_a_minute_and_counts_launching_instances() -> None:
     cluster = warmed_up()
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.until(lambda: cluster.calls)
@@ -180,7 +181,7 @@ def test_a_new_leader_waits_a_minute_and_counts_instances_already_launching() ->
     assert resizes(cluster) == [("web", 4), ("web", 5)]
 
 
-def test_a_leader_without_quorum_or_aws_reports_why_it_cannot_scale_out() -> None:
+def test_a_leader_without_quorum_or_aws_access_reports_why_it_cannot_scale_out() -> None:
     cluster = warmed_up()
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.cut_off = True
@@ -233,7 +234,8 @@ def test_scale_out_skips_a_pool_whose_launches_are_suspended() -> None:
     assert resizes(cluster) == [("big", 1)]
 
 
-def test_osparc_6141_a_node_that_never_gets_its_labels_is_replaced() -> None:
+def test_a_new_node_that_never_gets_its_labels_is_replaced() -> None:
+    """Guards against the failure in oSPARC issue 6141."""
     cluster = warmed_up(Fleet(fault="no label"))
     cluster.swarm.deploy("shop", 6, cpus=1)
     cluster.run(BOOT_SECONDS + 20)
@@ -287,7 +289,7 @@ def test_a_deploy_that_lowers_reservations_during_a_scale_out_still_converges() 
     assert cluster.sizes()["web"] <= 4
 
 
-def test_fixed_pools_and_pools_held_by_an_operator_do_not_scale_out() -> None:
+def test_fixed_pools_and_pools_whose_autoscaling_is_paused_do_not_scale_out() -> None:
     cluster = warmed_up(Fleet("fixed", price=0.01, autoscale=False), Fleet())
     cluster.holds["web"] = PoolHold("arn:ana", EPOCH + cluster.now + 300)
     cluster.swarm.deploy("shop", 10, cpus=1)

@@ -30,7 +30,7 @@ def with_spec(service: SwarmService, **keys: Any) -> SwarmService:
     return replace(service, spec={**service.spec, **keys})
 
 
-def test_a_scaling_decision_is_logged_in_one_line_with_its_numbers(swarm: PlayedSwarm) -> None:
+def test_a_scaling_decision_is_logged_in_one_line_with_the_figures_behind_it(swarm: PlayedSwarm) -> None:
     swarm.run(6)  # to the end of a sample
     assert swarm.run(20, demand=5.4) == 9
     assert swarm.said == ["scale service web: 6 -> 9 replicas: cpu is 90% (target 60%) on 6 tasks: needs 9"]
@@ -48,7 +48,7 @@ def test_without_scale_labels_services_are_listed_once_a_minute_and_not_sampled(
     assert (swarm.calls, swarm.scaler.reported, swarm.scaler.notes) == (["services"] * 10, (), ())
 
 
-def test_a_service_without_scale_labels_keeps_its_count_and_is_no_longer_reported(swarm: PlayedSwarm) -> None:
+def test_a_service_whose_scale_labels_are_removed_keeps_its_replica_count(swarm: PlayedSwarm) -> None:
     swarm.change(service(min="", max="", cpu="").spec, replicas=3)
     assert swarm.run(60, demand=9) == 3
     assert (swarm.scaler.reported, swarm.scaler.notes) == ((), ())
@@ -112,7 +112,7 @@ def test_scaling_waits_for_an_update_that_has_no_update_status_yet(
         (replacing_spec, "renew registry credentials"),
     ],
 )
-def test_a_service_is_not_scaled_during_a_drain_rebalance_or_login_renewal(
+def test_a_service_is_not_scaled_during_a_drain_rebalance_or_ecr_login_renewal(
     swarm: PlayedSwarm, take: Callable[[SwarmService], Any], expected: str
 ) -> None:
     swarm.change(take(swarm.services["web"]))
@@ -122,7 +122,7 @@ def test_a_service_is_not_scaled_during_a_drain_rebalance_or_login_renewal(
     assert swarm.run(2) > 6
 
 
-def test_the_scaler_does_not_restore_the_temporary_replica_of_a_rebalance(swarm: PlayedSwarm) -> None:
+def test_the_autoscaler_ignores_the_temporary_extra_replica_of_a_rebalance(swarm: PlayedSwarm) -> None:
     swarm.change(widened_spec(swarm.services["web"]))
     swarm.elect()
     swarm.run(10)
@@ -130,7 +130,7 @@ def test_the_scaler_does_not_restore_the_temporary_replica_of_a_rebalance(swarm:
     assert swarm.run(60) == 6 and swarm.writes == []
 
 
-def test_a_service_is_not_scaled_while_a_slot_has_two_tasks(swarm: PlayedSwarm) -> None:
+def test_a_service_is_not_scaled_while_one_of_its_replicas_has_two_tasks(swarm: PlayedSwarm) -> None:
     swarm.start_beside(1)
     assert swarm.run(60, demand=5.4) == 6 and "a task is being replaced" in swarm.reason
     swarm.end([-1])
@@ -138,7 +138,9 @@ def test_a_service_is_not_scaled_while_a_slot_has_two_tasks(swarm: PlayedSwarm) 
 
 
 @pytest.mark.parametrize("deployed", [0, 2, 20])
-def test_a_count_that_a_deploy_resets_is_restored_at_the_next_poll(swarm: PlayedSwarm, deployed: int) -> None:
+def test_the_autoscaler_restores_a_replica_count_that_a_deploy_resets(
+    swarm: PlayedSwarm, deployed: int
+) -> None:
     swarm.change(replicas=deployed)
     assert swarm.run(1) == 6
     assert (
@@ -160,12 +162,12 @@ def test_scaling_pauses_during_a_deploy_and_resumes_from_its_last_decision(
     assert 18 <= swarm.run(200) <= 22
 
 
-def test_a_deploy_that_lowers_max_is_not_undone(swarm: PlayedSwarm) -> None:
+def test_the_autoscaler_does_not_undo_a_deploy_that_lowers_the_max_replicas(swarm: PlayedSwarm) -> None:
     swarm.change(service(max="4").spec, replicas=1)
     assert swarm.run(1) == 4 and swarm.said[-1].endswith("max is 4")
 
 
-def test_the_scaler_never_overwrites_an_update_made_after_its_poll(swarm: PlayedSwarm) -> None:
+def test_the_autoscaler_never_overwrites_an_update_made_after_its_poll(swarm: PlayedSwarm) -> None:
     swarm.demand = lambda _: 6.0
     while not (swarm.scaler.collector.busy and swarm.now > 415):
         swarm.run(1)
@@ -174,7 +176,7 @@ def test_the_scaler_never_overwrites_an_update_made_after_its_poll(swarm: Played
     assert swarm.run(60) == 3 and len(swarm.writes) == before
 
 
-def test_a_new_leader_scales_a_service_in_only_after_a_full_window(swarm: PlayedSwarm) -> None:
+def test_a_new_leader_scales_a_service_in_only_after_a_full_scale_in_window(swarm: PlayedSwarm) -> None:
     assert swarm.run(280, demand=0.5) == 6
     swarm.elect()
     assert swarm.run(299) == 6
@@ -191,7 +193,7 @@ def test_a_new_leader_scales_a_service_out_immediately(swarm: PlayedSwarm) -> No
     assert swarm.replicas == 9
 
 
-def test_a_partitioned_leader_records_no_decision_and_reverts_no_later_count(
+def test_a_partitioned_leader_records_no_scaling_decision_and_reverts_no_later_one(
     swarm: PlayedSwarm,
 ) -> None:
     swarm.cut = True
@@ -202,7 +204,7 @@ def test_a_partitioned_leader_records_no_decision_and_reverts_no_later_count(
     assert swarm.run(60) == 10 and swarm.scaler.notes == ()
 
 
-def test_a_service_without_samples_keeps_its_count_and_is_reported(swarm: PlayedSwarm) -> None:
+def test_a_service_without_load_samples_keeps_its_replica_count_and_is_reported(swarm: PlayedSwarm) -> None:
     swarm.says = dict.fromkeys(range(1, 7))
     assert swarm.run(900, demand=0) == 6
     note = "service web: cannot scale on cpu because no task has a sample"
@@ -211,7 +213,7 @@ def test_a_service_without_samples_keeps_its_count_and_is_reported(swarm: Played
 
 
 @pytest.mark.parametrize("answer", [None, "NaN", "+Inf", "-1", "1e300", "2.5", "many"])
-def test_missing_or_invalid_samples_prevent_scale_out_and_limit_scale_in(
+def test_missing_or_invalid_load_samples_prevent_scale_out_and_limit_scale_in(
     swarm: PlayedSwarm, answer: str | None
 ) -> None:
     swarm.says = {1: answer, 2: answer}
@@ -220,7 +222,9 @@ def test_missing_or_invalid_samples_prevent_scale_out_and_limit_scale_in(
     assert "2 without a sample assumed on target" in swarm.reason
 
 
-def test_false_samples_cannot_move_the_count_outside_min_and_max(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_false_load_samples_cannot_scale_a_service_beyond_its_min_and_max(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     reserved = {**TEMPLATE, "Resources": {"Reservations": {"NanoCPUs": 10**8}}}
     swarm = PlayedSwarm(monkeypatch, with_spec(service(replicas=2, min="2", max="12"), TaskTemplate=reserved))
     swarm.says = {1: "2000"}
@@ -239,7 +243,7 @@ def test_losing_a_zone_under_load_does_not_change_the_replica_count(swarm: Playe
     assert swarm.run(600) == 6 and swarm.writes == []
 
 
-def test_pending_tasks_do_not_drive_the_count_to_max_and_go_when_load_drops(
+def test_pending_tasks_do_not_push_replicas_to_max_and_are_removed_when_load_drops(
     swarm: PlayedSwarm,
 ) -> None:
     swarm.room = 6
@@ -248,7 +252,9 @@ def test_pending_tasks_do_not_drive_the_count_to_max_and_go_when_load_drops(
 
 
 @pytest.mark.parametrize(("first", "second", "count"), [(4.8, 6.0, 10), (6.0, 4.8, 8)])
-def test_pending_tasks_start_although_the_count_changed_while_they_waited(swarm, first, second, count):
+def test_pending_tasks_start_although_the_replica_count_changed_while_they_waited(
+    swarm, first, second, count
+):
     swarm.room = 6
     swarm.run(60, demand=first)
     swarm.change(service(replicas=swarm.replicas, max=str(count)).spec)
@@ -258,14 +264,16 @@ def test_pending_tasks_start_although_the_count_changed_while_they_waited(swarm,
     assert [task.state for task in swarm.scaler.engine.tasks(["web"], "running")] == ["running"] * count
 
 
-def test_updates_to_many_services_are_spread_over_several_steps(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_autoscaler_spreads_updates_to_many_services_over_several_polls(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     others = [service(f"api{n}", min="2") for n in range(2 * MAX_WRITES)]
     swarm = PlayedSwarm(monkeypatch, service(min="2"), *others)
     assert swarm.run(3) == 2
     assert [at for at, _, _ in swarm.writes] == [1] * MAX_WRITES + [2] * MAX_WRITES + [3]
 
 
-def test_load_is_relative_to_limit_or_reservation_and_ignores_the_start_period() -> None:
+def test_task_load_is_relative_to_its_limit_or_reservation_and_ignores_startup() -> None:
     template = {
         "ContainerSpec": {"Healthcheck": {"StartPeriod": 60 * 10**9}},
         "Resources": {
@@ -281,7 +289,7 @@ def test_load_is_relative_to_limit_or_reservation_and_ignores_the_start_period()
 
 
 @pytest.mark.parametrize("step", ["rule_of", "reason_to_leave"])
-def test_an_unexpected_error_skips_only_its_own_service(monkeypatch, step):
+def test_an_exception_while_scaling_one_service_does_not_affect_the_others(monkeypatch, step):
     original = getattr(scale_services, step)
 
     def crash_on_one(service, *arguments):

@@ -33,14 +33,14 @@ def assert_stable(cluster):
 
 
 @pytest.mark.parametrize("autoscale", [False, True])
-def test_each_successor_is_ready_before_a_node_is_drained(autoscale):
+def test_zone_balancing_drains_a_node_only_once_its_successor_is_ready(autoscale):
     cluster = after_outage(autoscale=autoscale)
     cluster.run(600, lambda: len(cluster.workers()) >= 6 or pytest.fail("capacity fell"))
     assert zones(cluster) == "aabbcc" and len(cluster.calls) == 4
     assert_stable(cluster)
 
 
-def test_a_pool_at_its_maximum_drains_first_if_its_tasks_fit():
+def test_zone_balancing_drains_first_if_the_pool_is_at_its_max_and_its_tasks_fit():
     cluster = after_outage(most=6)
     cluster.swarm.scale("shop", 12)
     cluster.run(200)
@@ -51,7 +51,7 @@ def test_a_pool_at_its_maximum_drains_first_if_its_tasks_fit():
     assert_stable(cluster)
 
 
-def test_nodes_with_data_or_protection_are_not_moved_and_status_explains_why():
+def test_zone_balancing_keeps_nodes_with_data_or_protection_and_status_says_why():
     cluster = after_outage()
     for machine in cluster.staying():
         if machine.zone == "a":
@@ -66,7 +66,7 @@ def test_nodes_with_data_or_protection_are_not_moved_and_status_explains_why():
 
 
 @pytest.mark.parametrize("moment", ["launch", "pause", "drain"])
-def test_a_new_leader_finishes_a_zone_rebalance(moment):
+def test_a_new_leader_finishes_the_zone_balancing_that_its_predecessor_began(moment):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
     (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
@@ -78,7 +78,7 @@ def test_a_new_leader_finishes_a_zone_rebalance(moment):
 
 
 @pytest.mark.parametrize("trouble", ["data", "stuck drain"])
-def test_a_failed_zone_rebalance_restores_the_pool_size(trouble):
+def test_failed_zone_balancing_restores_the_pool_size(trouble):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
     (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
@@ -92,7 +92,7 @@ def test_a_failed_zone_rebalance_restores_the_pool_size(trouble):
 
 
 @pytest.mark.parametrize("fault", ["no capacity", "no join"])
-def test_no_node_is_removed_if_its_successor_never_joins(fault):
+def test_zone_balancing_removes_no_node_if_its_successor_never_joins(fault):
     cluster = after_outage(fault=fault)
     before = cluster.workers()
     cluster.until(lambda: len(cluster.calls) == 2)
@@ -101,7 +101,7 @@ def test_no_node_is_removed_if_its_successor_never_joins(fault):
     assert_stable(cluster)
 
 
-def test_moves_back_off_while_auto_scaling_avoids_the_empty_zone():
+def test_zone_balancing_backs_off_while_auto_scaling_avoids_the_empty_zone():
     cluster = after_outage()
     cluster.zones_down.add("c")
     cluster.run(1800)
@@ -110,7 +110,7 @@ def test_moves_back_off_while_auto_scaling_avoids_the_empty_zone():
 
 
 @pytest.mark.parametrize("down", [False, True])
-def test_nodes_leave_a_zone_that_was_removed_from_the_pool(down):
+def test_zone_balancing_moves_nodes_out_of_a_zone_that_was_removed_from_the_pool(down):
     cluster = PlayedPools(Fleet(desired=6, autoscale=False))
     cluster.run(5)
     if down:
@@ -130,7 +130,7 @@ def test_zones_are_not_rebalanced_during_an_outage_or_a_roll():
         assert not cluster.calls
 
 
-def test_a_size_set_by_an_operator_during_a_move_is_kept():
+def test_a_pool_size_that_an_operator_sets_during_zone_balancing_is_kept():
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
     cluster.fleets["web"].desired = 9
@@ -159,7 +159,7 @@ def check_roll(cluster):
     return check_termination(view, request, Draft(cluster.now, cluster.memory))
 
 
-def test_a_roll_is_refused_while_a_zone_rebalance_has_raised_the_pool_size():
+def test_a_roll_is_refused_while_zone_balancing_has_raised_the_pool_size():
     cluster = after_outage()
     assert not check_roll(cluster).refused
     cluster.until(lambda: cluster.calls)

@@ -81,7 +81,7 @@ def cleared(action, found):
 
 
 @pytest.mark.parametrize("action", TERMINATIONS, ids=repr)
-def test_a_termination_needs_a_fresh_inventory_without_data(action):
+def test_terminating_an_instance_needs_a_fresh_volume_list_that_shows_no_data(action):
     empty = snapshot(NodeInventory())
     assert cleared(action, empty)
     assert not cleared(action, snapshot())
@@ -102,16 +102,16 @@ def test_a_termination_needs_a_fresh_inventory_without_data(action):
     ],
     ids=["scale-out", "worker", "failed launch", "retained", "terminated", "forgotten", "teardown"],
 )
-def test_an_exempt_termination_is_cleared_even_for_an_instance_with_data(action, change):
+def test_actions_exempt_from_the_termination_check_proceed_despite_local_data(action, change):
     assert cleared(action, snapshot(**change))
 
 
 @pytest.mark.parametrize("change", [{"unknown_zones": ["b"]}, {"deleting": ["manager-b-1"]}], ids=str)
-def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager_from_clearance(change):
+def test_a_manager_in_a_failed_zone_or_removed_slot_still_gets_the_termination_check(change):
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
 
 
-def test_marking_a_protected_manager_unhealthy_is_not_exempt_from_clearance():
+def test_marking_a_protected_manager_unhealthy_needs_the_termination_check():
     found = snapshot(NodeInventory(), retaining=["manager-b-1"])
     protected = tuple(replace(instance, protected=True) for instance in found.groups[SLOT].instances)
     groups = found.groups | {SLOT: replace(found.groups[SLOT], instances=protected)}
@@ -119,7 +119,7 @@ def test_marking_a_protected_manager_unhealthy_is_not_exempt_from_clearance():
 
 
 @pytest.mark.parametrize("node", [DOWN, {"node": None}], ids=["down", "removed"])
-def test_a_running_manager_needs_a_fresh_inventory_even_without_a_ready_node(node):
+def test_a_running_manager_is_checked_for_volumes_even_if_its_node_is_not_ready(node):
     found, release = (
         snapshot(NodeInventory(), hosts={"b1": WAITING | node}),
         actions.CompleteHook(SLOT, "i-b1"),
@@ -139,7 +139,7 @@ def test_a_former_manager_with_data_is_not_drained(inventory, drained, begun):
     assert actions.Drain("n-b1") not in decide(replace(found, requests=None), Memory()).actions
 
 
-def test_a_responsive_manager_needs_clearance_even_if_ec2_omits_it():
+def test_a_responsive_manager_gets_the_termination_check_even_if_ec2_omits_it():
     found = snapshot(hosts={"b1": WAITING | DEMOTED | {"ec2": None}})
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), found)
 
@@ -165,13 +165,15 @@ def test_a_failed_sampler_blocks_termination_only_of_a_manager_that_ran_tasks(sc
         ("later", "open", False, RollProgress(current="i-b1"), False),
     ],
 )
-def test_consent_covers_only_the_manager_that_its_request_replaces(request_id, state, cancel, roll, consents):
+def test_consent_to_delete_volumes_covers_only_the_manager_named_in_the_request(
+    request_id, state, cancel, roll, consents
+):
     request = Request(request_id, REPLACE, ("i-b1",), cancel=cancel, delete_volumes=("rows",))
     found = replace(snapshot(), requests=Requests(request, StewardAnswer("r", state, roll=roll)))
     assert cleared(actions.CompleteHook(SLOT, "i-b1"), found) == consents
 
 
-def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
+def test_two_departing_managers_with_replicated_data_do_not_wait_for_each_other():
     demoted = WAITING | DEMOTED
     replica = NodeInventory(replicated=(ROWS,))
     found = snapshot(replica, hosts={"b1": demoted, "c1": demoted})
@@ -184,14 +186,14 @@ def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
 
 
 @pytest.mark.parametrize(("manager", "allowed"), [(RETAINED, True), (WAITING, False)])
-def test_a_retained_manager_with_a_replica_does_not_block_other_nodes(manager, allowed):
+def test_a_retained_manager_with_replicated_data_does_not_block_other_terminations(manager, allowed):
     found = snapshot(NodeInventory(replicated=(ROWS,)), hosts={"b1": manager | DEMOTED})
     replicas = {"db": Replicas(3, ("n-b1", "n-w1", "n-w2"))}
     found = replace(found, inventories=replace(found.inventories, replicas=replicas))
     assert cleared(actions.EndInstance("general", "i-w1", False, ""), found) == allowed
 
 
-def test_quorum_repair_does_not_wait_for_a_former_managers_replica():
+def test_quorum_repair_does_not_wait_for_a_former_managers_replicated_data():
     hosts = {
         "b1": WAITING | DOWN,
         "b1x": {"assignment": "manager-b-1", "zone": "b", "role": "manager", "reach": "reachable"},
@@ -239,7 +241,7 @@ def test_a_departing_manager_is_paused_only_if_services_can_run_elsewhere(constr
     assert (actions.Label("n-a1", {actions.LABEL_DEPARTING: "true"}, "pause") in decided) == paused
 
 
-def test_only_the_enforcing_modules_make_calls_that_delete_a_disk():
+def test_only_modules_that_run_the_termination_check_make_calls_that_delete_a_disk():
     root, found = Path(quorate.__file__).parent, {name: set() for name in CALLERS}
     for path in root.rglob("*.py"):
         source = path.read_text()

@@ -59,32 +59,34 @@ def fail(*_, **__):
     ("consent", "reason"),
     [(None, "holds volume a, volume b"), (["a", "*"], "holds volume b"), (["a", "b"], ""), ([], "")],
 )
-def test_a_node_with_data_can_be_terminated_only_with_consent(cluster, node, consent, reason):
+def test_a_node_with_data_can_be_terminated_only_with_consent_to_delete_its_volumes(
+    cluster, node, consent, reason
+):
     assert check(cluster, node).allowed
     node.volumes = {"a": "", "b": ""}
     verdict = check(cluster, node, delete_volumes=consent)
     assert (verdict.reason, verdict.allowed, len(verdict.data)) == (reason, not reason, 2)
 
 
-def test_no_consent_overrides_scale_in_protection(cluster, node):
+def test_consent_to_delete_volumes_does_not_override_scale_in_protection(cluster, node):
     cluster.machines[node.id].protected = True
     assert check(cluster, node, delete_volumes=[]).outcome is Outcome.PROTECTED
 
 
-def test_a_refusal_lists_every_node_and_volume(cluster):
+def test_a_refused_termination_lists_every_node_and_volume_that_blocks_it(cluster):
     cluster.swarm.deploy("db", None, mounts=VOLUME)
     with pytest.raises(Refused, match=r"(i-000\d holds volume rows.*){3}--delete-volumes"):
         raise_if_refused([check(cluster, node) for node in cluster.workers()])
 
 
-def test_unknown_volumes_need_consent_to_everything(cluster, node):
+def test_a_node_with_unknown_volumes_needs_consent_to_delete_all_volumes(cluster, node):
     node.sampler = "timed out"
     assert check(cluster, node, delete_volumes=["a"]).outcome is Outcome.UNKNOWN
     assert check(cluster, node, delete_volumes=[]).allowed
 
 
 @pytest.mark.parametrize("response", ["HTTP status 404", "connection refused"])
-def test_an_older_agent_is_checked_against_service_specs_and_the_verdict_notes_it(cluster, node, response):
+def test_the_volumes_of_a_node_with_an_older_agent_are_inferred_from_service_specs(cluster, node, response):
     node.sampler, cluster.stored = response, {}
     cluster.elect()
     cluster.swarm.deploy("db", 0, mounts=VOLUME, constraint=f"node.id!={node.id}")
@@ -93,7 +95,7 @@ def test_an_older_agent_is_checked_against_service_specs_and_the_verdict_notes_i
     assert "holds volume rows (according to service specs" in str(check(cluster, node))
 
 
-def test_a_new_leader_knows_the_last_inventory_of_unresponsive_nodes(cluster, node):
+def test_a_new_leader_knows_the_last_reported_volumes_of_unresponsive_nodes(cluster, node):
     empty = cluster.workers()[1]
     node.volumes["left"] = "removed"
     cluster.run(45)
@@ -103,14 +105,14 @@ def test_a_new_leader_knows_the_last_inventory_of_unresponsive_nodes(cluster, no
     assert check(cluster, empty).allowed
 
 
-def test_the_volume_of_a_task_started_after_the_last_inventory_counts_as_data(cluster, node):
+def test_the_volume_of_a_task_started_since_the_last_volume_report_counts_as_data(cluster, node):
     cluster.swarm.deploy("db", None, mounts=VOLUME)
     cluster.swarm.schedule(cluster.now)
     node.ready = False
     assert check(cluster, node).outcome is Outcome.DATA
 
 
-def test_an_unreadable_store_is_not_overwritten_and_does_not_count_as_empty(cluster, node):
+def test_unreadable_stored_volume_lists_are_neither_overwritten_nor_taken_as_empty(cluster, node):
     stored, cluster.load = cluster.stored, fail
     cluster.silence([node])
     cluster.elect()
@@ -127,7 +129,7 @@ def test_a_dead_stateless_worker_may_terminate_while_services_cannot_be_read(clu
     assert check(cluster, node).allowed
 
 
-def test_a_hung_manager_needs_no_inventory_and_a_stuck_poll_delays_no_pass(cluster, node):
+def test_the_termination_check_of_a_hung_manager_does_not_wait_for_its_sampler(cluster, node):
     manager, release = cluster.swarm.nodes["i-0002"], Event()
     cluster.elect()
     cluster.collector.spawn, cluster.load = in_thread, lambda: release.wait() and {}
@@ -138,13 +140,13 @@ def test_a_hung_manager_needs_no_inventory_and_a_stuck_poll_delays_no_pass(clust
         release.set()
 
 
-def test_a_leader_with_very_slow_passes_still_gets_a_verdict(cluster, node):
+def test_the_termination_check_finishes_even_if_the_leader_polls_very_slowly(cluster, node):
     assert one_pass(cluster, node).pending
     cluster.now += 60
     assert one_pass(cluster, node).allowed
 
 
-def test_nodes_with_replicas_terminate_one_at_a_time_while_the_service_is_healthy(cluster, node):
+def test_nodes_with_replicated_data_terminate_one_at_a_time_while_it_is_healthy(cluster, node):
     other = cluster.workers()[1]
     cluster.swarm.deploy("db", 3, most_a_node=1, mounts=VOLUME, labels=REPLICATED)
     cluster.run(45)
@@ -155,7 +157,7 @@ def test_nodes_with_replicas_terminate_one_at_a_time_while_the_service_is_health
     assert check(cluster, other).allowed, "the dead member's node has to be replaced first"
 
 
-def test_a_global_service_with_a_dead_member_is_not_healthy(cluster, node):
+def test_a_global_service_with_a_dead_replica_is_not_healthy_enough_to_lose_another(cluster, node):
     dead = cluster.workers()[1]
     cluster.swarm.deploy("db", None, mounts=VOLUME, labels=REPLICATED)
     cluster.run(45)
@@ -164,7 +166,7 @@ def test_a_global_service_with_a_dead_member_is_not_healthy(cluster, node):
 
 
 @pytest.mark.parametrize("replicas", [1, 0])
-def test_a_replicated_mark_is_ignored_without_a_second_replica(cluster, node, replicas):
+def test_a_volume_labelled_as_replicated_is_protected_if_it_has_no_second_replica(cluster, node, replicas):
     node.volumes["rows"] = "db"
     cluster.swarm.deploy("db", replicas, mounts=VOLUME, labels=REPLICATED)
     assert check(cluster, node).outcome is Outcome.DATA
@@ -178,7 +180,7 @@ def test_one_service_cannot_mark_the_volume_of_another_as_disposable(cluster, no
 
 @pytest.mark.parametrize("consent", [None, []])
 @pytest.mark.parametrize("state", [{"availability": "drain"}, {"ready": False}])
-def test_scale_in_prefers_nodes_without_data_even_to_drained_and_down_nodes(cluster, node, consent, state):
+def test_scale_in_prefers_nodes_without_data_even_over_drained_or_down_nodes(cluster, node, consent, state):
     workers = cluster.workers()
     node.volumes["rows"] = "db"
     cluster.run(45)
@@ -189,7 +191,7 @@ def test_scale_in_prefers_nodes_without_data_even_to_drained_and_down_nodes(clus
     assert set(chosen) == verdicts.keys() - {node.id}
 
 
-def test_status_warns_about_data_on_one_disk_failed_samplers_and_invalid_marks(cluster, node):
+def test_status_warns_about_unreplicated_data_failed_samplers_and_bad_volume_labels(cluster, node):
     node.volumes["left"], cluster.workers()[1].sampler = "removed", "timed out"
     cluster.swarm.deploy("db", None, mounts=VOLUME, labels=REPLICATED)
     cluster.swarm.deploy("cache", 1, labels={"quorate.volumes.disposable": ""})

@@ -26,7 +26,7 @@ def service(source, labels):
 
 
 @pytest.mark.parametrize("labels", [{}, {"quorate.volumes.disposable": "true"}], ids=["control", "marked"])
-def test_a_mark_does_not_cover_a_volume_that_the_service_no_longer_mounts(labels):
+def test_a_disposable_label_does_not_cover_a_volume_that_is_no_longer_mounted(labels):
     cluster = PlayedPools(Fleet(desired=2))
     cluster.swarm.deploy("app", 1, mounts=volume("uploads"))
     cluster.run(60)
@@ -60,7 +60,7 @@ def test_a_mark_does_not_cover_a_volume_that_the_service_no_longer_mounts(labels
         ("cache-*", "cache-v2", LocalMount(MountKind.VOLUME, "cache-v1", ("app",)), True),
     ],
 )
-def test_a_mark_of_true_covers_current_mounts_and_a_pattern_covers_former_ones(
+def test_a_volume_label_of_true_covers_current_mounts_and_a_pattern_covers_old_ones(
     mark, value, source, mount, covered
 ):
     specs = ServiceSpecs([service(source, {f"quorate.volumes.{mark}": value})], ())

@@ -25,7 +25,7 @@ JSON = st.recursive(
 )
 
 
-def test_a_thousand_nodes_fit_and_only_an_oversized_inventory_is_truncated():
+def test_volume_lists_of_a_thousand_nodes_are_stored_and_oversized_ones_truncated():
     draw = random.Random(1)
 
     def volumes(count, length):
@@ -38,7 +38,7 @@ def test_a_thousand_nodes_fit_and_only_an_oversized_inventory_is_truncated():
     assert len(document) < 400_000 and stored.pop("i-large").truncated and stored == nodes
 
 
-def test_a_write_with_an_older_epoch_names_the_item_to_delete():
+def test_saving_volume_lists_with_a_stale_epoch_names_the_table_item_to_delete():
     aws = create_autospec(Aws, instance=True)
     aws.put_item.side_effect = ConditionFailed("the condition failed")
     with pytest.raises(ConditionFailed, match=f"delete the item {INVENTORY_ITEM} from table shop"):
@@ -46,7 +46,7 @@ def test_a_write_with_an_older_epoch_names_the_item_to_delete():
 
 
 @given(st.text() | JSON.map(lambda value: json.dumps({"schema": 1, "mounts": value, "nodes": value})))
-def test_any_document_is_parsed_or_raises_value_error(text):
+def test_any_stored_volume_list_is_parsed_or_raises_value_error(text):
     with suppress(ValueError):
         assert all(isinstance(mount, LocalMount) for mount in read_inventory(text))
     for document in (text, base64.b64encode(zlib.compress(text.encode())).decode()):
@@ -55,6 +55,6 @@ def test_any_document_is_parsed_or_raises_value_error(text):
 
 
 @given(st.dictionaries(st.sampled_from(list(MARKS)), st.text() | st.text("/*?[]!-,a ")))
-def test_an_invalid_mark_never_makes_data_deletable(labels):
+def test_an_invalid_volume_label_never_makes_data_deletable(labels):
     found = marked_class(LocalMount(MountKind.BIND, "/a"), {"Labels": labels})
     assert found is MountClass.DATA or not invalid_marks(labels)

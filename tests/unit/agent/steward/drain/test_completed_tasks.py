@@ -69,7 +69,7 @@ def test_a_service_with_a_finished_replica_is_never_updated(policy, interrupt, s
     assert interrupt or any("would rerun the finished ones" in event.text for event in answer.events)
 
 
-def test_a_drain_fails_soon_after_an_interrupted_task_is_rejected():
+def test_a_drain_fails_promptly_if_the_replacement_of_a_stopped_task_is_rejected():
     cluster = Cluster(1)
     service = add_service(cluster)
     rejected = {"state": "rejected", "wanted": "ready", "error": "No such image: web", "changed": 1005}

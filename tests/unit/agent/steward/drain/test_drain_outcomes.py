@@ -34,7 +34,7 @@ def run_to_end(cluster):
 
 
 @pytest.mark.parametrize(("cancel", "code"), [(False, "timed-out"), (True, "cancelled")])
-def test_a_stuck_replacement_is_named_and_discarded_without_losing_a_task(cancel, code):
+def test_a_drain_names_a_stuck_replacement_task_and_keeps_the_original_running(cancel, code):
     cluster = Cluster(1)
     service = add_service(cluster, 8, Placement={"Platforms": [{"OS": "linux"}]})
     service.hangs, before = True, list(service.tasks)
@@ -52,7 +52,7 @@ def test_a_stuck_replacement_is_named_and_discarded_without_losing_a_task(cancel
 
 
 @pytest.mark.parametrize("polls", [0, 1, 2])
-def test_a_drain_times_out_instead_of_treating_an_unknown_workload_as_empty(polls):
+def test_a_drain_times_out_instead_of_treating_a_node_with_unreadable_tasks_as_empty(polls):
     cluster = Cluster(1)
     cluster.ask("drain", "w1", seconds=5, at="1970-01-01T00:16:40Z")
     for _ in range(polls):
@@ -66,7 +66,7 @@ def test_a_drain_times_out_instead_of_treating_an_unknown_workload_as_empty(poll
 
 @pytest.mark.parametrize("labels", [{}, {"quorate.drain": "ignore"}])
 @pytest.mark.parametrize("policy", [{"Condition": "none"}, {"Condition": "on-failure", "MaxAttempts": 1}])
-def test_a_task_that_swarm_would_not_restart_is_replaced_and_never_runs_twice(policy, labels):
+def test_a_drain_replaces_a_task_that_swarm_would_not_restart_without_a_duplicate(policy, labels):
     cluster = Cluster(1)
     service = add_service(cluster, labels=labels, RestartPolicy=policy)
     cluster.ask("drain", "w1", interrupt=True)
@@ -76,7 +76,7 @@ def test_a_task_that_swarm_would_not_restart_is_replaced_and_never_runs_twice(po
     assert (cluster.answer.state, service.running(), service.spec) == ("done", 1, cluster.wanted["s-db"])
 
 
-def test_a_drain_fails_if_an_interrupted_service_does_not_come_back():
+def test_a_drain_fails_if_a_service_that_it_had_to_stop_does_not_start_again():
     cluster = Cluster(1)
     add_service(cluster).hangs = True
     cluster.ask("drain", "w1", interrupt=True, seconds=20)
@@ -92,7 +92,7 @@ def test_a_service_that_was_already_down_does_not_fail_a_drain():
     assert run_to_end(cluster).state == "done"
 
 
-def test_an_error_about_one_service_keeps_its_task_and_moves_the_others():
+def test_a_drain_that_fails_on_one_service_keeps_its_task_and_moves_the_others():
     cluster = Cluster(1)
     service = add_service(cluster, ContainerSpec={"Env": [7]})
     cluster.ask("drain", "w1", seconds=20)
@@ -104,7 +104,7 @@ def test_an_error_about_one_service_keeps_its_task_and_moves_the_others():
 @pytest.mark.parametrize(
     ("suffix", "value"), [("", "keep"), (".order", "start_first"), (".parallel", "²"), (".paralel", "2")]
 )
-def test_an_invalid_label_is_reported_as_invalid(suffix, value):
+def test_a_drain_reports_an_invalid_service_label_as_invalid(suffix, value):
     cluster = Cluster(1)
     service = add_service(cluster, 10, {f"quorate.drain{suffix}": value})
     found = forecast(cluster, "w1")
@@ -129,12 +129,12 @@ def volume_of_type(kind):
         ({"Type": "bind", "Source": "/srv/data"}, {}, "interrupted"),
     ],
 )
-def test_only_mounts_that_store_data_need_an_interruption(mount, labels, fate):
+def test_a_drain_stops_a_task_before_moving_it_only_if_its_mounts_store_data(mount, labels, fate):
     service = add_service(Cluster(1), 3, labels, ContainerSpec={"Mounts": [mount]})
     assert fate_on_drain(SwarmService("s", 1, service.spec))[0] == fate
 
 
-def test_the_check_and_the_drain_warn_that_a_moved_task_gets_an_empty_volume():
+def test_a_drain_and_its_dry_run_warn_that_a_moved_task_gets_an_empty_volume():
     cluster = Cluster(1)
     add_service(cluster, ContainerSpec={"Mounts": [VOLUME]})
     warning = "A moved task of db starts with an empty volume: the data in volume pgdata"
@@ -149,7 +149,7 @@ WEB = SwarmService("s", 1, {"Mode": {"Replicated": {"Replicas": 8}}, "UpdateConf
 
 @pytest.mark.parametrize("change", [{"Delay": 30}, {"Parallelism": 0}, {"FailureAction": "continue"}])
 @pytest.mark.parametrize("write", [widened_spec, lambda service: moved_spec(service, ["n"], 2)])
-def test_a_change_to_update_settings_survives_one_move_and_a_second(write, change):
+def test_a_user_change_to_update_settings_during_a_drain_is_preserved(write, change):
     spec = write(WEB)
     spec["UpdateConfig"] |= change
     edited = replace(WEB, spec=spec)
@@ -157,17 +157,17 @@ def test_a_change_to_update_settings_survives_one_move_and_a_second(write, chang
         assert restored_spec(service)["UpdateConfig"] == OWN | change
 
 
-def test_a_move_that_an_older_agent_recorded_is_restored():
+def test_service_settings_that_an_older_agent_changed_for_a_drain_are_restored():
     spec = moved_spec(WEB, ["n"], 2)
     spec["Labels"]["quorate.moving"] = json.dumps({"nodes": ["n"], "update": OWN})
     assert restored_spec(replace(WEB, spec=spec))["UpdateConfig"] == OWN
 
 
-def test_an_urgent_move_does_not_let_a_user_update_replace_all_tasks_at_once():
+def test_an_urgent_drain_limits_update_parallelism_to_the_number_of_moving_tasks():
     assert moved_spec(WEB, ["n"], 3, at_once=True)["UpdateConfig"]["Parallelism"] == 3
 
 
 @pytest.mark.parametrize("value", [None, "", {}, False, 0, True])
-def test_only_a_list_is_consent_to_delete_volumes(value):
+def test_delete_volumes_in_a_request_counts_as_consent_only_if_it_is_a_list(value):
     document = json.loads(Request("r", "terminate").to_json()) | {"delete_volumes": value}
     assert read_request(json.dumps(document)).delete_volumes is None

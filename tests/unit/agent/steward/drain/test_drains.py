@@ -231,7 +231,7 @@ def test_a_paused_node_stays_paused_while_the_table_is_unavailable() -> None:
         ("undrain", ("a1",), "managers run tasks only if managersSchedulable is set"),
     ],
 )
-def test_an_invalid_request_is_refused_with_a_reason_and_changes_nothing(
+def test_an_invalid_drain_request_is_refused_with_a_reason_and_changes_nothing(
     kind: str, nodes: tuple[str, ...], reason: str
 ) -> None:
     cluster = Cluster(1)
@@ -249,7 +249,7 @@ def forecast(cluster: Cluster, *nodes: str, **more: object) -> DrainForecast:
     return action.forecast
 
 
-def test_a_drain_check_reports_the_outcome_for_every_service_on_the_nodes() -> None:
+def test_a_drain_dry_run_reports_the_outcome_for_every_service_on_the_nodes() -> None:
     cluster = Cluster(2)
     for name, change in {
         "web0": {"Labels": {"quorate.drain": "hold"}},
@@ -273,7 +273,7 @@ def test_a_drain_check_reports_the_outcome_for_every_service_on_the_nodes() -> N
 
 
 @pytest.mark.parametrize(("template", "fate"), [("{{.Task.Slot}}", "interrupted"), ("{{.Task.ID}}", "moves")])
-def test_a_slot_template_prevents_start_first_but_a_task_id_template_does_not(
+def test_a_drain_cannot_overlap_tasks_that_use_a_slot_template_unlike_a_task_id_one(
     template: str, fate: str
 ) -> None:
     cluster = Cluster(2)
@@ -295,7 +295,7 @@ def test_drain_and_undrain_results_report_whether_anything_changed() -> None:
         assert cluster.finish().changed is changed_anything
 
 
-def test_a_drain_check_is_served_while_another_drain_is_in_progress() -> None:
+def test_a_drain_dry_run_is_served_while_another_drain_is_in_progress() -> None:
     cluster = Cluster(4)
     cluster.ask("drain", "w1")
     cluster.look()
@@ -367,7 +367,7 @@ def test_a_new_leader_removes_the_extra_replica_of_a_cancelled_rebalance(passes:
     cluster.finish()
 
 
-def test_a_count_that_another_client_sets_during_a_rebalance_is_kept() -> None:
+def test_a_replica_count_that_another_client_sets_during_a_rebalance_is_kept() -> None:
     cluster = crowded(3)
     cluster.ask("level")
     web = max(cluster.swarm.services.values(), key=lambda service: service.replicas)
@@ -382,7 +382,7 @@ def test_a_count_that_another_client_sets_during_a_rebalance_is_kept() -> None:
     assert web.spec == cluster.wanted[web.id]
 
 
-def test_a_rebalance_check_reports_how_many_tasks_would_move() -> None:
+def test_a_rebalance_dry_run_reports_how_many_tasks_would_move() -> None:
     cluster = crowded(4)
     cluster.check = Request("a check", "level", services=("web0",))
     (action,) = decide(cluster.snapshot(), cluster.memory).actions
@@ -402,7 +402,7 @@ MUTANTS = {
 
 
 @pytest.mark.parametrize("mutant", MUTANTS)
-def test_the_drain_invariants_catch_each_mutated_steward(mutant: str) -> None:
+def test_the_drain_tests_detect_each_deliberately_broken_steward(mutant: str) -> None:
     """Each mutation must make a service lose a task or keep a modified spec."""
 
     def passes(seed: int) -> bool:
@@ -460,7 +460,7 @@ def test_a_stale_drain_deadline_label_is_ignored_on_a_spot_interruption() -> Non
     leave(cluster, "w2", seconds=20.0, interrupted=True)
 
 
-def test_held_tasks_stop_last_but_before_the_spot_interruption_deadline() -> None:
+def test_tasks_that_cannot_move_stop_last_but_before_the_spot_interruption_deadline() -> None:
     cluster = Cluster(6)
     cluster.scene = replace(cluster.scene, spot=True)
     hold(cluster, "w1")

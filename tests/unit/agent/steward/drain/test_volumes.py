@@ -52,7 +52,7 @@ def forecast(*mounts: dict[str, Any], drained: str = "a", only_on: str = "") -> 
         ({"Type": "cluster", "Source": "data", "Target": "/data"}, "attached to its node"),
     ],
 )
-def test_a_volume_that_cannot_follow_its_task_is_named_with_its_zone(
+def test_a_drain_names_a_volume_that_cannot_follow_its_task_and_its_zone(
     mount: dict[str, Any], place: str
 ) -> None:
     assert named([forecast(mount)], Leaving.INTERRUPTED) == (
@@ -69,12 +69,12 @@ def test_a_volume_that_cannot_follow_its_task_is_named_with_its_zone(
         {"Type": "tmpfs", "Target": "/tmp"},
     ],
 )
-def test_a_task_with_a_shared_volume_moves_without_a_warning(mount: dict[str, Any]) -> None:
+def test_a_drain_moves_a_task_with_a_shared_volume_without_a_warning(mount: dict[str, Any]) -> None:
     found = forecast(mount)
     assert (found.fate, found.reason) == (Leaving.MOVES, "")
 
 
-def test_each_volume_left_behind_is_named_with_the_zones_of_the_drained_nodes() -> None:
+def test_a_drain_names_each_volume_left_behind_and_the_zones_of_the_drained_nodes() -> None:
     mounts = volume("files", "local", type="nfs"), volume("data"), volume(""), volume("log")
     assert forecast(*mounts, drained="ab").reason.endswith(
         "(volume data is in zones use1-az1 and use1-az2, volume log is in zones use1-az1 and use1-az2)"
@@ -82,7 +82,7 @@ def test_each_volume_left_behind_is_named_with_the_zones_of_the_drained_nodes() 
     assert forecast(*mounts, drained="bc").reason.endswith("volume log is in zone use1-az2)")
 
 
-def test_the_volume_zone_is_also_named_for_a_service_that_fits_on_no_other_node() -> None:
+def test_a_drain_names_the_volumes_zone_for_a_service_that_fits_on_no_other_node() -> None:
     found = forecast(volume("data"), only_on="a")
     assert found.fate == Leaving.NOWHERE
     assert found.reason.endswith("(volume data is in zone use1-az1)")

@@ -44,7 +44,7 @@ def awaited(cluster: ServedCluster) -> dict[str, str]:
 # An operator's drain
 
 
-def test_a_drain_removes_the_label_then_deregisters_then_waits_for_the_delay() -> None:
+def test_a_drain_removes_the_ingress_label_deregisters_the_target_and_then_waits() -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1")
     cluster.until(lambda: cluster.balancer.state("i-w1") != "healthy")
@@ -71,7 +71,7 @@ def test_draining_and_undraining_each_worker_in_turn_loses_no_connection(kind: s
     assert (cluster.lost, cluster.troubles) == ([], [])
 
 
-def test_with_a_custom_health_check_a_drain_warns_that_it_only_deregisters() -> None:
+def test_with_a_custom_health_check_a_drain_warns_that_it_only_deregisters_targets() -> None:
     cluster = ServedCluster(own_health=True)
     (note,) = cluster.check("drain", "w1").notes
     cluster.ask("drain", "w1")
@@ -81,7 +81,7 @@ def test_with_a_custom_health_check_a_drain_warns_that_it_only_deregisters() -> 
     assert cluster.when("deregister i-w1") - cluster.when("remove the label") <= 3
 
 
-def test_a_health_service_that_keeps_running_delays_deregistration_under_a_minute() -> None:
+def test_a_health_check_task_that_keeps_running_delays_deregistration_under_a_minute() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w1", "pause")
     cluster.ask("drain", "w1")
@@ -97,7 +97,7 @@ def test_the_deregistration_delay_does_not_count_against_the_drain_timeout() -> 
 
 
 @pytest.mark.parametrize("seconds", [1, 2, 5, 15, 100, 185])
-def test_a_new_leader_restores_the_label_and_target_of_a_cancelled_drain(seconds: int) -> None:
+def test_a_new_leader_restores_the_ingress_label_and_target_of_a_cancelled_drain(seconds: int) -> None:
     cluster = ServedCluster()
     labels = dict(cluster.labels["n-w1"])
     cluster.ask("drain", "w1")
@@ -109,7 +109,7 @@ def test_a_new_leader_restores_the_label_and_target_of_a_cancelled_drain(seconds
     assert (cluster.labels["n-w1"], cluster.balancer.state("i-w1"), cluster.lost) == (labels, "healthy", [])
 
 
-def test_a_drain_loses_no_connection_even_if_the_leader_changes_every_pass() -> None:
+def test_a_drain_loses_no_connection_even_if_the_leader_changes_at_every_poll() -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1", "w2")
     while cluster.requests and cluster.requests.open:
@@ -148,7 +148,7 @@ def test_a_deleted_target_group_does_not_block_a_drain() -> None:
     assert "targets of http: its target group does not exist" in cluster.troubles[0]
 
 
-def test_the_last_healthy_target_is_drained_only_with_interrupt() -> None:
+def test_draining_the_last_healthy_target_requires_the_interrupt_option() -> None:
     cluster = ServedCluster()
     cluster.broken = {"i-w2", "i-w3"}
     cluster.run(20)
@@ -159,7 +159,7 @@ def test_the_last_healthy_target_is_drained_only_with_interrupt() -> None:
     assert cluster.finish().state == "done"
 
 
-def test_an_old_target_stays_until_the_new_one_is_healthy() -> None:
+def test_an_old_load_balancer_target_stays_until_the_new_one_is_healthy() -> None:
     cluster = ServedCluster(workers=1)
     cluster.launch("w2")
     cluster.run(20)
@@ -232,7 +232,7 @@ def test_an_interrupted_spot_node_is_deregistered_and_drained_within_two_minutes
 # Managers that are targets
 
 
-def test_a_leader_that_is_a_target_drains_itself_without_losing_connections() -> None:
+def test_a_leader_that_is_a_load_balancer_target_drains_without_losing_connections() -> None:
     cluster = ServedCluster(0, managers=True)
     for kind in ("drain", "undrain"):
         cluster.ask(kind, "a1")
@@ -240,7 +240,7 @@ def test_a_leader_that_is_a_target_drains_itself_without_losing_connections() ->
     assert (cluster.lost, states(cluster)) == ([], {"healthy"})
 
 
-def test_a_terminating_manager_leaves_the_load_balancer_while_it_is_still_a_voter() -> None:
+def test_a_terminating_manager_leaves_the_load_balancer_before_it_leaves_raft() -> None:
     cluster = ServedCluster(0, managers=True)
     cluster.terminate("b1")
     cluster.run(300)
@@ -260,7 +260,7 @@ def test_managers_made_unschedulable_are_drained_after_their_targets_deregister(
 # Target registration follows the ingress label
 
 
-def test_a_new_node_is_labelled_once_its_proxy_runs_and_awaited_until_healthy() -> None:
+def test_a_new_node_gets_the_ingress_label_once_its_proxy_runs_and_must_turn_healthy() -> None:
     cluster = ServedCluster()
     cluster.launch("w4")
     cluster.until(lambda: "quorate.ingress" in cluster.labels["n-w4"], 15)
@@ -270,7 +270,7 @@ def test_a_new_node_is_labelled_once_its_proxy_runs_and_awaited_until_healthy() 
     assert (cluster.now, states(cluster)) == (180, {"healthy"}), "nobody has deregistered it meanwhile"
 
 
-def test_a_node_in_pending_proceed_is_not_treated_as_terminating() -> None:
+def test_a_node_in_the_pending_proceed_lifecycle_state_is_not_seen_as_terminating() -> None:
     cluster = ServedCluster()
     cluster.launch("w4", "Pending:Wait")
     cluster.run(20)
@@ -279,7 +279,7 @@ def test_a_node_in_pending_proceed_is_not_treated_as_terminating() -> None:
     assert cluster.labels["n-w4"]["quorate.ingress"] == "in" and "i-w4" in awaited(cluster)
 
 
-def test_targets_are_not_awaited_if_no_proxy_or_only_a_replicated_proxy_runs() -> None:
+def test_a_launch_does_not_wait_for_target_health_without_a_global_proxy_service() -> None:
     empty = ServedCluster()
     empty.broken = {"i-w1", "i-w2", "i-w3", "i-w4"}
     empty.run(20)
@@ -291,7 +291,7 @@ def test_targets_are_not_awaited_if_no_proxy_or_only_a_replicated_proxy_runs() -
     assert "unhealthy.draining" in states(some) and awaited(some) == {}
 
 
-def test_targets_are_reconciled_after_manual_changes_and_foreign_targets_are_kept() -> None:
+def test_manual_target_changes_are_reverted_and_targets_of_other_owners_are_kept() -> None:
     cluster = ServedCluster()
     cluster.balancer.register_target("", "i-stranger")
     cluster.set_availability("n-w1", "drain")
@@ -304,7 +304,7 @@ def test_targets_are_reconciled_after_manual_changes_and_foreign_targets_are_kep
     cluster.until(lambda: cluster.balancer.state("i-w1") == "healthy", 220)
 
 
-def test_a_down_node_stays_registered_as_a_target() -> None:
+def test_a_down_node_stays_registered_as_a_load_balancer_target() -> None:
     cluster = ServedCluster()
     cluster.set_host("w2", state="down")
     cluster.broken = {"i-w2"}
@@ -312,7 +312,7 @@ def test_a_down_node_stays_registered_as_a_target() -> None:
     assert cluster.done == []
 
 
-def test_the_ports_check_reports_published_ports_and_expected_targets() -> None:
+def test_the_steward_reports_published_ports_and_expected_load_balancer_targets() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w2", "drain")
     cluster.run(3)
@@ -321,13 +321,13 @@ def test_the_ports_check_reports_published_ports_and_expected_targets() -> None:
     assert [(one.service, one.port) for one in found.published] == [("proxy", 80), ("health", 8404)]
 
 
-def test_healthy_targets_cause_no_action_and_no_extra_polling() -> None:
+def test_healthy_load_balancer_targets_cause_no_action_and_no_extra_polling() -> None:
     cluster = ServedCluster()
     cluster.run(60)
     assert (cluster.done, cluster.decision.look_again) == ([], 15.0)
 
 
-def test_without_listeners_neither_aws_nor_the_engine_is_queried() -> None:
+def test_without_listeners_the_steward_makes_no_aws_or_engine_calls_for_ingress() -> None:
     unused: Any = None
     found = read_ingress(unused, unused, plan_of(whole()), (), requests=Requests(), complain=unused)
     assert found == IngressState()
@@ -341,7 +341,7 @@ MUTANTS = {
 
 
 @pytest.mark.parametrize("mutant", MUTANTS)
-def test_each_mutated_steward_loses_a_connection_during_a_drain(mutant: str) -> None:
+def test_the_ingress_tests_detect_lost_connections_under_each_broken_steward(mutant: str) -> None:
     cluster = ServedCluster(**KINDS["replicated proxy"])
     name = serving_worker(cluster)
     cluster.ask("drain", name)

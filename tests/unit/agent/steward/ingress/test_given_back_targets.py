@@ -47,7 +47,7 @@ def test_scale_in_loses_no_connection_if_deregistration_exceeds_the_drain_timeou
     assert cluster.balancer.target_states("") == {machine.id: "healthy" for machine in cluster.staying()}
 
 
-def test_a_node_needed_again_during_deregistration_becomes_a_healthy_target() -> None:
+def test_a_node_whose_scale_in_is_cancelled_mid_deregistration_is_a_target_again() -> None:
     cluster = ServedPools(Fleet(desired=4), delay=180)
     cluster.swarm.deploy("shop", 4, cpus=1)
     while "draining" not in cluster.balancer.target_states("").values():

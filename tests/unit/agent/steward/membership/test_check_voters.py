@@ -57,13 +57,13 @@ def unreachable(found: CheckedNodes) -> list[str]:
     return [node.id for node in found.nodes if node.member and not node.reachable]
 
 
-def test_each_other_voter_is_probed_once_a_minute_and_workers_never(voters: Voters) -> None:
+def test_the_leader_probes_each_other_manager_once_a_minute_and_workers_never(voters: Voters) -> None:
     found = voters.poll(*range(0, 180, 15))
     assert voters.probes == {"a2": 3, "b1": 3, "b2": 3, "c1": 3}
     assert found == CheckedNodes(snapshot_of(voters.scene).nodes, frozenset(), ())
 
 
-def test_a_voter_is_unreachable_after_thirty_seconds_of_failed_probes(voters: Voters) -> None:
+def test_a_manager_is_unreachable_after_thirty_seconds_of_failed_probes(voters: Voters) -> None:
     voters.poll(0)
     voters.cut = {"b1"}
     assert unreachable(voters.poll(60, 75, 89)) == []
@@ -74,7 +74,7 @@ def test_a_voter_is_unreachable_after_thirty_seconds_of_failed_probes(voters: Vo
     assert unreachable(voters.poll(91)) == []
 
 
-def test_intermittent_probe_failures_do_not_make_a_voter_unreachable(voters: Voters) -> None:
+def test_intermittent_probe_failures_do_not_make_a_manager_unreachable(voters: Voters) -> None:
     for at in (0, 100, 200):
         voters.cut = {"b1"}
         assert unreachable(voters.poll(at)) == []
@@ -82,7 +82,7 @@ def test_intermittent_probe_failures_do_not_make_a_voter_unreachable(voters: Vot
         assert unreachable(voters.poll(at + 40)) == []
 
 
-def test_a_new_voter_is_probed_at_once_and_unconfirmed_for_at_most_thirty_seconds(voters: Voters) -> None:
+def test_a_new_manager_is_probed_at_once_and_confirmed_or_failed_in_thirty_seconds(voters: Voters) -> None:
     voters.poll(0)
     new = {"assignment": "manager-b-2", "zone": "b", "role": "manager", "reach": "reachable"}
     voters.scene, voters.cut = changed(voters.scene, {"hosts": {"b2x": new}}), {"b2x"}
@@ -92,7 +92,7 @@ def test_a_new_voter_is_probed_at_once_and_unconfirmed_for_at_most_thirty_second
 
 
 @pytest.mark.parametrize(("cut", "counted"), [("a2 b1", 2), ("a2 b1 b2", 0), ("a2 b1 b2 c1", 0)])
-def test_probes_are_ignored_if_they_show_no_quorum_while_the_leader_still_leads(
+def test_manager_probes_that_show_no_quorum_are_ignored_while_the_leader_still_leads(
     voters: Voters, cut: str, counted: int
 ) -> None:
     voters.cut = set(cut.split())
@@ -102,7 +102,7 @@ def test_probes_are_ignored_if_they_show_no_quorum_while_the_leader_still_leads(
     assert ("probes failed" in found.troubles[0]) == (counted == 0)
 
 
-def test_a_hanging_probe_neither_blocks_the_poll_nor_is_repeated(
+def test_a_hanging_manager_probe_neither_blocks_the_steward_nor_is_repeated(
     voters: Voters, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(check_voters, "WAIT_SECONDS", 0.01)
@@ -115,7 +115,7 @@ def test_a_hanging_probe_neither_blocks_the_poll_nor_is_repeated(
 
 
 @pytest.mark.parametrize("stored", [None, 699])
-def test_a_connected_voter_without_the_log_never_counts_even_if_it_is_the_only_one(voters, stored):
+def test_a_connected_manager_that_lacks_the_raft_log_never_counts_as_reachable(voters, stored):
     voters.scene, voters.stored = changed(whole((2,)), {"hosts": {"a2": {"version": 700}}}), stored
     voters.cut = {"a2"}  # The frozen leader does not serve forwarded queries.
     assert voters.poll(0).unconfirmed == {"n-a2"}
@@ -125,7 +125,7 @@ def test_a_connected_voter_without_the_log_never_counts_even_if_it_is_the_only_o
     assert voters.poll(31) == CheckedNodes(snapshot_of(voters.scene).nodes, frozenset(), ())
 
 
-def test_faulty_probes_excuse_only_voters_with_the_leaders_engine(voters):
+def test_implausible_probes_are_ignored_only_for_managers_with_the_leaders_engine(voters):
     engines = {"a1": "20.10.24", "a2": "20.10.5", "a3": "28.5.2"}
     voters.scene = changed(
         whole((3,)), {"hosts": {name: {"engine": version} for name, version in engines.items()}}

@@ -31,12 +31,12 @@ def test_a_worker_in_a_failed_zone_does_not_block_replacements_elsewhere(lifecyc
     assert marked(changed(scene, {"hosts": hosts, "desired": {"general": 4}})) == {"i-w1"}
 
 
-def test_a_worker_that_aws_marked_in_a_failed_zone_does_not_pause_replacements():
+def test_an_unhealthy_worker_in_a_failed_zone_does_not_pause_other_replacements():
     healthy = changed(whole(workers=5), {"desired": {"general": 5}})
     hosts = {"w1": {"state": "down"}, "w3": {"lifecycle": "Terminating", "healthy": False}}
     assert marked(healthy, changed(changed(healthy, {"hosts": ZONE_C_DOWN}), {"hosts": hosts})) == {"i-w1"}
 
 
-def test_a_termination_in_a_healthy_zone_delays_the_next_replacement():
+def test_a_worker_termination_in_a_healthy_zone_delays_the_next_replacement():
     hosts = {"w1": {"state": "down"}, "w2": {"state": "down", "lifecycle": "Terminating"}}
     assert marked(changed(whole(workers=5), {"hosts": hosts, "desired": {"general": 4}})) == set()

@@ -82,7 +82,7 @@ def after_three_minutes(**more: Any) -> Scenario:
     [BLIND, {"groups_known": False}, ZONES],
     ids=["no plan", "no complete groups", "no answer of ec2"],
 )
-def test_after_three_minutes_without_aws_the_leader_queries_other_managers_once(
+def test_a_leader_without_aws_access_for_three_minutes_asks_other_managers_once(
     blind: dict[str, Any],
 ) -> None:
     scenario = Scenario()
@@ -97,7 +97,7 @@ def test_after_three_minutes_without_aws_the_leader_queries_other_managers_once(
         assert later.actions == () and later.notes == first.notes, "nothing is written, nothing said anew"
 
 
-def test_one_successful_poll_restarts_the_handover_timer() -> None:
+def test_one_successful_aws_poll_restarts_the_timer_for_handing_over_leadership() -> None:
     scenario = after_three_minutes()
     scenario.poll(after=170)
     assert scenario.poll({}) == Decision()
@@ -105,7 +105,7 @@ def test_one_successful_poll_restarts_the_handover_timer() -> None:
     assert scenario.poll(after=20).actions
 
 
-def test_an_unresponsive_zone_does_not_trigger_a_handover() -> None:
+def test_an_unresponsive_zone_does_not_trigger_a_leadership_handover() -> None:
     scenario = Scenario()
     for _ in range(10):
         assert scenario.poll({"unknown_zones": ["b", "c"]}, after=100) == Decision()
@@ -122,7 +122,7 @@ def test_the_leader_steps_down_once_another_manager_reports_aws_access() -> None
     assert "node n-b2 can reach AWS" in note_text(decision)
 
 
-def test_no_handover_happens_if_the_leader_regains_aws_just_after_the_others() -> None:
+def test_a_leader_that_regains_aws_access_just_after_the_others_does_not_step_down() -> None:
     scenario = after_three_minutes()
     scenario.poll(after=180)
     scenario.answer("n-b2")
@@ -130,7 +130,7 @@ def test_no_handover_happens_if_the_leader_regains_aws_just_after_the_others() -
     assert scenario.silence is None
 
 
-def test_a_reply_to_an_earlier_handover_query_is_ignored() -> None:
+def test_a_reply_to_an_earlier_leadership_handover_query_is_ignored() -> None:
     scenario = after_three_minutes()
     for node in ("n-a2", "n-b1"):
         scenario.label(node, **{QUESTION: "old", ANSWER: "old"})
@@ -138,7 +138,7 @@ def test_a_reply_to_an_earlier_handover_query_is_ignored() -> None:
     assert scenario.poll().actions == ()
 
 
-def test_a_handover_reply_from_an_unreachable_manager_is_ignored() -> None:
+def test_a_leadership_handover_reply_from_an_unreachable_manager_is_ignored() -> None:
     scenario = after_three_minutes()
     scenario.poll(after=180)
     scenario.answer("n-c1")
@@ -146,7 +146,7 @@ def test_a_handover_reply_from_an_unreachable_manager_is_ignored() -> None:
     assert scenario.poll(unreachable).actions == scenario.poll(unreachable).actions == ()
 
 
-def test_a_restarted_steward_does_not_repeat_the_handover_query() -> None:
+def test_a_restarted_steward_does_not_repeat_the_leadership_handover_query() -> None:
     scenario = after_three_minutes()
     scenario.poll(after=180)
     written = {node: dict(labels) for node, labels in scenario.labels.items()}
@@ -159,7 +159,7 @@ def test_a_restarted_steward_does_not_repeat_the_handover_query() -> None:
     assert isinstance(scenario.poll().actions[0], HandOver)
 
 
-def test_a_returning_manager_receives_the_same_handover_query() -> None:
+def test_a_manager_that_was_unreachable_gets_the_pending_leadership_handover_query() -> None:
     scenario = after_three_minutes()
     scenario.poll(BLIND | {"hosts": {"c1": {"reach": "unreachable", "state": "down"}}}, after=180)
     assert "n-c1" not in scenario.labels
@@ -175,14 +175,14 @@ TOO_FEW_MANAGERS: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize("few", TOO_FEW_MANAGERS)
-def test_no_handover_is_attempted_with_fewer_than_three_managers(few: str) -> None:
+def test_no_leadership_handover_is_attempted_with_fewer_than_three_managers(few: str) -> None:
     options, reason = TOO_FEW_MANAGERS[few]
     scenario = after_three_minutes(**options)
     decision = scenario.poll(after=180)
     assert decision.actions == () and reason in note_text(decision)
 
 
-def test_a_leader_needed_for_quorum_delays_the_handover_until_others_return() -> None:
+def test_a_leader_needed_for_quorum_does_not_step_down_until_other_managers_return() -> None:
     scenario = after_three_minutes()
     down = {"reach": "unreachable", "state": "down"}
     decision = scenario.poll(BLIND | {"hosts": {"b1": down, "b2": down}}, after=180)
@@ -195,7 +195,7 @@ def test_a_leader_needed_for_quorum_delays_the_handover_until_others_return() ->
     [(BLIND | {"hosts": {"w1": {"role": "manager"}}}, ()), (ZONES, (Promote("n-w1"),))],
     ids=["of an earlier look", "of this look"],
 )
-def test_a_handover_waits_for_another_membership_change(
+def test_a_leadership_handover_waits_for_another_membership_change(
     change: dict[str, Any], decided: tuple[Action, ...]
 ) -> None:
     scenario = after_three_minutes()
@@ -207,7 +207,7 @@ def test_a_handover_waits_for_another_membership_change(
     assert {type(action) for action in scenario.poll().actions} == {Label}
 
 
-def test_a_node_label_prevents_a_second_handover_for_thirty_minutes() -> None:
+def test_a_node_label_prevents_a_second_leadership_handover_for_thirty_minutes() -> None:
     scenario = after_three_minutes()
     scenario.label("n-c1", **{HANDED: "2026-05-01T12:01:00Z"})
     decision = scenario.poll(after=180)
@@ -219,7 +219,7 @@ def test_a_node_label_prevents_a_second_handover_for_thirty_minutes() -> None:
     assert scenario.poll(after=100).actions
 
 
-def test_an_invalid_handover_timestamp_is_reported() -> None:
+def test_an_invalid_leadership_handover_timestamp_is_reported() -> None:
     scenario = after_three_minutes()
     scenario.label("n-c1", **{HANDED: "yesterday"})
     decision = scenario.poll(after=180)
@@ -229,7 +229,7 @@ def test_an_invalid_handover_timestamp_is_reported() -> None:
     )
 
 
-def test_a_leader_outside_every_group_reports_it_and_still_hands_over() -> None:
+def test_a_leader_outside_every_auto_scaling_group_reports_it_and_can_step_down() -> None:
     scenario = after_three_minutes()
     groups = {"groups_known": False}
     decision = scenario.poll(groups, after=180, unlisted=True)
@@ -239,7 +239,7 @@ def test_a_leader_outside_every_group_reports_it_and_still_hands_over() -> None:
     assert isinstance(scenario.poll(groups, unlisted=True).actions[0], HandOver)
 
 
-def test_the_handover_rule_does_nothing_while_the_leader_has_aws_access() -> None:
+def test_a_leader_with_aws_access_never_hands_over_leadership() -> None:
     snapshot: Snapshot = snapshot_of(whole())
     decided = Decision(actions=(PublishToken(),))
     same = consider_handover(snapshot, decided, Silence(-900.0, "x"), unlisted=False, now=START, nonce="y")

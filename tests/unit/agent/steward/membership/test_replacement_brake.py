@@ -66,19 +66,19 @@ def test_one_dead_worker_in_a_small_pool_is_replaced(workers):
     assert Fleet(workers).replaced_after(w1=DOWN) == ["w1"]
 
 
-def test_earlier_unhealthy_marks_count_while_the_group_listing_is_stale():
+def test_workers_just_marked_unhealthy_count_as_being_replaced_despite_stale_reads():
     assert Fleet(12, batch=["w2"]).replaced_after(**down(2)) == ["w1"]
     assert Fleet(0).replaced_after(a2=HUNG, b2=HUNG) in (["a2"], ["b2"])
 
 
-def test_an_unhealthy_mark_that_had_no_effect_is_repeated():
+def test_marking_an_instance_unhealthy_is_repeated_if_it_had_no_effect():
     fleet = Fleet(3)
     assert [name for _ in range(5) for name in fleet.replaced_after(**down(2))] == ["w1"] * 5
 
 
 @pytest.mark.parametrize("new_leader", [False, True])
 @pytest.mark.parametrize("unresponsive", [2, 12])
-def test_the_next_replacement_waits_for_a_ready_successor(unresponsive, new_leader):
+def test_the_next_worker_replacement_waits_for_a_ready_successor(unresponsive, new_leader):
     fleet = Fleet(12)
     assert fleet.replaced_after(**down(unresponsive)) == ["w1"]
     for change in ({"w1": None}, {"w20": BOOTING}, {"w20": None}, {"w21": BOOTING}):
@@ -88,13 +88,13 @@ def test_the_next_replacement_waits_for_a_ready_successor(unresponsive, new_lead
     assert fleet.replaced_after(w21={"node": "", "lifecycle": "InService"}) == ["w2"]
 
 
-def test_a_worker_that_recovers_is_not_a_successor():
+def test_a_worker_that_recovers_is_not_mistaken_for_a_replaced_workers_successor():
     fleet = Fleet(4)
     fleet.replaced_after(**down(4))
     assert fleet.replaced_after(w1=None, w2={"state": "ready"}) == []
 
 
-def test_neither_a_failed_poll_nor_a_lower_capacity_resumes_replacements():
+def test_a_failed_poll_or_lower_capacity_does_not_resume_paused_worker_replacements():
     fleet = Fleet(4)
     fleet.replaced_after(**down(4))
     fleet.scene = replace(fleet.scene, groups_known=False)
@@ -105,7 +105,9 @@ def test_neither_a_failed_poll_nor_a_lower_capacity_resumes_replacements():
 
 @pytest.mark.parametrize("new_leader", [False, True])
 @pytest.mark.parametrize(("workers", "replaced"), [(10, ["w2"]), (9, []), (2, [])])
-def test_other_pools_stop_replacing_only_above_the_unresponsive_worker_limit(workers, replaced, new_leader):
+def test_replacements_pause_in_other_pools_only_if_too_many_workers_are_unresponsive(
+    workers, replaced, new_leader
+):
     fleet = Fleet(workers, batch=["w2"])
     assert fleet.replaced_after(**down(2)) == ["w1"]
     fleet.memory = Memory() if new_leader else fleet.memory
@@ -121,7 +123,7 @@ def test_a_lost_zone_does_not_count_towards_the_unresponsive_worker_limit():
     assert fleet.replaced_after(w1=None) == ["w2"]
 
 
-def test_a_pool_that_was_already_short_still_gets_one_replacement():
+def test_a_pool_that_was_already_below_its_size_still_gets_one_worker_replaced():
     fleet = Fleet(4)
     fleet.memory = Memory()
     fleet.replaced_after(w4=None)
@@ -154,7 +156,7 @@ def test_a_node_that_cannot_be_replaced_is_reported_and_blocks_no_other(cause, r
 
 
 @pytest.mark.parametrize("scaling_in", [False, True])
-def test_a_node_that_quorate_drained_itself_is_replaced(scaling_in):
+def test_an_unresponsive_node_that_quorate_drained_itself_is_replaced(scaling_in):
     fleet = Fleet(3)
     labels = right_labels(fleet.scene.hosts["w1"]) | {"quorate.unneeded": "true"} if scaling_in else {}
     assert fleet.replaced_after(w1={**DOWN, "availability": "drain", "labels": labels}) == ["w1"]

@@ -189,7 +189,7 @@ def safe_layouts(draw: st.DrawFn) -> tuple[int, ...]:
     seed=st.integers(0, 99),
     boots=st.lists(st.integers(0, 5), max_size=14),
 )
-def test_a_zone_change_allowed_without_consent_always_survives_a_zone_loss(
+def test_a_manager_zone_change_that_needs_no_consent_always_survives_a_zone_loss(
     old: tuple[int, ...], new: tuple[int, ...], seed: int, boots: list[int]
 ) -> None:
     """Boots take any number of polls. Instances beyond the end of `boots` never join."""
@@ -205,7 +205,7 @@ def test_a_zone_change_allowed_without_consent_always_survives_a_zone_loss(
 
 
 @pytest.mark.parametrize(("old", "new"), [((1, 1, 1), (2, 2, 1)), ((2, 2, 1), (1, 1, 1))], ids=str)
-def test_a_zone_change_that_needs_consent_passes_through_an_unsafe_layout(
+def test_a_manager_zone_change_that_needs_consent_passes_through_an_unsafe_layout(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
     assert exposed_layout(over(old, 0), over(new, 0), "zone") == (2, 1, 1)

@@ -25,7 +25,7 @@ DB = {"services": ("db",)}
     ],
     ids=["worker", "manager"],
 )
-def test_consent_for_another_instance_releases_no_pin(requests):
+def test_consent_to_delete_another_instances_volumes_releases_no_pin(requests):
     swarm = pinned_swarm()
     swarm.requests = requests
     swarm.keeper.step(swarm.snapshot())
@@ -54,7 +54,7 @@ def test_a_pin_request_cancelled_before_it_takes_effect_moves_nothing():
     assert swarm.homes() == {"db": "i-w1"}
 
 
-def test_a_removed_service_keeps_a_lost_home_until_it_is_unpinned():
+def test_a_removed_service_stays_pinned_to_its_lost_home_until_it_is_unpinned():
     swarm = pinned_swarm()
     swarm.remove()
     swarm.terminate("w1")
@@ -65,7 +65,7 @@ def test_a_removed_service_keeps_a_lost_home_until_it_is_unpinned():
 
 
 @pytest.mark.parametrize("gap", ["from_specs", "truncated"])
-def test_an_incomplete_inventory_does_not_delete_a_home(gap):
+def test_an_incomplete_volume_list_does_not_make_the_steward_forget_a_services_home(gap):
     swarm = pinned_swarm()
     swarm.remove()
     swarm.copies["i-w1"] = NodeInventory(**{gap: True})
@@ -75,7 +75,7 @@ def test_an_incomplete_inventory_does_not_delete_a_home(gap):
 
 
 @pytest.mark.parametrize("gap", ["from_specs", "truncated"])
-def test_an_incomplete_inventory_does_not_move_a_running_service_to_an_old_copy(gap):
+def test_an_incomplete_volume_list_does_not_move_a_pinned_service_to_an_old_copy(gap):
     swarm = PinnedSwarm()
     swarm.store_copy("w1")
     swarm.copies["i-w2"] = NodeInventory(**{gap: True})
@@ -136,7 +136,7 @@ def test_a_pin_is_restored_without_waiting_for_the_old_task_of_a_start_first_upd
 
 
 @pytest.mark.parametrize("moved", [False, True], ids=["stack-deploy", "pin"])
-def test_an_automatic_rollback_does_not_undo_the_pin(moved):
+def test_an_automatic_service_rollback_does_not_remove_its_pin(moved):
     """Otherwise a version that fails only on its data would alternate between that and an empty volume."""
     swarm, rolls_back = pinned_swarm(), {"UpdateConfig": {"FailureAction": "rollback"}}
     if moved:
@@ -150,7 +150,7 @@ def test_an_automatic_rollback_does_not_undo_the_pin(moved):
     assert (swarm.pinned_to(), len(swarm.updates)) == ("w2" if moved else "w1", 2)
 
 
-def test_the_rollback_target_of_a_deployment_that_brought_its_pin_is_kept():
+def test_the_steward_keeps_the_rollback_spec_of_a_service_deployed_with_its_pin():
     swarm = PinnedSwarm()
     swarm.deploy(spec_of())
     spec = {**spec_of(version="2"), "UpdateConfig": {"FailureAction": "rollback"}}

@@ -44,14 +44,14 @@ def test_only_a_single_long_running_task_with_persistent_local_data_is_pinned(se
     assert len(swarm.updates) == len(swarm.homes()) == bool(expected)
 
 
-def test_data_that_its_pool_marks_as_disposable_is_not_pinned():
+def test_a_service_is_not_pinned_to_data_that_its_pool_marks_as_disposable():
     swarm = PinnedSwarm(pool_volumes=(PoolVolumes("general", disposable=("rows",)),))
     swarm.deploy(spec_of(), on="w1")
     swarm.run_pass()
     assert swarm.pinned_to() is None
 
 
-def test_without_pin_volumes_nothing_is_read_and_a_warning_recommends_it():
+def test_with_pinning_disabled_no_homes_are_read_and_a_warning_recommends_pinning():
     swarm = PinnedSwarm(pin_volumes=False)
     swarm.deploy(spec_of(), on="w1")
     swarm.store_copy("w1")
@@ -60,14 +60,14 @@ def test_without_pin_volumes_nothing_is_read_and_a_warning_recommends_it():
     assert "pinVolumes" not in pinned_swarm().run_pass()["local-data"]
 
 
-def test_disabling_pin_volumes_deletes_the_homes_and_moves_no_task():
+def test_disabling_volume_pinning_deletes_the_homes_and_moves_no_task():
     swarm = pinned_swarm()
     swarm.plan["pin_volumes"] = False
     swarm.run_pass()
     assert (swarm.homes(), swarm.updates) == ({}, [])
 
 
-def test_an_idle_pin_keeper_polls_twice_a_minute():
+def test_an_idle_steward_checks_pins_twice_a_minute():
     swarm = pinned_swarm()
     swarm.calls = 0
     for _ in range(30):
@@ -86,14 +86,14 @@ def test_a_new_leader_restores_a_pin_that_docker_stack_deploy_removed(on):
     assert "`quorate cluster pin db i-w2`" in swarm.run_pass()["data-left-behind"]
 
 
-def test_the_home_overrides_a_pin_from_an_older_spec():
+def test_a_services_recorded_home_overrides_a_pin_from_an_older_spec():
     swarm = pinned_swarm()
     swarm.deploy(with_pin(spec_of(), Pin("quorate.instance", "i-w3")), on="w3")
     swarm.run_pass()
     assert swarm.pinned_to() == "w1"
 
 
-def test_the_pin_of_a_deployment_becomes_the_home_without_an_update():
+def test_the_node_that_a_deploy_pins_a_service_to_becomes_its_home_without_an_update():
     swarm = PinnedSwarm()
     swarm.deploy(with_pin(spec_of(), Pin("quorate.instance", "i-w3")), on="")
     swarm.run_pass()
@@ -124,7 +124,7 @@ def test_pinning_waits_for_an_update_that_already_runs_on_the_node_with_the_data
 
 
 @pytest.mark.parametrize("state", ["complete", "failed"])
-def test_a_service_that_has_finished_is_never_updated(state):
+def test_pinning_never_updates_a_service_that_has_finished(state):
     swarm = pinned_swarm()
     policy = ON_FAILURE | {"MaxAttempts": 1}
     swarm.deploy(spec_of(RestartPolicy=policy), on="w2", state=state, wanted="shutdown")
@@ -137,7 +137,7 @@ def test_a_service_that_has_finished_is_never_updated(state):
 @pytest.mark.parametrize(
     ("copies", "expected"), [(["w1"], "w1"), (["w1", "w2"], "w2"), (["w1", "w3"], "w2"), ([], "w2")]
 )
-def test_a_first_pin_uses_the_task_node_unless_the_only_copy_is_elsewhere(copies, expected):
+def test_a_service_is_first_pinned_to_its_tasks_node_unless_its_data_is_elsewhere(copies, expected):
     swarm = PinnedSwarm()
     for worker in copies:
         swarm.store_copy(worker)
@@ -154,7 +154,7 @@ def test_a_bind_mount_of_another_service_does_not_decide_the_pinned_node():
     assert swarm.pinned_to() == "w2"
 
 
-def test_scaling_out_removes_the_pin_and_scaling_back_returns_to_the_home():
+def test_scaling_a_service_up_removes_its_pin_and_scaling_back_returns_it_home():
     swarm = pinned_swarm()
     swarm.deploy({**swarm.listed["db"].spec, "Mode": {"Replicated": {"Replicas": 2}}})
     swarm.run_pass()
@@ -196,7 +196,7 @@ def test_a_service_without_its_node_stays_pinned_and_status_names_the_command(ch
     assert (swarm.pinned_to(), swarm.updates) == ("w1", [])
 
 
-def test_a_constraint_that_excludes_the_home_is_reported_and_kept():
+def test_a_user_constraint_that_excludes_a_services_home_is_reported_and_kept():
     swarm = pinned_swarm()
     swarm.deploy(spec_of(Placement={"Constraints": ["node.hostname==w2"]}), on="w2")
     swarm.run_pass()
@@ -207,7 +207,7 @@ def test_a_constraint_that_excludes_the_home_is_reported_and_kept():
     ]
 
 
-def test_a_task_that_stays_pending_after_its_node_returns_is_replaced_once():
+def test_a_pinned_task_that_stays_pending_after_its_node_returns_is_replaced_once():
     swarm = pinned_swarm()
     swarm.change("w1", availability="drain")
     swarm.start("")
@@ -220,7 +220,7 @@ def test_a_task_that_stays_pending_after_its_node_returns_is_replaced_once():
     assert swarm.listed["db"].template["Placement"] != placement
 
 
-def test_a_corrupt_pin_record_is_reported_and_not_replaced():
+def test_a_corrupt_record_of_pinned_services_is_reported_and_not_overwritten():
     swarm = pinned_swarm()
     (config,) = swarm.stored.values()
     swarm.label_config(config, {"quorate.home.record": "{"})

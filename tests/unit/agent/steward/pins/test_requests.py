@@ -15,7 +15,7 @@ DB = {"services": ("db",)}
 RETURN = "service update --constraint-add node.labels.quorate.instance==i-w1 db`"
 
 
-def test_draining_a_pinned_service_requires_interrupt_and_stops_the_service():
+def test_draining_a_pinned_service_needs_the_interrupt_option_and_stops_the_service():
     swarm = pinned_swarm()
     forecast = swarm.check("drain", "w1")
     assert (forecast.code, forecast.services[0].fate, forecast.unplaced) == ("needs-interrupt", "pinned", {})
@@ -35,7 +35,7 @@ def test_draining_a_pinned_service_requires_interrupt_and_stops_the_service():
         ("scale-in", (), False),
     ],
 )
-def test_delete_volumes_releases_the_pin_only_when_the_instance_terminates(kind, consent, released):
+def test_consent_to_delete_volumes_releases_a_pin_only_when_the_instance_terminates(kind, consent, released):
     swarm = pinned_swarm()
     swarm.submit("drain", "w1", interrupt=True, delete_volumes=consent)
     swarm.check(kind, "i-w1", delete_volumes=consent, count=1)
@@ -51,7 +51,7 @@ def test_delete_volumes_releases_the_pin_only_when_the_instance_terminates(kind,
         assert (swarm.pinned_to(), swarm.homes()) == ("w2", {"db": "i-w2"})
 
 
-def test_consent_from_an_abandoned_command_does_not_cover_a_later_failure():
+def test_consent_from_an_abandoned_command_does_not_unpin_a_service_that_fails_later():
     swarm = pinned_swarm()
     swarm.check("terminate", "i-w1", delete_volumes=())
     swarm.run_pass(after=600)
@@ -61,7 +61,7 @@ def test_consent_from_an_abandoned_command_does_not_cover_a_later_failure():
     assert swarm.pinned_to() == "w1"
 
 
-def test_a_replaced_manager_keeps_its_pin_until_it_is_drained():
+def test_a_service_stays_pinned_to_a_manager_being_replaced_until_it_is_drained():
     swarm = PinnedSwarm(managers_schedulable=True)
     swarm.change("b1", availability="active")
     swarm.deploy(spec_of(), on="b1")
@@ -80,7 +80,7 @@ def test_a_replaced_manager_keeps_its_pin_until_it_is_drained():
 
 
 @pytest.mark.parametrize(("consent", "constraints"), [((), 0), (None, 1)])
-def test_a_check_that_deletes_the_data_ignores_the_pin_when_it_plans_capacity(consent, constraints):
+def test_a_scale_in_dry_run_ignores_the_pin_of_a_service_whose_data_will_be_deleted(consent, constraints):
     swarm = pinned_swarm()
     swarm.requests = Requests(check=Request("c", "scale-in", ("i-w1",), delete_volumes=consent))
     snapshot = swarm.snapshot()
@@ -88,7 +88,7 @@ def test_a_check_that_deletes_the_data_ignores_the_pin_when_it_plans_capacity(co
     assert len(occupancy.services[0].constraints) == constraints
 
 
-def test_unpin_starts_the_service_empty_and_pins_it_to_its_new_node():
+def test_unpin_starts_the_service_with_an_empty_volume_and_pins_it_to_its_new_node():
     swarm = pinned_swarm()
     swarm.terminate("w1")
     swarm.start("")
@@ -102,7 +102,7 @@ def test_unpin_starts_the_service_empty_and_pins_it_to_its_new_node():
     assert (swarm.requests.answer.state, swarm.pinned_to(), warnings) == ("done", "w3", {})
 
 
-def test_pin_moves_the_service_to_another_copy_and_reports_the_first():
+def test_pin_moves_a_service_to_another_copy_of_its_data_and_reports_the_old_copy():
     swarm = pinned_swarm()
     swarm.store_copy("w2")
     assert swarm.submit("pin", "w2", **DB).state == "open"
@@ -114,7 +114,7 @@ def test_pin_moves_the_service_to_another_copy_and_reports_the_first():
     assert (again.state, again.changed) == ("done", False)
 
 
-def test_a_pin_whose_task_does_not_start_times_out():
+def test_a_pin_request_times_out_if_the_services_task_does_not_start():
     swarm = pinned_swarm()
     answer = swarm.submit("pin", "w2", force=True, seconds=2, **DB)
     assert (answer.state, answer.code, swarm.pinned_to()) == ("failed", "timed-out", "w2")
@@ -132,7 +132,7 @@ def test_a_pin_whose_task_does_not_start_times_out():
         (["pin", "a1"], "db", "managersSchedulable"),
     ],
 )
-def test_a_request_that_would_abandon_data_or_cannot_work_is_refused(arguments, service, reason):
+def test_a_pin_request_that_would_abandon_data_or_cannot_work_is_refused(arguments, service, reason):
     swarm = pinned_swarm()
     swarm.deploy(spec_of("pair", replicas=2))
     assert reason in swarm.check(*arguments, services=(service,)).refused
@@ -141,7 +141,7 @@ def test_a_request_that_would_abandon_data_or_cannot_work_is_refused(arguments, 
     assert swarm.updates == []
 
 
-def test_pin_is_refused_unless_pin_volumes_is_enabled():
+def test_the_pin_command_is_refused_unless_volume_pinning_is_enabled():
     assert "pinVolumes" in PinnedSwarm(pin_volumes=False).submit("pin", "w1", **DB).reason
 
 
@@ -163,7 +163,7 @@ def test_status_undrain_and_rebalance_report_data_left_behind_without_pinning():
     assert swarm.submit("undrain", "w2").events == ()
 
 
-def test_a_request_uses_current_tasks_instead_of_those_in_the_last_inventory():
+def test_undrain_reports_data_left_behind_from_current_tasks_instead_of_cached_ones():
     swarm = moved_swarm()
     snapshot = swarm.snapshot
     swarm.snapshot = lambda: replace(found := snapshot(), inventories=replace(found.inventories, replicas={}))

@@ -22,13 +22,13 @@ def leader_after_docker_stack_deploy():
     return leader, swarm
 
 
-def test_a_pass_restores_the_pin_and_decides_with_the_homes():
+def test_a_steward_poll_restores_a_removed_pin_and_loads_the_services_homes():
     leader, swarm = leader_after_docker_stack_deploy()
     snapshot = leader._manage_workload(swarm.snapshot(), Draft(swarm.now, Memory()))
     assert (swarm.pinned_to(), snapshot.pins.homes["db"].place) == ("w1", "i-w1")
 
 
-def test_the_pin_is_restored_without_waiting_for_the_next_pass():
+def test_a_removed_pin_is_restored_without_waiting_for_the_stewards_next_poll():
     leader, swarm = leader_after_docker_stack_deploy()
     leader._pending, leader._logins, leader._asked_at = Mock(update=lambda _nodes: False), Mock(), 0.0
     leader._autoscaler = SimpleNamespace(next_step=60.0, step=lambda _snapshot: True)

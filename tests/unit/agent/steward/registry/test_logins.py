@@ -109,7 +109,7 @@ class FakeCluster:
         ]
 
 
-def test_login_renewal_makes_no_calls_without_a_registry_in_the_plan() -> None:
+def test_ecr_login_renewal_makes_no_calls_without_a_registry_in_the_plan() -> None:
     cluster = FakeCluster([service()])
     cluster.logins.registry = ""
     assert cluster.at(0, event=True) == [] and cluster.calls == []
@@ -120,7 +120,7 @@ def test_ecr_is_not_called_while_no_service_uses_an_ecr_image() -> None:
     assert cluster.at(0) == [] and "ecr" not in cluster.calls
 
 
-def test_a_login_is_added_to_a_new_service_and_renewed_every_six_hours() -> None:
+def test_an_ecr_login_is_added_to_a_new_service_and_renewed_every_six_hours() -> None:
     cluster = FakeCluster([])
     cluster.at(0)
     cluster.listed = [service()]
@@ -132,7 +132,7 @@ def test_a_login_is_added_to_a_new_service_and_renewed_every_six_hours() -> None
     assert cluster.listed == [service()]
 
 
-def test_a_new_image_gets_a_login_once_its_update_finishes() -> None:
+def test_a_service_with_a_new_image_gets_an_ecr_login_once_its_update_finishes() -> None:
     cluster = FakeCluster([service(image=f"{ECR}/app:0")], [task(1, OLD)])
     cluster.at(0)
     for second, state in enumerate(("", "updating", "paused"), start=1):
@@ -146,7 +146,7 @@ def test_a_new_image_gets_a_login_once_its_update_finishes() -> None:
     assert cluster.at(5, event=True) == [("web", "of 5")] and not cluster.notes_text
 
 
-def test_a_failed_update_of_a_single_replica_can_still_be_rolled_back() -> None:
+def test_ecr_login_renewal_keeps_the_rollback_of_a_failed_single_replica_update() -> None:
     cluster = FakeCluster([service(image=f"{ECR}/app:0")], [])
     cluster.at(0)
     cluster.listed = [service(update="paused", former_image=f"{ECR}/app:0")]
@@ -154,7 +154,7 @@ def test_a_failed_update_of_a_single_replica_can_still_be_rolled_back() -> None:
     assert cluster.at(HOUR) == [] and "roll it back" in cluster.notes_text
 
 
-def test_a_login_is_renewed_after_a_rollback_because_it_restores_an_older_one() -> None:
+def test_an_ecr_login_is_renewed_after_a_rollback_which_restores_an_older_one() -> None:
     cluster = FakeCluster([service()])
     cluster.at(0)
     cluster.listed = [service(update="rollback_completed")]
@@ -179,7 +179,7 @@ SINGLE = {"Replicated": {"Replicas": 1}}
         (service(mode=SINGLE), [task(1, MOVED)], "would restart them"),
     ],
 )
-def test_a_login_is_not_renewed_if_the_update_could_stop_a_task(
+def test_an_ecr_login_is_not_renewed_if_the_update_could_stop_a_task(
     subject: SwarmService, tasks: list[ServiceTask], reason: str
 ) -> None:
     cluster = FakeCluster([subject], tasks)
@@ -196,12 +196,14 @@ def test_a_login_is_not_renewed_if_the_update_could_stop_a_task(
     ],
     ids=["global", "a task fits nowhere", "come to ECR without a login", "a task cannot pull"],
 )
-def test_a_service_that_can_never_converge_still_gets_its_login(subject: SwarmService, tasks: Any) -> None:
+def test_a_service_that_can_never_converge_still_gets_its_ecr_login(
+    subject: SwarmService, tasks: Any
+) -> None:
     cluster = FakeCluster([subject], tasks)
     assert cluster.at(0) == [("web", "of 0")] and cluster.listed[0].spec == subject.spec
 
 
-def test_a_renewal_replaces_moved_tasks_start_first_and_restores_update_settings() -> None:
+def test_ecr_login_renewal_replaces_moved_tasks_start_first_and_restores_settings() -> None:
     cluster = FakeCluster([service()], [task(1, MOVED), task(2, MOVED)])
 
     assert cluster.at(0) == [("web", "of 0")]
@@ -217,7 +219,9 @@ def test_a_renewal_replaces_moved_tasks_start_first_and_restores_update_settings
 
 
 @pytest.mark.parametrize(("registry", "restored"), [(ECR, False), ("", True)])
-def test_a_pass_aborts_a_login_replacement_only_if_ecr_is_disabled(registry: str, restored: bool) -> None:
+def test_the_steward_aborts_an_ecr_login_renewal_in_progress_only_if_ecr_is_disabled(
+    registry: str, restored: bool
+) -> None:
     replacing = replace(service(), spec=replacing_spec(service()))
     found = snapshot_of(whole((1, 1, 1), 1))
     plan, workload = replace(found.plan, ecr_registry=registry), Workload((replacing,), (task(1, MOVED),))
@@ -227,7 +231,7 @@ def test_a_pass_aborts_a_login_replacement_only_if_ecr_is_disabled(registry: str
     assert (RestoreService("web") in decision.actions) == restored
 
 
-def test_a_failed_ecr_call_writes_nothing_and_is_retried_later() -> None:
+def test_a_failed_ecr_call_updates_no_service_and_is_retried_later() -> None:
     cluster = FakeCluster([service()], aws_answers=False)
     assert cluster.at(0) == [] and "AWS did not answer" in cluster.notes_text
     cluster.aws_answers = True
@@ -252,12 +256,12 @@ def test_an_ecr_token_appears_in_the_auth_header_but_not_in_the_repr() -> None:
 
 
 @pytest.mark.parametrize("data", [[], [{}], [{"authorizationToken": "bm8gY29sb24="}]])
-def test_an_incomplete_ecr_token_response_raises_unknown(data: Any) -> None:
+def test_an_incomplete_ecr_token_response_raises_the_unknown_state_error(data: Any) -> None:
     with pytest.raises(Unknown, match="incomplete response"):
         read_login(ECR, {"authorizationData": data}, now=0)
 
 
-def test_a_renewal_never_reruns_a_one_shot_service_that_has_finished() -> None:
+def test_ecr_login_renewal_never_reruns_a_run_once_service_that_has_finished() -> None:
     once = service(mode={"Replicated": {"Replicas": 1}})
     once.spec["TaskTemplate"]["RestartPolicy"] = {"Condition": "on-failure"}
     cluster = FakeCluster([once], [task(1, state="complete", wanted="shutdown")])

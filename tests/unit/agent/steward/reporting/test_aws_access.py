@@ -59,7 +59,7 @@ def test_a_leader_that_cannot_read_aws_raises_an_alarm_until_it_can(snapshot):
     assert leader.alarms(HEALTHY) == set()
 
 
-def test_a_leader_that_cannot_write_to_the_table_raises_the_alarm():
+def test_a_leader_that_cannot_write_to_the_table_raises_the_aws_access_alarm():
     leader = Leader()
     leader.ledger.prove = Mock(side_effect=Unknown("access denied"))
     assert leader.alarms(HEALTHY) == {"no-aws-access"}
@@ -69,14 +69,14 @@ def test_one_unresponsive_zone_does_not_raise_the_aws_access_alarm():
     assert Leader().alarms(snapshot_of(changed(whole(), {"unknown_zones": ["c"]}))) == set()
 
 
-def test_services_are_counted_without_the_plan():
+def test_the_missing_replicas_alarm_works_even_if_the_plan_cannot_be_read():
     leader = Leader()
     web = SwarmService("web", 1, {"Mode": {"Replicated": {"Replicas": 2}}})
     leader.ledger.demand = Mock(return_value=replace(leader.ledger.demand(), services=(web,)))
     assert leader.alarms(WITHOUT_AWS) == {"no-aws-access", "services-below-count"}
 
 
-def test_a_frozen_swarm_is_detected_without_the_plan():
+def test_a_frozen_swarm_is_detected_even_if_the_plan_cannot_be_read():
     leader = Leader()
     leader.ledger.prove_leadership = Mock(side_effect=[Unknown("timed out"), None])
     assert leader.alarms(WITHOUT_AWS) == {"no-aws-access", "no-leader"}

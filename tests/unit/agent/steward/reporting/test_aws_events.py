@@ -46,7 +46,7 @@ def run(leader, seconds, *states, **group):
     return [(event.subject, event.reason, event.message) for event in leader.events]
 
 
-def test_each_distinct_launch_error_is_recorded_once(leader):
+def test_each_distinct_instance_launch_error_is_recorded_as_one_event(leader):
     assert run(leader, 60, "InService") == [] and not leader.aws.mock_calls
     for message in ("no capacity", "no capacity", "hook abandoned"):
         fail(leader, message)
@@ -54,13 +54,13 @@ def test_each_distinct_launch_error_is_recorded_once(leader):
     assert found == [(POOL, "launch-failed", "no capacity"), (POOL, "launch-failed", "hook abandoned")]
 
 
-def test_a_failure_just_before_a_successful_launch_is_recorded(leader):
+def test_a_launch_failure_just_before_a_successful_launch_is_recorded_as_an_event(leader):
     assert run(leader, 10) == []
     fail(leader, "no capacity")
     assert run(leader, 10, "InService") == [(POOL, "launch-failed", "no capacity")]
 
 
-def test_an_old_failure_is_not_attributed_to_a_new_launch(leader):
+def test_an_old_launch_failure_is_not_attributed_to_a_new_instance_launch(leader):
     fail(leader, "yesterday", age=86400)
     assert run(leader, 60, "Pending:Wait") == []
     fail(leader, "no capacity")
@@ -68,7 +68,7 @@ def test_an_old_failure_is_not_attributed_to_a_new_launch(leader):
     assert len(run(leader, 60, "Pending:Wait")) == 1
 
 
-def test_a_suspended_launch_process_is_recorded(leader):
+def test_a_suspended_auto_scaling_launch_process_is_recorded_as_an_event(leader):
     assert [reason for _, reason, _ in run(leader, 60, launches_nothing="by AWS")] == ["launch-suspended"]
 
 
@@ -77,7 +77,7 @@ def test_a_failed_read_of_scaling_activities_is_retried(leader):
     assert run(leader, 30) == [(POOL, "launch-failed", "no capacity")]
 
 
-def test_the_leader_records_an_abandoned_roll_once(leader):
+def test_the_leader_records_an_abandoned_roll_as_one_event(leader):
     roll = Request("r", "roll", ("general",), renewed=START)
     leader.aws.get_items.return_value = {ROLL_ITEM: {"document": {"S": roll.to_json()}}}
     assert run(leader, ABANDONED_SECONDS - 10, "InService") == []

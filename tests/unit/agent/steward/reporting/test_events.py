@@ -43,17 +43,17 @@ def recorded(journal):
         (actions.Heartbeat("group", "i-1"), {}, []),
     ],
 )
-def test_actions_are_recorded_with_their_reasons(journal, action, state, expected):
+def test_steward_actions_are_recorded_as_events_with_their_reasons(journal, action, state, expected):
     ActionEvents(journal).record(replace(SNAPSHOT, **state), [action])
     assert recorded(journal) == expected
 
 
-def test_a_termination_is_recorded_once(journal):
+def test_an_instance_termination_is_recorded_as_one_event(journal):
     ActionEvents(journal).record(SNAPSHOT, [actions.CompleteHook("web", "i-1", code="terminating")] * 2)
     assert recorded(journal) == ["terminate i-1 terminating"]
 
 
-def test_scaling_is_recorded_once(journal):
+def test_a_scaling_decision_is_recorded_as_one_event(journal):
     DecisionLog(journal).decided("pool web", "tasks are pending")
     events = ActionEvents(journal)
     for size in (2, 2, None, 3, 3):
@@ -76,7 +76,7 @@ def test_a_failure_to_record_an_event_is_only_logged(journal, capsys):
         ([False, *[None] * 9, True], ["lose-leader i-1 no-leader", "lead i-1 quorum-restored"]),
     ],
 )
-def test_changes_of_leader_are_recorded(journal, polls, expected):
+def test_changes_of_leader_are_recorded_as_events(journal, polls, expected):
     events = LeaderEvents(journal, "i-1")
     for number, leads in enumerate(polls):
         events.observe(leads, 10 * number)

@@ -37,7 +37,7 @@ class Ledger:
         self.reports.append(report)
 
 
-def test_a_change_just_after_a_report_is_written_when_the_rate_limit_allows() -> None:
+def test_a_change_just_after_a_status_report_is_written_when_the_rate_limit_allows() -> None:
     now, ledger = 100.0, Ledger()
     leadership: Any = ledger
     reporter = Reporter(leadership, Journal("steward"), clock=lambda: now)

@@ -62,7 +62,7 @@ def test_a_crash_loop_is_one_event_and_a_warning_until_a_task_keeps_running(hist
     ]
 
 
-def test_updates_without_task_history_are_no_crash_loop():
+def test_service_updates_without_task_history_are_not_reported_as_a_crash_loop():
     swarm = Swarm(history=1)
     for _ in range(5):
         assert not swarm.warnings()
@@ -70,7 +70,7 @@ def test_updates_without_task_history_are_no_crash_loop():
         swarm.end("shutdown", "")
 
 
-def test_the_history_of_a_service_that_has_long_been_running_is_not_read():
+def test_the_task_history_of_a_service_that_has_long_been_running_is_not_read():
     swarm = Swarm()
     assert not swarm.warnings(700) and swarm.reads == 0
 
@@ -83,7 +83,7 @@ def test_a_periodic_service_causes_a_warning_only_after_a_failed_run():
     assert "0/1 tasks: task: non-zero exit (137)" in swarm.warnings()["service-below-count"].message
 
 
-def test_a_failed_health_check_names_the_task_and_its_node():
+def test_a_health_check_warning_names_the_task_and_its_node():
     swarm = Swarm()
     swarm.warnings()
     swarm.end(error="task: non-zero exit (137): dockerexec: unhealthy container", successor="ready")
@@ -105,5 +105,5 @@ def test_a_failed_health_check_names_the_task_and_its_node():
         ([(1, "a" * 4000 + "end")], f"the last probe exited with 1: ...{'a' * 297}end"),
     ],
 )
-def test_probe_output_becomes_one_short_printable_line(log, text):
+def test_health_check_output_is_reported_as_one_short_printable_line(log, text):
     assert describe_probe([{"ExitCode": code, "Output": output} for code, output in log]) == text

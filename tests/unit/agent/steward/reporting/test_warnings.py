@@ -43,7 +43,7 @@ def demand_of(mode=TWO, states=("running", "running"), labels=None):
         ({"Global": {}}, ["running", "starting"], "1/2 tasks."),
     ],
 )
-def test_a_service_below_its_count_is_named(mode, states, text):
+def test_a_service_below_its_replica_count_is_named_in_a_warning(mode, states, text):
     (warning,) = service_warnings(demand_of(mode, states))
     assert (warning.code, warning.subject) == ("service-below-count", "web")
     assert text in warning.message
@@ -65,21 +65,21 @@ def test_converged_services_jobs_and_valid_labels_cause_no_warning():
         "quorate.drain_order=x",
     ],
 )
-def test_an_invalid_label_is_reported_once(label):
+def test_an_invalid_service_label_causes_one_warning(label):
     key, value = label.split("=")
     (warning,) = service_warnings(demand_of(labels={key: value}))
     assert warning.code == "invalid-label"
     assert warning.message.startswith("service web: invalid label") and key in warning.message
 
 
-def test_an_unreadable_service_does_not_hide_the_others():
+def test_an_unreadable_service_does_not_hide_warnings_about_the_others():
     demand = demand_of(states=[])
     broken = SwarmService("broken", 1, {"Mode": {"Replicated": {"Replicas": "x"}}})
     found = service_warnings(replace(demand, services=(broken, *demand.services)))
     assert [warning.subject for warning in found] == ["service broken", "web"]
 
 
-def test_a_failed_rule_leaves_only_a_warning_without_the_exception_text():
+def test_an_exception_in_a_steward_rule_leaves_a_warning_without_the_exception_text():
     draft = Draft(9.0, Memory(widened_since={"s": 1.0}))
     draft.do(Promote("a"))
     with draft.isolated("drains") as attempt:
@@ -92,7 +92,7 @@ def test_a_failed_rule_leaves_only_a_warning_without_the_exception_text():
     assert "ValueError at test_warnings.py" in warning.message and "secret" not in warning.message
 
 
-def test_a_flood_of_warnings_is_bounded_and_hides_no_other_kind():
+def test_many_warnings_of_one_kind_are_capped_and_hide_no_other_kind():
     rare = ReportedWarning("z", "rare", "text")
     kept = bounded_warnings([*(ReportedWarning("a", str(n), "😀" * 999) for n in range(999)), rare])
     assert rare in kept and str(1001 - len(kept)) in kept[-1].message

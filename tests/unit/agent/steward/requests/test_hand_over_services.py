@@ -72,14 +72,14 @@ class Replacement:
         return done
 
 
-def test_the_drain_begins_once_the_successor_runs_the_global_service():
+def test_an_old_manager_is_drained_once_its_successor_runs_the_global_service():
     roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "preparing"))
     assert not roll.step() and "is preparing on b1x" in roll.answer.events[-1].text
     roll.tasks = task(PROXY, "b1"), task(PROXY, "b1x")
     assert [roll.step(), roll.step()] == [{Drain}, {Remove}]
 
 
-def test_a_rejected_global_service_keeps_the_node_until_it_is_replaced_again():
+def test_an_old_manager_stays_if_its_successor_rejects_a_global_services_task():
     roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "rejected"))
     assert [roll.step(), roll.step()] == [{Label}, set()]
     assert roll.answer.code == "task-failed" and "(No such image)" in roll.answer.reason
@@ -94,14 +94,14 @@ def test_a_rejected_global_service_keeps_the_node_until_it_is_replaced_again():
 
 
 @pytest.mark.parametrize(("cancel", "seconds", "code"), [(True, 1, "cancelled"), (False, 900, "timed-out")])
-def test_a_replacement_that_ends_while_it_waits_keeps_the_node(cancel, seconds, code):
+def test_an_old_manager_stays_if_its_replacement_is_cancelled_or_times_out_waiting(cancel, seconds, code):
     roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "starting"))
     roll.request = replace(roll.request, cancel=cancel)
     assert [roll.step(seconds), roll.step(), roll.step()] == [{Label}, set(), set()]
     assert roll.answer.code == code
 
 
-def test_a_kept_node_does_not_delay_the_replacement_of_an_unresponsive_manager():
+def test_a_stalled_manager_roll_does_not_delay_replacing_an_unresponsive_manager():
     roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "rejected"))
     assert [roll.step(), roll.step()] == [{Label}, set()]
     worker = {"assignment": "general", "zone": "c"}
@@ -111,11 +111,11 @@ def test_a_kept_node_does_not_delay_the_replacement_of_an_unresponsive_manager()
     assert [action.instance for action in roll.actions if isinstance(action, MarkUnhealthy)] == ["i-c1"]
 
 
-def test_a_global_service_that_was_broken_before_keeps_no_node():
+def test_a_global_service_that_was_already_broken_does_not_block_a_manager_roll():
     assert Replacement(task(PROXY, "b1", "rejected"), task(PROXY, "b1x", "rejected")).step() == {Drain}
 
 
-def test_a_node_whose_moved_task_is_rejected_is_reactivated():
+def test_a_draining_manager_is_reactivated_if_its_moved_task_is_rejected():
     roll = Replacement(task(PROXY, "b1x"), task(DB, "b1"))
     assert roll.step() == {Drain}
     assert not roll.step(), "the old task's last report does not count"
@@ -124,7 +124,7 @@ def test_a_node_whose_moved_task_is_rejected_is_reactivated():
     assert "db cannot start" in roll.answer.reason
 
 
-def test_the_drain_timeout_of_a_kept_node_starts_when_it_is_released():
+def test_the_drain_timeout_of_a_stalled_manager_replacement_starts_when_it_resumes():
     web = SwarmService("d", 1, {"Name": "web", "Mode": {"Replicated": {"Replicas": 2}}})
     roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "rejected"), task(web, "b1"))
     roll.services = PROXY, web

@@ -30,7 +30,7 @@ def actions(roll, unconfirmed=(), leading_seconds=60.0):
     ],
     ids=["all proved", "only the target is unproved", "another voter is unproved", "new leader"],
 )
-def test_a_manager_roll_waits_until_the_other_voters_prove_they_hold_the_log(options, proceeds):
+def test_a_manager_roll_waits_until_the_other_managers_prove_they_have_the_raft_log(options, proceeds):
     (write,) = (
         action for action in actions(RollProgress(("i-b1",)), **options) if isinstance(action, WriteAnswer)
     )

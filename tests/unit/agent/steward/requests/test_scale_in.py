@@ -19,7 +19,7 @@ def chosen(cluster: Cluster, count: int, *instances: str, **allowed: bool) -> Dr
     return action.forecast
 
 
-def test_instances_with_a_missing_or_down_node_are_chosen_first_and_not_drained() -> None:
+def test_scale_in_removes_instances_with_a_missing_or_down_node_first_and_undrained() -> None:
     cluster = Cluster(1)
     cluster.instances["w3"] = {"state": "down"}
     found = chosen(cluster, 2, *INSTANCES, "i-new")
@@ -35,7 +35,7 @@ def test_scale_in_avoids_a_node_whose_tasks_fit_nowhere_else_or_names_the_servic
     assert found.code == "no-capacity" and "web0" in found.refused and "4 nodes" in found.refused
 
 
-def test_scale_in_that_interrupts_a_service_is_refused_without_interrupt() -> None:
+def test_scale_in_that_stops_a_service_is_refused_without_the_interrupt_option() -> None:
     cluster = Cluster(3)
     single = cluster.swarm.services["s-web1"]
     single.spec["Mode"] = {"Replicated": {"Replicas": 1}}
