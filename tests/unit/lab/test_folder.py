@@ -8,7 +8,7 @@ from quorate.errors import Refused
 from quorate_lab import folder
 
 
-def test_only_a_folder_claimed_by_a_lab_is_erased(tmp_path):
+def test_the_lab_erases_only_a_directory_that_has_its_marker_file(tmp_path):
     lab = tmp_path / "lab"
     folder.claim(lab)
     (lab / "hosts/one").mkdir(parents=True)

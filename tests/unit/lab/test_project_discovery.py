@@ -20,7 +20,7 @@ def project(tmp_path, monkeypatch):
     return folder
 
 
-def test_the_project_is_found_from_a_subdirectory(project, monkeypatch):
+def test_the_labs_pulumi_project_is_found_from_a_subdirectory(project, monkeypatch):
     monkeypatch.chdir(project / "services")
 
     lab = Lab()
@@ -29,19 +29,19 @@ def test_the_project_is_found_from_a_subdirectory(project, monkeypatch):
     assert lab.command("up") == "quorate lab up"
 
 
-def test_a_state_directory_identifies_its_project_from_anywhere(project):
+def test_a_lab_state_directory_identifies_its_project_from_anywhere(project):
     lab = Lab(project / ".lab")
 
     assert lab.project == project
     assert lab.command("up") == f"quorate lab up --directory '{project}/.lab'"
 
 
-def test_outside_a_project_a_checkout_uses_its_own_lab(project):
+def test_outside_a_project_the_lab_uses_the_state_directory_of_the_source_checkout(project):
     assert Lab().directory == source_checkout() / ".lab"
     assert Lab().command("up") == "scripts/lab up"
 
 
-def test_up_without_a_project_starts_nothing(project, monkeypatch):
+def test_lab_up_without_a_project_starts_nothing(project, monkeypatch):
     monkeypatch.setattr("quorate_lab.project.source_checkout", lambda: None)
     lab = Lab("state")
 
@@ -58,14 +58,14 @@ def test_a_lab_is_found_when_the_working_directory_was_deleted(project, monkeypa
 
 
 @pytest.mark.parametrize("operation", [Lab.deploy, Lab.refresh, Lab.destroy])
-def test_changing_a_lab_that_is_not_running_says_how_to_start_it(project, monkeypatch, operation):
+def test_a_command_on_a_lab_that_is_not_running_says_how_to_start_it(project, monkeypatch, operation):
     monkeypatch.setattr("quorate_lab.daemon.client.check_root", lambda: None)
 
     with pytest.raises(Failed, match=r"no lab is running.*quorate lab up"):
         operation(Lab(project / ".lab"))
 
 
-def test_a_plugin_launcher_from_an_earlier_installation_is_replaced(project):
+def test_the_lab_replaces_a_plugin_launcher_script_from_an_earlier_installation(project):
     launcher = write_plugins(project / "bin") / "session-manager-plugin"
     launcher.write_text("#!/bin/sh\nexit 1\n")
 

@@ -12,7 +12,7 @@ from quorate_lab.hosts.names import LAB_VARIABLE, Names
 DETACHES = "import os; input(); os.fork() and os._exit(0); print(os.getpid(), flush=True); os.read(0, 1)"
 
 
-def test_a_starting_daemon_is_found_by_its_log_before_it_has_its_environment(tmp_path):
+def test_lab_cleanup_finds_a_daemon_that_is_still_starting_by_its_open_log_file(tmp_path):
     names = Names.of(tmp_path)
     names.logs.mkdir()
     with (
@@ -22,7 +22,7 @@ def test_a_starting_daemon_is_found_by_its_log_before_it_has_its_environment(tmp
         assert sweep.find(names).processes == (daemon.pid,)
 
 
-def test_a_daemon_that_detaches_while_processes_are_listed_is_found(tmp_path, monkeypatch):
+def test_lab_cleanup_finds_a_daemon_that_detaches_while_processes_are_listed(tmp_path, monkeypatch):
     names, iterdir, children = Names.of(tmp_path), Path.iterdir, []
     with subprocess.Popen(
         [sys.executable, "-c", DETACHES],

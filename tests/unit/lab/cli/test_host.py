@@ -21,12 +21,12 @@ def run(*arguments: str) -> tuple[str, dict[str, Any]]:
     return only
 
 
-def test_host_interrupt_passes_the_marked_and_seconds_options() -> None:
+def test_lab_host_interrupt_passes_its_options_to_the_simulated_spot_interruption() -> None:
     assert run("interrupt", "w1") == ("w1", {"marked": False, "seconds": None})
     assert run("interrupt", "w1", "--marked", "--seconds", "0") == ("w1", {"marked": True, "seconds": 0.0})
 
 
-def test_a_clock_offset_is_a_signed_duration() -> None:
+def test_a_lab_hosts_clock_offset_is_a_signed_duration() -> None:
     for text, seconds in {"-3600": -3600, "-1h30m": -5400, "10m": 600, "0": 0}.items():
         assert command.parser().parse_args(["clock", "w1", f"--seconds={text}"]).seconds == seconds
 
@@ -40,6 +40,8 @@ def test_a_clock_offset_is_a_signed_duration() -> None:
         (("clock", "w1"), "needs --seconds"),
     ],
 )
-def test_an_invalid_or_inapplicable_host_option_is_refused(arguments: tuple[str, ...], reason: str) -> None:
+def test_an_invalid_or_inapplicable_lab_host_option_is_refused(
+    arguments: tuple[str, ...], reason: str
+) -> None:
     with pytest.raises(UsageError, match=reason):
         run(*arguments)

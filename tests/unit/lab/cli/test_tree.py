@@ -44,7 +44,7 @@ def shown(*nodes: Node, trouble: tuple[str, ...] = ()) -> str:
     return stream.getvalue()
 
 
-def test_the_status_tree_shows_zones_nodes_and_fault_tolerance():
+def test_the_lab_status_tree_shows_zones_nodes_and_fault_tolerance():
     text = shown(
         node(1, "euc1-az1", leader=True),
         node(2, "euc1-az2"),
@@ -77,9 +77,9 @@ def test_the_status_tree_shows_zones_nodes_and_fault_tolerance():
         ([node(n, f"z{n}", leader=n == 1) for n in range(1, 6)], "any two zones / 2 nodes"),
     ],
 )
-def test_fault_tolerance_is_computed_from_the_reachable_managers(nodes, tolerance):
+def test_lab_status_computes_fault_tolerance_from_the_reachable_managers(nodes, tolerance):
     assert f"may fail: {tolerance}" in shown(*nodes)
 
 
-def test_problems_are_shown_below_the_status_tree():
+def test_lab_status_shows_problems_below_its_tree_of_nodes():
     assert "problem: no leader" in shown(trouble=("no leader",))

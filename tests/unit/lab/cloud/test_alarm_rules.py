@@ -28,7 +28,9 @@ ALARM = {
         ("---X-", 2, "ALARM kept ALARM OK"),
     ],
 )
-def test_alarms_evaluate_real_data_points_before_missing_ones(oldest_first, needed, states):
+def test_simulated_cloudwatch_alarms_evaluate_real_data_points_before_missing_ones(
+    oldest_first, needed, states
+):
     points = [{"0": False, "X": True, "-": None}[point] for point in reversed(oldest_first)]
     treatments = ("missing", "ignore", "breaching", "notBreaching")
     assert [next_state(points, 3, needed, missing, "kept") for missing in treatments] == states.split()

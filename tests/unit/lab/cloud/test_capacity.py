@@ -16,21 +16,21 @@ from quorate_lab.cloud import Cloud, Timing
 from .conftest import LAUNCHING, TERMINATING, Aws, ManualClock
 
 
-def test_a_group_with_zero_desired_capacity_launches_nothing(aws: Aws) -> None:
+def test_an_auto_scaling_group_with_zero_desired_capacity_launches_nothing(aws: Aws) -> None:
     aws.group(desired=0)
     aws.pass_time(10)
     assert aws.states() == {}
     assert aws.cloud.instances() == ()
 
 
-def test_scale_out_and_in_reach_the_desired_capacity(aws: Aws) -> None:
+def test_a_simulated_auto_scaling_group_scales_out_and_in_to_its_desired_capacity(aws: Aws) -> None:
     aws.group(desired=1)
     for size in (4, 2, 5, 0):
         aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=size)
         aws.wait_for_states(["InService"] * size)
 
 
-def test_instances_spread_evenly_over_the_zones_of_a_group(aws: Aws) -> None:
+def test_instances_spread_evenly_over_the_zones_of_an_auto_scaling_group(aws: Aws) -> None:
     aws.group(desired=5, zones=("use1-az1", "use1-az2", "use1-az4"))
     aws.wait_for_states(["InService"] * 5)
     spread = Counter(i.zone_id for i in aws.cloud.instances())
@@ -50,7 +50,7 @@ def test_instances_of_a_removed_zone_are_relaunched_in_the_other_zones(aws: Aws)
     assert sorted(Counter(i.zone_id for i in aws.cloud.instances() if i.id in after).values()) == [1, 2]
 
 
-def test_scale_in_terminates_the_oldest_instance_of_the_fullest_zone(aws: Aws) -> None:
+def test_scale_in_terminates_the_oldest_instance_of_the_zone_with_most_instances(aws: Aws) -> None:
     aws.group(desired=3, zones=("use1-az1", "use1-az2"))
     before = aws.wait_for_states(["InService"] * 3)
     first, _second, third = (i.id for i in aws.cloud.instances())
@@ -60,7 +60,7 @@ def test_scale_in_terminates_the_oldest_instance_of_the_fullest_zone(aws: Aws) -
     assert set(before) - set(after) == {first}
 
 
-def test_newest_instance_policy_and_scale_in_protection_are_respected(aws: Aws) -> None:
+def test_scale_in_respects_the_newest_instance_policy_and_scale_in_protection(aws: Aws) -> None:
     aws.group(desired=3, TerminationPolicies=["NewestInstance"])
     aws.wait_for_states(["InService"] * 3)
     first, second, third = (i.id for i in aws.cloud.instances())
@@ -73,7 +73,7 @@ def test_newest_instance_policy_and_scale_in_protection_are_respected(aws: Aws) 
 
 
 @pytest.mark.parametrize(("size", "bound"), [(6, "above max value 5"), (0, "below min value 1")])
-def test_a_desired_capacity_out_of_bounds_is_refused(aws: Aws, size: int, bound: str) -> None:
+def test_auto_scaling_refuses_a_desired_capacity_outside_min_and_max(aws: Aws, size: int, bound: str) -> None:
     aws.group(desired=1)
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MinSize=1)
     aws.wait_for_states(["InService"])
@@ -94,7 +94,7 @@ def test_new_min_and_max_sizes_adjust_the_desired_capacity(aws: Aws) -> None:
     assert (group["MinSize"], group["DesiredCapacity"], group["MaxSize"]) == (0, 1, 1)
 
 
-def test_a_termination_that_would_go_below_the_minimum_size_is_refused(aws: Aws) -> None:
+def test_auto_scaling_refuses_a_termination_that_would_go_below_the_minimum_size(aws: Aws) -> None:
     aws.group(desired=1)
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MinSize=1)
@@ -117,12 +117,12 @@ def test_set_instance_health_respects_the_grace_period_unless_told_not_to(aws: A
     aws.eventually(lambda: second not in aws.wait_for_states(["InService"]))
 
 
-def test_setting_the_health_of_an_unmanaged_instance_is_refused(aws: Aws) -> None:
+def test_auto_scaling_refuses_to_set_the_health_of_an_instance_outside_its_groups(aws: Aws) -> None:
     with pytest.raises(ClientError, match="i-00000000000000000"):
         aws.asg.set_instance_health(InstanceId="i-00000000000000000", HealthStatus="Unhealthy")
 
 
-def test_suspended_processes_neither_replace_nor_launch_instances(aws: Aws) -> None:
+def test_suspended_auto_scaling_processes_neither_replace_nor_launch_instances(aws: Aws) -> None:
     aws.group(desired=2)
     first, second = aws.wait_for_states(["InService"] * 2)
     aws.asg.suspend_processes(AutoScalingGroupName="group", ScalingProcesses=["ReplaceUnhealthy", "Launch"])
@@ -138,7 +138,7 @@ def test_suspended_processes_neither_replace_nor_launch_instances(aws: Aws) -> N
 # deletion
 
 
-def test_a_group_with_instances_cannot_be_deleted_without_force(aws: Aws) -> None:
+def test_an_auto_scaling_group_with_instances_cannot_be_deleted_without_force(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING})
     (first,) = aws.wait_for_states(["InService"])
     for _ in range(2):
@@ -155,7 +155,7 @@ def test_a_group_with_instances_cannot_be_deleted_without_force(aws: Aws) -> Non
     assert aws.asg.describe_auto_scaling_groups()["AutoScalingGroups"] == []
 
 
-def test_force_delete_terminates_all_instances_and_skips_their_hooks(aws: Aws) -> None:
+def test_force_deleting_an_auto_scaling_group_terminates_its_instances_without_hooks(aws: Aws) -> None:
     aws.group(desired=2, hooks={"up": LAUNCHING, "down": TERMINATING})
     held = aws.wait_for_states(["Pending:Wait"] * 2)
     aws.asg.delete_auto_scaling_group(AutoScalingGroupName="group", ForceDelete=True)
@@ -163,7 +163,7 @@ def test_force_delete_terminates_all_instances_and_skips_their_hooks(aws: Aws) -
     assert {aws.ec2_state(instance) for instance in held} == {"terminated"}
 
 
-def test_a_recreated_group_does_not_inherit_the_old_groups_hooks(aws: Aws) -> None:
+def test_a_recreated_auto_scaling_group_does_not_inherit_the_old_lifecycle_hooks(aws: Aws) -> None:
     _vpc, subnets = aws.network("use1-az1")
     template = aws.template()
     aws.group(hooks={"up": LAUNCHING}, desired=0, subnets=subnets, template=template)
@@ -183,13 +183,15 @@ def test_a_recreated_group_does_not_inherit_the_old_groups_hooks(aws: Aws) -> No
     ],
     ids=lambda call: call[0],
 )
-def test_a_call_for_an_unknown_group_is_refused_by_name(aws: Aws, call: tuple[str, dict[str, Any]]) -> None:
+def test_a_call_for_an_unknown_auto_scaling_group_fails_and_names_the_group(
+    aws: Aws, call: tuple[str, dict[str, Any]]
+) -> None:
     with pytest.raises(ClientError, match="nowhere") as refusal:
         getattr(aws.asg, call[0])(AutoScalingGroupName="nowhere", **call[1])
     assert refusal.value.response["Error"]["Code"] == "ValidationError"
 
 
-def test_a_second_group_of_the_same_name_is_refused(aws: Aws) -> None:
+def test_a_second_auto_scaling_group_of_the_same_name_is_refused(aws: Aws) -> None:
     _vpc, subnets = aws.network("use1-az1")
     template = aws.template()
     aws.group(desired=0, subnets=subnets, template=template)
@@ -201,7 +203,7 @@ def test_a_second_group_of_the_same_name_is_refused(aws: Aws) -> None:
 # launches that fail
 
 
-def test_launches_in_a_closed_zone_fail_with_a_reason_until_it_reopens(aws: Aws) -> None:
+def test_launches_in_an_unavailable_zone_fail_with_a_reason_until_it_recovers(aws: Aws) -> None:
     aws.cloud.close_zone("use1-az1")
     aws.group()
 
@@ -216,14 +218,14 @@ def test_launches_in_a_closed_zone_fail_with_a_reason_until_it_reopens(aws: Aws)
     aws.wait_for_states(["InService"])
 
 
-def test_a_multi_zone_group_skips_a_closed_zone(aws: Aws) -> None:
+def test_a_multi_zone_auto_scaling_group_skips_an_unavailable_zone(aws: Aws) -> None:
     aws.cloud.close_zone("use1-az1")
     aws.group(desired=3, zones=("use1-az1", "use1-az2", "use1-az4"))
     aws.wait_for_states(["InService"] * 3)
     assert Counter(i.zone_id for i in aws.cloud.instances()) == {"use1-az2": 2, "use1-az4": 1}
 
 
-def test_a_recovered_zone_is_rebalanced_unless_the_process_is_suspended(aws: Aws) -> None:
+def test_auto_scaling_rebalances_into_a_recovered_zone_unless_that_is_suspended(aws: Aws) -> None:
     process = {"AutoScalingGroupName": "group", "ScalingProcesses": ["AZRebalance"]}
     aws.cloud.close_zone("use1-az1")
     aws.group(desired=2, zones=("use1-az1", "use1-az2"))
@@ -249,7 +251,7 @@ def test_instances_stay_in_a_removed_zone_while_rebalancing_is_suspended(aws: Aw
     assert len(group["AvailabilityZones"]) == 1
 
 
-def test_run_instances_fails_in_a_closed_zone(aws: Aws) -> None:
+def test_ec2_run_instances_fails_in_an_unavailable_zone(aws: Aws) -> None:
     _vpc, (subnet,) = aws.network("use1-az1")
     aws.cloud.close_zone("use1-az1")
     with pytest.raises(ClientError) as refusal:
@@ -257,7 +259,7 @@ def test_run_instances_fails_in_a_closed_zone(aws: Aws) -> None:
     assert refusal.value.response["Error"]["Code"] == "InsufficientInstanceCapacity"
 
 
-def test_failed_launches_are_retried_with_increasing_backoff() -> None:
+def test_failed_auto_scaling_launches_are_retried_with_increasing_backoff() -> None:
     clock = ManualClock()
     cloud = Cloud(timing=Timing(health_check=0.0, launch_backoff=1.0, launch_backoff_limit=8.0, clock=clock))
     with cloud:
@@ -278,7 +280,7 @@ def test_failed_launches_are_retried_with_increasing_backoff() -> None:
     assert waits[4] >= 8.0
 
 
-def test_a_deleted_launch_template_stops_launches_and_names_it(aws: Aws) -> None:
+def test_launches_fail_with_an_error_that_names_a_deleted_launch_template(aws: Aws) -> None:
     template = aws.template()
     aws.group(desired=0, template=template)
     aws.ec2.delete_launch_template(LaunchTemplateId=template)
@@ -292,7 +294,7 @@ def test_a_deleted_launch_template_stops_launches_and_names_it(aws: Aws) -> None
     assert aws.states() == {}
 
 
-def test_a_group_whose_template_does_not_exist_is_refused(aws: Aws) -> None:
+def test_an_auto_scaling_group_whose_launch_template_does_not_exist_is_refused(aws: Aws) -> None:
     with pytest.raises(ClientError) as refusal:
         aws.group(template="lt-00000000000000000")
     assert refusal.value.response["Error"]["Code"] == "ValidationError"
@@ -389,7 +391,7 @@ ACTIONS = ("scale", "time", "CONTINUE", "ABANDON", "kill", "stop", "unhealthy", 
     suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
 @given(actions=st.lists(st.sampled_from(ACTIONS), max_size=25), seed=st.integers(0, 2**16))
-def test_after_any_events_the_group_reaches_capacity_and_leaks_no_instance(
+def test_after_any_events_an_auto_scaling_group_reaches_capacity_and_leaks_nothing(
     actions: list[str], seed: int
 ) -> None:
     clock = ManualClock()

@@ -54,7 +54,7 @@ def _zones(endpoint: str, credentials: Credentials | None = None) -> list[str]:
     return [z["ZoneId"] for z in ec2.describe_availability_zones()["AvailabilityZones"]]
 
 
-def test_earlier_use_of_moto_in_the_process_does_not_affect_the_cloud(
+def test_earlier_use_of_moto_in_the_process_does_not_affect_the_simulated_cloud(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     # given moto's own EC2 backend, which remains after moto has mocked Auto Scaling
@@ -67,7 +67,7 @@ def test_earlier_use_of_moto_in_the_process_does_not_affect_the_cloud(
         assert Aws(cloud, ManualClock()).network("use1-az1")
 
 
-def test_the_hosts_socket_accepts_only_instance_credentials(aws: Aws) -> None:
+def test_the_aws_endpoint_for_lab_hosts_accepts_only_instance_credentials(aws: Aws) -> None:
     # given an instance with a role, and a socket through which hosts reach AWS
     may = {"Effect": "Allow", "Action": "ec2:DescribeAvailabilityZones", "Resource": "*"}
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("worker", may)}))
@@ -86,7 +86,7 @@ def test_the_hosts_socket_accepts_only_instance_credentials(aws: Aws) -> None:
     assert refusal.value.response["Error"]["Code"] == "AuthFailure"
 
 
-def test_sockets_given_at_start_serve_aws_but_no_control_path() -> None:
+def test_extra_sockets_of_the_simulated_cloud_serve_aws_but_not_its_control_api() -> None:
     listener = _listener()
     port = listener.getsockname()[1]
     cloud = Cloud()
@@ -104,7 +104,7 @@ def test_sockets_given_at_start_serve_aws_but_no_control_path() -> None:
         listener.close()
 
 
-def test_a_stopped_cloud_does_not_respond_and_the_next_one_is_empty(aws: Aws) -> None:
+def test_a_stopped_simulated_cloud_does_not_respond_and_the_next_one_is_empty(aws: Aws) -> None:
     aws.group()
     aws.wait_for_states(["InService"])
     endpoint, nonce = aws.cloud.endpoint, aws.cloud.nonce
@@ -126,7 +126,7 @@ def test_a_stopped_cloud_does_not_respond_and_the_next_one_is_empty(aws: Aws) ->
         assert again.asg.describe_auto_scaling_groups()["AutoScalingGroups"] == []
 
 
-def test_a_port_in_use_is_reported_in_one_line_with_the_next_step() -> None:
+def test_the_simulated_cloud_reports_a_port_in_use_in_one_line_with_the_next_step() -> None:
     taken = _listener()
     taken.listen()
     port = taken.getsockname()[1]
@@ -140,13 +140,13 @@ def test_a_port_in_use_is_reported_in_one_line_with_the_next_step() -> None:
         assert cloud.endpoint == f"http://127.0.0.1:{port}"
 
 
-def test_a_second_cloud_in_one_process_is_refused_and_the_first_keeps_running(aws: Aws) -> None:
+def test_a_second_simulated_cloud_in_one_process_is_refused_and_the_first_survives(aws: Aws) -> None:
     with pytest.raises(Failed, match="already running"):
         Cloud().start()
     assert aws.ec2.describe_vpcs()["Vpcs"]
 
 
-def test_wait_for_change_returns_early_only_when_instances_change(aws: Aws) -> None:
+def test_waiting_for_a_change_in_the_simulated_cloud_ends_early_only_if_instances_do(aws: Aws) -> None:
     before = aws.cloud.version
     aws.ec2.describe_instances()
     aws.network("use1-az1")
@@ -162,7 +162,7 @@ def test_wait_for_change_returns_early_only_when_instances_change(aws: Aws) -> N
     assert [i.group for i in aws.cloud.instances()] == ["group"]
 
 
-def test_the_instance_list_omits_user_data(aws: Aws) -> None:
+def test_the_labs_instance_list_omits_user_data(aws: Aws) -> None:
     aws.group()
     (first,) = aws.wait_for_states(["InService"])
     _status, document = _http(f"{aws.cloud.endpoint}/quorate-lab/instances")
@@ -173,34 +173,34 @@ def test_the_instance_list_omits_user_data(aws: Aws) -> None:
     assert "user_data" not in instance
 
 
-def test_aws_calls_are_counted_per_principal(aws: Aws) -> None:
+def test_the_lab_counts_aws_calls_per_principal(aws: Aws) -> None:
     aws.ec2.describe_vpcs()
     aws.ec2.describe_vpcs()
     _status, document = _http(f"{aws.cloud.endpoint}/quorate-lab/calls")
     assert {"principal": "operator", "action": "ec2:DescribeVpcs", "count": 2} in document["calls"]
 
 
-def test_an_unsigned_request_is_refused(aws: Aws) -> None:
+def test_the_simulated_cloud_refuses_an_unsigned_request(aws: Aws) -> None:
     status, body = _http(f"{aws.cloud.endpoint}/", "POST", {})
     assert status == 403
     assert b"MissingAuthenticationToken" in body
 
 
-def test_zones_are_closed_and_opened_over_http(aws: Aws) -> None:
+def test_the_labs_control_api_disables_and_enables_launches_in_a_zone(aws: Aws) -> None:
     url = f"{aws.cloud.endpoint}/quorate-lab/zones"
     assert _http(f"{url}/use1-az1", "PUT") == (200, {"closed": ["use1-az1"]})
     assert _http(url) == (200, {"closed": ["use1-az1"]})
     assert _http(f"{url}/use1-az1", "DELETE") == (200, {"closed": []})
 
 
-def test_an_unimplemented_aws_call_is_refused_by_name(aws: Aws) -> None:
+def test_the_simulated_cloud_refuses_an_unimplemented_aws_call_and_names_it(aws: Aws) -> None:
     with pytest.raises(ClientError) as refusal:
         aws.asg.start_instance_refresh(AutoScalingGroupName="group")
     assert refusal.value.response["Error"]["Code"] == "NotImplemented"
     assert "autoscaling:StartInstanceRefresh" in str(refusal.value)
 
 
-def test_exactly_one_of_many_concurrent_conditional_writes_succeeds(aws: Aws) -> None:
+def test_exactly_one_of_many_concurrent_conditional_dynamodb_writes_succeeds(aws: Aws) -> None:
     # given sixteen callers that write to one table at the same time
     table = aws.client("dynamodb")
     table.create_table(
@@ -232,7 +232,7 @@ def test_exactly_one_of_many_concurrent_conditional_writes_succeeds(aws: Aws) ->
     assert [int(item["owner"]["N"])] == won
 
 
-def test_a_cloud_reserves_its_port_before_it_has_finished_starting(monkeypatch):
+def test_the_simulated_cloud_reserves_its_port_before_it_has_finished_starting(monkeypatch):
     begin, refusals = Cloud._begin, []
 
     def begin_after_a_rival(cloud, loopback, listeners):

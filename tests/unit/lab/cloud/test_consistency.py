@@ -6,7 +6,7 @@ from botocore.exceptions import ClientError
 from quorate_lab.cloud.consistency import Mode
 
 
-def test_reads_after_a_write_alternate_between_stale_and_current(aws):
+def test_with_simulated_eventual_consistency_reads_alternate_between_old_and_new(aws):
     ssm = aws.client("ssm")
     aws.cloud.consistency.set(Mode(seconds=10, throttle=0))
     seen = []
@@ -16,7 +16,7 @@ def test_reads_after_a_write_alternate_between_stale_and_current(aws):
     assert seen == list("aaaaba")
 
 
-def test_a_new_instance_is_not_found_at_first_under_stale_reads(aws):
+def test_with_simulated_eventual_consistency_a_new_instance_is_not_found_at_first(aws):
     aws.cloud.consistency.set(Mode(seconds=10, short_pages=False, throttle=0))
     (instance,) = aws.ec2.run_instances(ImageId="ami-1", MinCount=1, MaxCount=1)["Instances"]
     assert aws.ec2.describe_instances()["Reservations"] == []
@@ -26,7 +26,7 @@ def test_a_new_instance_is_not_found_at_first_under_stale_reads(aws):
     assert aws.ec2_state(instance["InstanceId"]) == "running"
 
 
-def test_listings_start_with_an_empty_page_and_have_one_item_per_page(aws):
+def test_simulated_pagination_starts_with_an_empty_page_and_has_one_item_per_page(aws):
     for name in ("one", "two"):
         aws.role(name)
         aws.template(name)
@@ -41,7 +41,7 @@ def test_listings_start_with_an_empty_page_and_have_one_item_per_page(aws):
         assert list(map(len, pages)) == [0, 1, 1] and pages[1] != pages[2]
 
 
-def test_a_throttled_write_changes_nothing(aws):
+def test_a_throttled_aws_write_changes_nothing(aws):
     aws.cloud.consistency.set(Mode(throttle=1))
     with pytest.raises(ClientError, match="RequestLimitExceeded"):
         aws.template()

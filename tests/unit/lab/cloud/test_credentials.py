@@ -23,7 +23,7 @@ def _node(aws: Aws, role: str = "worker") -> str:
     return instance
 
 
-def test_an_instances_calls_use_its_assumed_role_identity(aws: Aws) -> None:
+def test_an_instances_aws_calls_use_its_assumed_role_identity(aws: Aws) -> None:
     instance = _node(aws)
     credentials = aws.cloud.credentials(instance)
     assert credentials is not None
@@ -63,7 +63,7 @@ def test_a_terminated_instance_gets_no_credentials(aws: Aws) -> None:
         ("ssm", lambda c: c.describe_parameters(), "InvalidSignatureException"),
     ],
 )
-def test_a_signature_more_than_five_minutes_off_is_refused(
+def test_the_simulated_cloud_refuses_a_signature_more_than_five_minutes_off(
     aws: Aws, monkeypatch: pytest.MonkeyPatch, service: str, call: Any, code: str
 ) -> None:
     credentials = aws.cloud.credentials(_node(aws))
@@ -81,7 +81,7 @@ def test_a_signature_more_than_five_minutes_off_is_refused(
         assert refused or code not in codes
 
 
-def test_expired_credentials_are_refused_and_new_ones_are_issued(aws: Aws) -> None:
+def test_expired_instance_credentials_are_refused_and_new_ones_are_issued(aws: Aws) -> None:
     instance = _node(aws)
     old = aws.cloud.credentials(instance)
     assert old is not None
@@ -100,7 +100,7 @@ def test_expired_credentials_are_refused_and_new_ones_are_issued(aws: Aws) -> No
     aws.with_credentials(new).client("sts").get_caller_identity()
 
 
-def test_a_key_without_its_session_token_is_refused(aws: Aws) -> None:
+def test_a_temporary_access_key_without_its_session_token_is_refused(aws: Aws) -> None:
     credentials = aws.cloud.credentials(_node(aws))
     assert credentials is not None
     without = aws.with_credentials(replace(credentials, token="other"))
@@ -109,7 +109,7 @@ def test_a_key_without_its_session_token_is_refused(aws: Aws) -> None:
     assert refusal.value.response["Error"]["Code"] == "UnrecognizedClientException"
 
 
-def test_the_iam_hook_gets_caller_and_call_and_its_denial_reason_is_returned(aws: Aws) -> None:
+def test_a_custom_iam_check_in_the_lab_sees_each_call_and_can_deny_it_with_a_reason(aws: Aws) -> None:
     # given a judge that lets a worker read one parameter only
     instance = _node(aws)
     evaluated: list[tuple[Principal, Call]] = []

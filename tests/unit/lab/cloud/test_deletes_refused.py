@@ -36,7 +36,7 @@ def test_deleting_a_subnet_removes_its_route_table_association(aws: Aws) -> None
     aws.ec2.delete_route_table(RouteTableId=table)
 
 
-def test_gateway_endpoint_routes_follow_the_endpoints_route_tables(aws: Aws) -> None:
+def test_a_gateway_endpoints_routes_are_updated_when_its_route_tables_change(aws: Aws) -> None:
     vpc, _ = aws.network("use1-az1")
     first, second = (aws.ec2.create_route_table(VpcId=vpc)["RouteTable"]["RouteTableId"] for _ in range(2))
     endpoint = aws.ec2.create_vpc_endpoint(
@@ -84,7 +84,7 @@ def test_a_subnet_removed_from_an_interface_endpoint_can_be_deleted(aws: Aws) ->
     _refused("DependencyViolation", aws.ec2.delete_subnet, SubnetId=second)
 
 
-def test_a_nat_gateway_blocks_deleting_its_subnet_gateway_and_address(aws: Aws) -> None:
+def test_a_nat_gateway_blocks_deleting_its_subnet_internet_gateway_and_elastic_ip(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     gateway = aws.ec2.create_internet_gateway()["InternetGateway"]["InternetGatewayId"]
     aws.ec2.attach_internet_gateway(InternetGatewayId=gateway, VpcId=vpc)
@@ -191,7 +191,7 @@ def test_roles_and_instance_profiles_in_use_cannot_be_deleted(aws: Aws) -> None:
     iam.delete_instance_profile(InstanceProfileName="manager")
 
 
-def test_a_table_with_deletion_protection_cannot_be_deleted(aws: Aws) -> None:
+def test_a_dynamodb_table_with_deletion_protection_cannot_be_deleted(aws: Aws) -> None:
     dynamodb = aws.client("dynamodb")
     dynamodb.create_table(
         TableName="t",

@@ -44,7 +44,7 @@ def lines(*, pools: bool) -> list[str]:
     return [line for line in text.splitlines() if not line.startswith("#")]
 
 
-def test_destroy_commands_for_a_stack_without_pools_write_the_dissolve_item(aws: Aws, shell) -> None:
+def test_the_destroy_commands_for_a_stack_without_pools_ask_the_swarm_to_dissolve(aws: Aws, shell) -> None:
     dynamodb = aws.client("dynamodb")
     dynamodb.create_table(
         TableName="quorate-unit",
@@ -62,7 +62,7 @@ def test_destroy_commands_for_a_stack_without_pools_write_the_dissolve_item(aws:
     assert lines(pools=False)[1:] == lines(pools=True)
 
 
-def test_the_destroy_command_without_a_leader_ends_only_blocking_instances(aws: Aws, shell) -> None:
+def test_without_a_leader_the_destroy_commands_terminate_only_blocking_instances(aws: Aws, shell) -> None:
     tag = {"Key": "quorate:cluster", "Value": "quorate-unit", "PropagateAtLaunch": True}
     subnets = aws.network("use1-az1")[1]
     for name in ("retained", "waiting", "living"):

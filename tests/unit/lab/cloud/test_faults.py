@@ -37,7 +37,9 @@ def _control(aws: Aws, method: str, path: str = "faults", document: Any = None) 
         ("dynamodb", lambda c: c.list_tables(), "ThrottlingException"),
     ],
 )
-def test_throttling_has_the_error_code_of_each_service(aws: Aws, service: str, call: Any, code: str) -> None:
+def test_simulated_throttling_uses_the_error_code_of_each_aws_service(
+    aws: Aws, service: str, call: Any, code: str
+) -> None:
     aws.cloud.faults.add(Fault("throttle", action=f"{service}:*"))
     with pytest.raises(ClientError) as refusal:
         call(aws.client(service))
@@ -47,7 +49,7 @@ def test_throttling_has_the_error_code_of_each_service(aws: Aws, service: str, c
     call(aws.client(service))
 
 
-def test_an_error_fault_fires_the_given_number_of_times_and_changes_nothing(aws: Aws) -> None:
+def test_an_injected_aws_error_fires_the_given_number_of_times_and_changes_nothing(aws: Aws) -> None:
     aws.cloud.faults.add(Fault("error", action="ec2:CreateVpc", code="Unavailable", status=503, times=2))
     before = len(aws.ec2.describe_vpcs()["Vpcs"])
     for _ in range(2):
@@ -59,14 +61,14 @@ def test_an_error_fault_fires_the_given_number_of_times_and_changes_nothing(aws:
     aws.ec2.create_vpc(CidrBlock="10.0.0.0/16")
 
 
-def test_a_fault_can_be_limited_to_one_zone(aws: Aws) -> None:
+def test_an_injected_aws_fault_can_be_limited_to_one_zone(aws: Aws) -> None:
     aws.cloud.faults.add(Fault("error", action="ec2:Describe*", containing="use1-az2"))
     aws.ec2.describe_instances(Filters=[{"Name": "availability-zone-id", "Values": ["use1-az1"]}])
     with pytest.raises(ClientError):
         aws.ec2.describe_instances(Filters=[{"Name": "availability-zone-id", "Values": ["use1-az2"]}])
 
 
-def test_a_fault_can_be_limited_to_one_role(aws: Aws) -> None:
+def test_an_injected_aws_fault_can_be_limited_to_one_role(aws: Aws) -> None:
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("manager")}))
     (instance,) = aws.wait_for_states(["InService"])
     credentials = aws.cloud.credentials(instance)
@@ -77,7 +79,7 @@ def test_a_fault_can_be_limited_to_one_role(aws: Aws) -> None:
     aws.ec2.describe_instances()
 
 
-def test_an_empty_fault_returns_success_without_content(aws: Aws) -> None:
+def test_an_injected_empty_response_fault_returns_success_without_content(aws: Aws) -> None:
     aws.group()
     aws.wait_for_states(["InService"])
     aws.cloud.faults.add(Fault("empty"))
@@ -86,7 +88,7 @@ def test_an_empty_fault_returns_success_without_content(aws: Aws) -> None:
     assert "Parameters" not in aws.client("ssm").describe_parameters()
 
 
-def test_a_cut_fault_closes_the_connection_to_aws(aws: Aws) -> None:
+def test_an_injected_connection_fault_closes_the_connection_to_aws(aws: Aws) -> None:
     aws.cloud.faults.add(Fault("cut", action="ec2:CreateVpc"))
     before = len(aws.ec2.describe_vpcs()["Vpcs"])
     with pytest.raises((ConnectionError, HTTPClientError)):
@@ -94,7 +96,7 @@ def test_a_cut_fault_closes_the_connection_to_aws(aws: Aws) -> None:
     assert len(aws.ec2.describe_vpcs()["Vpcs"]) == before
 
 
-def test_a_latency_fault_times_out_its_caller_and_delays_no_other_call(aws: Aws) -> None:
+def test_injected_aws_latency_times_out_its_caller_and_delays_no_other_call(aws: Aws) -> None:
     from botocore.config import Config
 
     from .conftest import _SESSION
@@ -114,7 +116,7 @@ def test_a_latency_fault_times_out_its_caller_and_delays_no_other_call(aws: Aws)
     assert aws.client("ssm").describe_parameters()["Parameters"] == []
 
 
-def test_a_fault_fires_with_its_configured_probability(aws: Aws) -> None:
+def test_an_injected_aws_fault_fires_with_its_configured_probability(aws: Aws) -> None:
     number = aws.cloud.faults.add(Fault("throttle", probability=0.0))
     for _ in range(20):
         aws.ec2.describe_vpcs()
@@ -132,7 +134,7 @@ def test_a_fault_fires_with_its_configured_probability(aws: Aws) -> None:
     assert outcomes == {"answered", "throttled"}
 
 
-def test_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
+def test_injected_aws_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
     number = _control(aws, "POST", document={"kind": "throttle", "action": "ssm:*", "times": 5})["id"]
     (listed,) = _control(aws, "GET")["faults"]
     assert listed["id"] == number
@@ -156,11 +158,11 @@ def test_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
         ([], "object"),
     ],
 )
-def test_an_invalid_fault_is_refused(aws: Aws, document: Any, message: str) -> None:
+def test_the_lab_refuses_an_invalid_fault_injection_request(aws: Aws, document: Any, message: str) -> None:
     assert message in _control(aws, "POST", document=document)["error"]
     assert _control(aws, "GET")["faults"] == []
 
 
-def test_an_unknown_fault_kind_is_refused_by_the_python_api() -> None:
+def test_the_labs_python_api_refuses_to_inject_an_unknown_kind_of_fault() -> None:
     with pytest.raises(UsageError, match="one of error, throttle, latency, empty, cut"):
         Fault("flood")

@@ -46,7 +46,7 @@ def test_a_tcp_security_group_rule_needs_both_ports(aws: Aws) -> None:
     assert _rules(aws, group) == []
 
 
-def test_a_prefix_list_rule_keeps_its_description(aws: Aws) -> None:
+def test_a_security_group_rule_for_a_prefix_list_keeps_its_description(aws: Aws) -> None:
     group = _group(aws)
     prefix_list = aws.ec2.describe_managed_prefix_lists()["PrefixLists"][0]["PrefixListId"]
     aws.ec2.authorize_security_group_egress(

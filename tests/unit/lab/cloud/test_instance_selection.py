@@ -49,7 +49,7 @@ def _policy(base: int, percentage: int) -> dict[str, Any]:
         (1, 25, 3, 2),
     ],
 )
-def test_on_demand_and_spot_instances_are_split_as_the_user_guide_says(
+def test_on_demand_and_spot_instances_are_split_as_aws_documents(
     base: int, percentage: int, total: int, on_demand: int
 ) -> None:
     # "Auto Scaling groups with multiple instance types and purchase options"; fractions favour on demand
@@ -59,7 +59,7 @@ def test_on_demand_and_spot_instances_are_split_as_the_user_guide_says(
     assert (counts[False], counts[True]) == (on_demand, total - on_demand)
 
 
-def test_without_a_mixed_instances_policy_the_template_sets_the_purchase() -> None:
+def test_without_a_mixed_instances_policy_the_launch_template_decides_what_launches() -> None:
     chosen = choose_purchase(None, 3, 0)
     assert (chosen.instance_type, chosen.spot, chosen.template) == (None, False, None)
 
@@ -70,7 +70,7 @@ def test_an_instance_type_override_may_name_its_own_launch_template() -> None:
     assert choose_purchase(policy, 0, 0).template == {"LaunchTemplateId": "lt-arm"}
 
 
-def test_a_launch_goes_to_the_emptiest_open_zone() -> None:
+def test_auto_scaling_launches_in_the_available_zone_with_the_fewest_instances() -> None:
     assert choose_subnet(PLACES, ["a", "b"], set()) == PLACES[2]
     assert choose_subnet(PLACES, ["a", "b"], {"az3"}) == PLACES[0]
     assert choose_subnet(PLACES, ["a", "a", "c"], {"az3"}) == PLACES[1]
@@ -83,7 +83,9 @@ candidates = st.lists(st.tuples(st.sampled_from("abc"), st.integers(1, 3)), max_
 
 
 @given(candidates, st.integers(0, 14))
-def test_scale_in_terminates_from_the_fullest_zones_first(held: list[Candidate], count: int) -> None:
+def test_scale_in_terminates_from_the_zones_with_most_instances_first(
+    held: list[Candidate], count: int
+) -> None:
     # given the counts that remain after repeatedly decrementing the largest
     piles = sorted(Counter(c.zone_name for c in held).values())
     for _ in range(min(count, len(held))):

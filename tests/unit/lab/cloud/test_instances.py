@@ -12,7 +12,7 @@ from botocore.exceptions import ClientError
 from .conftest import Aws
 
 
-def test_an_instance_has_every_setting_of_its_template(aws: Aws) -> None:
+def test_a_simulated_instance_has_every_setting_of_its_launch_template(aws: Aws) -> None:
     # given a template with a role, metadata options, an encrypted volume, tags and one security group
     vpc_id, subnets = aws.network("use1-az2")
     profile = aws.role("manager")
@@ -168,7 +168,7 @@ def test_terminating_an_instance_twice_is_not_an_error(aws: Aws) -> None:
         assert aws.ec2_state(instance) == "terminated"
 
 
-def test_instances_can_be_filtered_by_zone(aws: Aws) -> None:
+def test_simulated_ec2_instances_can_be_filtered_by_zone(aws: Aws) -> None:
     aws.group(desired=3, zones=("use1-az1", "use1-az2"))
     aws.wait_for_states(["InService"] * 3)
     for key, values in (
@@ -191,7 +191,7 @@ def test_a_subnet_created_by_zone_id_is_in_that_zone_without_public_addresses(aw
         aws.ec2.create_subnet(VpcId=vpc_id, CidrBlock="10.20.9.0/24", AvailabilityZoneId="use1-az9")
 
 
-def test_instances_are_launched_from_the_specified_template_version(aws: Aws) -> None:
+def test_instances_are_launched_from_the_specified_launch_template_version(aws: Aws) -> None:
     template = aws.template(InstanceType="t3.small")
     _vpc, subnets = aws.network("use1-az1")
     aws.group("latest", template=template, subnets=subnets)
@@ -225,7 +225,7 @@ def test_instances_are_launched_from_the_specified_template_version(aws: Aws) ->
     }
 
 
-def test_a_mixed_group_has_an_on_demand_base_and_spot_instances_of_all_types(aws: Aws) -> None:
+def test_a_mixed_instances_group_has_an_on_demand_base_and_spot_instances_above_it(aws: Aws) -> None:
     template = aws.template()
     aws.group(
         desired=5,
@@ -257,7 +257,7 @@ def test_a_mixed_group_has_an_on_demand_base_and_spot_instances_of_all_types(aws
     assert policy["InstancesDistribution"]["OnDemandBaseCapacity"] == 1
 
 
-def test_a_group_describes_the_settings_that_it_was_given(aws: Aws) -> None:
+def test_describing_an_auto_scaling_group_returns_the_settings_that_it_was_given(aws: Aws) -> None:
     aws.group(
         desired=0,
         HealthCheckGracePeriod=0,
@@ -293,7 +293,7 @@ def test_a_launch_template_image_may_be_an_ssm_parameter(aws: Aws) -> None:
 
 
 @pytest.mark.parametrize("granted", [True, False])
-def test_launches_with_a_customer_key_fail_without_an_auto_scaling_grant(aws: Aws, granted: bool) -> None:
+def test_launches_with_a_customer_kms_key_fail_without_an_auto_scaling_grant(aws: Aws, granted: bool) -> None:
     key = aws.client("kms").create_key()["KeyMetadata"]["Arn"]
     role = "arn:aws:iam::123456789012:role/aws-service-role/autoscaling.amazonaws.com/"
     if granted:
@@ -313,7 +313,7 @@ def test_launches_with_a_customer_key_fail_without_an_auto_scaling_grant(aws: Aw
     assert len(aws.states()) == granted
 
 
-def test_a_template_with_an_unknown_instance_profile_launches_nothing(aws: Aws) -> None:
+def test_a_launch_template_with_an_unknown_instance_profile_launches_nothing(aws: Aws) -> None:
     aws.group(template=aws.template(IamInstanceProfile={"Name": "nobody"}))
 
     def message() -> Any:
@@ -323,7 +323,7 @@ def test_a_template_with_an_unknown_instance_profile_launches_nothing(aws: Aws) 
     assert "Invalid IAM Instance Profile: nobody" in aws.eventually(message)
 
 
-def test_a_launch_template_describes_its_current_tags(aws: Aws) -> None:
+def test_describing_a_launch_template_returns_its_current_tags(aws: Aws) -> None:
     data = {"ImageId": "ami-12345678"}
     template = aws.ec2.create_launch_template(LaunchTemplateName="tagged", LaunchTemplateData=data)
     id_ = template["LaunchTemplate"]["LaunchTemplateId"]

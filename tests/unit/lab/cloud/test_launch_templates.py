@@ -14,7 +14,7 @@ def data_of(ec2: Any, template: str, version: int) -> dict[str, Any]:
     return response["LaunchTemplateVersions"][0]["LaunchTemplateData"]
 
 
-def test_a_template_version_inherits_from_its_source_version(aws):
+def test_a_launch_template_version_inherits_from_its_source_version(aws):
     ec2 = aws.client("ec2")
     tags = [{"ResourceType": "instance", "Tags": [{"Key": "pool", "Value": "a"}]}]
     template = ec2.create_launch_template(
@@ -27,7 +27,7 @@ def test_a_template_version_inherits_from_its_source_version(aws):
     assert data_of(ec2, template, 2) == {**data_of(ec2, template, 1), "UserData": SECOND}
 
 
-def test_a_template_version_without_a_source_has_only_the_given_data(aws):
+def test_a_launch_template_version_without_a_source_has_only_the_given_data(aws):
     ec2 = aws.client("ec2")
     template = ec2.create_launch_template(
         LaunchTemplateName="t", LaunchTemplateData={"InstanceType": "t3.small", "UserData": FIRST}
@@ -38,7 +38,7 @@ def test_a_template_version_without_a_source_has_only_the_given_data(aws):
     assert data_of(ec2, template, 2) == {"InstanceType": "t3.large"}
 
 
-def test_user_data_of_a_later_template_version_reaches_the_instance(aws):
+def test_user_data_of_a_later_launch_template_version_reaches_the_instance(aws):
     ec2 = aws.client("ec2")
     template = ec2.create_launch_template(
         LaunchTemplateName="t",

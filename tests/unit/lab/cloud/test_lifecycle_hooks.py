@@ -273,7 +273,7 @@ def test_lifecycle_hook_scenarios_reach_the_states_that_aws_documents(aws: Aws, 
         aws.eventually(lambda: aws.ec2_state(first) == "terminated" or first in aws.states())
 
 
-def test_a_group_with_a_retained_instance_cannot_be_deleted_even_with_force(aws: Aws) -> None:
+def test_an_auto_scaling_group_with_a_retained_instance_cannot_be_force_deleted(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING}, **RETAIN)
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MaxSize=0, DesiredCapacity=0)
@@ -293,7 +293,7 @@ def test_a_group_with_a_retained_instance_cannot_be_deleted_even_with_force(aws:
     assert aws.ec2_state(first) == "running"
 
 
-def test_a_retention_policy_applies_to_an_existing_group(aws: Aws) -> None:
+def test_an_instance_retention_policy_applies_to_an_existing_auto_scaling_group(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING})
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=0)
@@ -307,7 +307,7 @@ def test_a_retention_policy_applies_to_an_existing_group(aws: Aws) -> None:
     assert aws.wait_for_states(["Terminating:Retained"]) == {first: "Terminating:Retained"}
 
 
-def test_a_new_hook_does_not_apply_to_existing_instances(aws: Aws) -> None:
+def test_a_new_lifecycle_hook_does_not_apply_to_existing_instances(aws: Aws) -> None:
     aws.group()
     first = next(iter(aws.wait_for_states(["InService"])))
     aws.asg.put_lifecycle_hook(
@@ -370,7 +370,7 @@ def test_a_lifecycle_action_can_be_completed_only_once(aws: Aws) -> None:
         ({"LifecycleActionToken": "11111111-1111-1111-1111-111111111111"}, "No active Lifecycle Action"),
     ],
 )
-def test_an_invalid_hook_completion_is_refused_and_changes_nothing(
+def test_an_invalid_lifecycle_hook_completion_is_refused_and_changes_nothing(
     aws: Aws, change: dict[str, str], message: str
 ) -> None:
     aws.group(hooks={"up": LAUNCHING})
@@ -401,7 +401,7 @@ def test_a_lifecycle_hook_with_invalid_settings_is_refused(aws: Aws, change: dic
     assert aws.asg.describe_lifecycle_hooks(AutoScalingGroupName="group")["LifecycleHooks"] == []
 
 
-def test_hooks_are_described_as_they_were_declared(aws: Aws) -> None:
+def test_lifecycle_hooks_are_described_as_they_were_declared(aws: Aws) -> None:
     aws.group(hooks=BOTH, timeout=300, default="CONTINUE", desired=0)
     hooks = aws.asg.describe_lifecycle_hooks(AutoScalingGroupName="group")["LifecycleHooks"]
     assert {h["LifecycleHookName"]: h["LifecycleTransition"] for h in hooks} == BOTH
@@ -413,7 +413,7 @@ def test_hooks_are_described_as_they_were_declared(aws: Aws) -> None:
         assert "RoleARN" not in hook
 
 
-def test_a_group_with_an_invalid_hook_is_not_created(aws: Aws) -> None:
+def test_an_auto_scaling_group_with_an_invalid_lifecycle_hook_is_not_created(aws: Aws) -> None:
     with pytest.raises(ClientError) as refusal:
         aws.group(hooks={"up": LAUNCHING}, timeout=10)
     assert refusal.value.response["Error"]["Code"] == "ValidationError"

@@ -45,7 +45,7 @@ def one_target(front: Front, **group: object) -> tuple[str, str]:
     return targets, instance
 
 
-def test_a_load_balancer_blocks_deleting_its_subnets_group_and_gateway(
+def test_a_load_balancer_blocks_deleting_its_subnets_security_group_and_gateway(
     front: Front,
 ) -> None:
     ec2, elb = front.aws.ec2, front.elb
@@ -109,7 +109,7 @@ def test_invalid_load_balancer_and_listener_changes_are_refused_as_on_aws(front:
     front.listen(web, LoadBalancerArn=bare)
 
 
-def test_a_health_check_can_switch_between_tcp_and_http(front: Front) -> None:
+def test_a_target_groups_health_check_can_switch_between_tcp_and_http(front: Front) -> None:
     web = front.target_group()
 
     def modify(**changes: object) -> tuple[object, object]:
@@ -134,7 +134,7 @@ def test_target_health_follows_consecutive_checks_after_an_initial_period(front:
     assert check(front, web, instance, True) == "healthy"
 
 
-def test_a_target_is_unused_if_stopped_or_without_a_listener_in_its_zone(
+def test_a_target_has_the_state_unused_if_stopped_or_without_a_listener_in_its_zone(
     front: Front,
 ) -> None:
     aws, web = front.aws, front.target_group()
@@ -171,7 +171,7 @@ def test_a_deregistered_target_drains_for_the_delay_and_stays_deregistered(
     assert front.health(web) == {instance: "initial"}
 
 
-def test_failed_checks_stop_new_connections_to_a_draining_target_sooner(front: Front) -> None:
+def test_failed_health_checks_stop_new_connections_to_a_draining_target_sooner(front: Front) -> None:
     web, instance = one_target(front)
     balancers = front.aws.cloud.balancers
 

@@ -151,11 +151,11 @@ def imds() -> Iterator[Imds]:
         ("/2021-07-15/meta-data/instance-type", "t3.small"),
     ],
 )
-def test_metadata_paths_return_the_documented_content(imds: Imds, path: str, content: str) -> None:
+def test_instance_metadata_paths_return_the_documented_content(imds: Imds, path: str, content: str) -> None:
     assert imds.get(path) == (200, content)
 
 
-def test_the_identity_document_names_account_region_and_zone(imds: Imds) -> None:
+def test_the_instance_identity_document_names_account_region_and_zone(imds: Imds) -> None:
     document = json.loads(imds.get("/latest/dynamic/instance-identity/document")[1])
     assert document["accountId"] == "123456789012"
     assert (document["region"], document["availabilityZone"]) == ("us-east-1", "us-east-1b")
@@ -183,7 +183,7 @@ def test_imdsv1_requests_are_rejected(imds: Imds) -> None:
     assert imds.request("GET", "/latest/meta-data/instance-id", token="made-up")[0] == 401
 
 
-def test_a_metadata_token_expires_after_its_ttl(imds: Imds) -> None:
+def test_an_imdsv2_token_expires_after_its_ttl(imds: Imds) -> None:
     token = imds.token(ttl=10)
     imds.clock.now += 9
     assert imds.request("GET", "/latest/user-data", token=token)[0] == 200
@@ -192,17 +192,17 @@ def test_a_metadata_token_expires_after_its_ttl(imds: Imds) -> None:
 
 
 @pytest.mark.parametrize("ttl", ["0", "21601", "-1", "soon", ""])
-def test_a_metadata_token_with_an_invalid_ttl_is_refused(imds: Imds, ttl: str) -> None:
+def test_an_imdsv2_token_with_an_invalid_ttl_is_refused(imds: Imds, ttl: str) -> None:
     assert imds.request("PUT", "/latest/api/token", ttl=ttl)[0] == 400
 
 
-def test_a_metadata_token_is_refused_without_a_ttl_or_through_a_proxy(imds: Imds) -> None:
+def test_an_imdsv2_token_is_refused_without_a_ttl_or_through_a_proxy(imds: Imds) -> None:
     assert imds.request("PUT", "/latest/api/token")[0] == 400
     assert imds.request("PUT", "/latest/api/token", ttl="60", forwarded="10.0.0.1")[0] == 403
     assert imds.request("PUT", "/latest/meta-data", ttl="60")[0] == 404
 
 
-def test_a_container_gets_no_token_with_a_hop_limit_of_one(imds: Imds) -> None:
+def test_a_container_gets_no_imdsv2_token_with_a_hop_limit_of_one(imds: Imds) -> None:
     container = replace(imds, caller="127.0.0.2")
     with pytest.raises(http.client.RemoteDisconnected):
         container.request("PUT", "/latest/api/token", ttl="60")
@@ -221,7 +221,7 @@ def test_instance_tags_are_in_the_metadata_if_the_template_enables_them(imds: Im
     assert imds.get("/latest/meta-data/tags/instance/") == (200, "quorate:slot")
 
 
-def test_the_target_lifecycle_state_follows_auto_scaling(imds: Imds) -> None:
+def test_the_target_lifecycle_state_in_instance_metadata_follows_auto_scaling(imds: Imds) -> None:
     for state, target in (("InService", "InService"), ("Terminating:Wait", "Terminated")):
         imds.source.view = replace(VIEW, lifecycle_state=state)
         assert imds.get("/latest/meta-data/autoscaling/target-lifecycle-state") == (200, target)
@@ -262,14 +262,14 @@ def test_the_metadata_service_supports_persistent_connections(imds: Imds) -> Non
 
 
 @pytest.mark.parametrize("status", [401, 404, 500, 503])
-def test_a_metadata_fault_fails_its_path_the_given_number_of_times(imds: Imds, status: int) -> None:
+def test_an_injected_metadata_fault_fails_its_path_the_given_number_of_times(imds: Imds, status: int) -> None:
     token = imds.token()
     imds.faults.add(Fault("error", action="metadata:GET */user-data", status=status, times=2))
     seen = [imds.request("GET", "/latest/user-data", token=token)[0] for _ in range(3)]
     assert seen == [status, status, 200]
 
 
-def test_a_metadata_fault_applies_only_to_the_instances_that_it_names(imds: Imds) -> None:
+def test_an_injected_metadata_fault_applies_only_to_the_instances_that_it_names(imds: Imds) -> None:
     imds.faults.add(Fault("error", action="metadata:*", principal="*/i-another"))
     imds.faults.add(Fault("error"))
     assert imds.get("/latest/user-data")[0] == 200
@@ -277,13 +277,13 @@ def test_a_metadata_fault_applies_only_to_the_instances_that_it_names(imds: Imds
     assert imds.request("PUT", "/latest/api/token", ttl="60")[0] == 503
 
 
-def test_a_cut_fault_closes_the_metadata_connection_without_a_response(imds: Imds) -> None:
+def test_an_injected_fault_closes_a_metadata_connection_without_a_response(imds: Imds) -> None:
     imds.faults.add(Fault("cut", action="metadata:*"))
     with pytest.raises((http.client.HTTPException, OSError)):
         imds.token()
 
 
-def test_a_closed_metadata_service_refuses_connections() -> None:
+def test_a_stopped_metadata_service_refuses_connections() -> None:
     with _service(Source()) as running:
         assert running.token()
         port = running.port
@@ -291,7 +291,7 @@ def test_a_closed_metadata_service_refuses_connections() -> None:
         socket.create_connection(("127.0.0.1", port), timeout=30)
 
 
-def test_credentials_from_the_metadata_service_are_accepted_by_the_cloud(aws: Aws) -> None:
+def test_credentials_from_the_metadata_service_are_accepted_by_the_simulated_aws(aws: Aws) -> None:
     # given an instance of a group with a role, and its metadata service
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("manager")}))
     (instance,) = aws.wait_for_states(["InService"])

@@ -15,7 +15,7 @@ def _key_of(ssm: Any, name: str) -> Any:
     return ssm.describe_parameters(ParameterFilters=filters)["Parameters"][0].get("KeyId")
 
 
-def test_put_parameter_without_a_key_uses_the_default_key_even_on_overwrite(aws: Aws) -> None:
+def test_ssm_put_parameter_without_a_kms_key_uses_the_default_even_on_overwrite(aws: Aws) -> None:
     ssm, kms = aws.client("ssm"), aws.client("kms")
     key = kms.create_key()["KeyMetadata"]["Arn"]
     ssm.put_parameter(Name="/token", Value="one", Type="SecureString", KeyId=key)
@@ -28,7 +28,7 @@ def test_put_parameter_without_a_key_uses_the_default_key_even_on_overwrite(aws:
     assert (found["Value"], found["Version"]) == ("three", 3)
 
 
-def test_a_parameters_kms_key_can_be_given_by_its_alias(aws: Aws) -> None:
+def test_an_ssm_parameters_kms_key_can_be_given_by_its_alias(aws: Aws) -> None:
     kms, ssm = aws.client("kms"), aws.client("ssm")
     key = kms.create_key()["KeyMetadata"]["KeyId"]
     kms.create_alias(AliasName="alias/token", TargetKeyId=key)
@@ -37,7 +37,7 @@ def test_a_parameters_kms_key_can_be_given_by_its_alias(aws: Aws) -> None:
 
 
 @pytest.mark.parametrize("state", ["absent", "disabled", "pending deletion"])
-def test_a_parameter_with_an_unusable_kms_key_is_refused(aws: Aws, state: str) -> None:
+def test_an_ssm_parameter_with_an_unusable_kms_key_is_refused(aws: Aws, state: str) -> None:
     kms, ssm = aws.client("kms"), aws.client("ssm")
     key = kms.create_key()["KeyMetadata"]["KeyId"]
     if state == "absent":

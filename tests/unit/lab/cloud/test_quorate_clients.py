@@ -40,7 +40,7 @@ def create_pool(aws, table, size, state="InService", **options):
     return PoolGroup("shop", table.session, "general"), list(aws.wait_for_states([state] * size, GROUP))
 
 
-def test_a_pool_client_reads_its_own_writes_under_stale_reads(aws, table):
+def test_the_cli_sees_its_own_pool_changes_despite_eventually_consistent_aws_reads(aws, table):
     pool, (first, second) = create_pool(aws, table, 2, hooks={"down": TERMINATING})
     aws.cloud.consistency.set(STALE)
     pool.size()
@@ -52,7 +52,7 @@ def test_a_pool_client_reads_its_own_writes_under_stale_reads(aws, table):
     assert pool.size().staying.isdisjoint({first, second})
 
 
-def test_a_pool_client_waits_for_ec2_to_list_a_new_instance(aws, table):
+def test_the_cli_waits_for_ec2_to_list_a_pools_new_instance(aws, table):
     pool, ids = create_pool(aws, table, 1)
     aws.cloud.consistency.set(Mode(seconds=1.5, short_pages=False, throttle=0))
     assert [instance.id for instance in pool.instances()] == ids
@@ -72,7 +72,7 @@ def test_aws_clients_read_every_page_of_a_listing(aws, table):
     assert images == {"ami-0123456789abcdef0": f"launch template {GROUP}-template"}
 
 
-def test_a_command_succeeds_despite_a_burst_of_throttling(aws, table):
+def test_a_command_succeeds_despite_a_burst_of_aws_throttling(aws, table):
     pool, _ = create_pool(aws, table, 1)
     aws.cloud.faults.add(Fault("throttle", times=3))
     assert pool.size().desired == 1
@@ -102,7 +102,7 @@ def outage(aws, table):
     return [instance.id for instance in sorted(aws.cloud.instances(), key=lambda instance: instance.zone_id)]
 
 
-def test_an_operator_finds_the_nodes_of_healthy_zones_during_an_outage(outage, table):
+def test_the_cli_finds_the_nodes_of_healthy_zones_during_an_outage(outage, table):
     assert [node.instance for node in running_nodes(table)] == outage[:1]
 
 
@@ -115,7 +115,7 @@ def test_the_agent_reads_healthy_zones_and_treats_a_lost_zone_as_unknown(outage)
         agent.instances(healthy, [lost])
 
 
-def test_an_address_query_stays_within_the_filter_limit(aws, table):
+def test_an_ec2_query_for_many_addresses_stays_within_the_filter_value_limit(aws, table):
     _, (own,) = create_pool(aws, table, 1)
     raw, addresses = aws.instance(own), [f"10.9.0.{host}" for host in range(199)]
     assert list(Aws("us-east-1").instances_at(own, raw["PrivateIpAddress"], raw["VpcId"], addresses)) == [own]
@@ -134,7 +134,7 @@ def test_cached_aws_responses_are_discarded_after_a_write(aws, table):
     assert agent.groups([GROUP])[GROUP].desired == 3
 
 
-def test_publish_labels_the_new_image_even_under_stale_reads(aws, tmp_path, monkeypatch):
+def test_image_publish_labels_the_new_ami_despite_eventually_consistent_reads(aws, tmp_path, monkeypatch):
     monkeypatch.setattr(amis, "POLL_SECONDS", 0)
     ssm, manifest = aws.client("ssm"), tmp_path / "ami-worker.json"
     for name in ("first", "second"):

@@ -5,7 +5,7 @@ from botocore.exceptions import ClientError
 
 
 @pytest.mark.parametrize("description", ["A target's port", "café", "a" * 256, "a > b"])
-def test_an_invalid_rule_description_is_rejected(aws, description):
+def test_an_invalid_security_group_rule_description_is_rejected(aws, description):
     vpc, _ = aws.network("use1-az1")
     group = aws.ec2.create_security_group(GroupName="g", Description="g", VpcId=vpc)["GroupId"]
     ports = {"IpProtocol": "tcp", "FromPort": 80, "ToPort": 80}

@@ -77,7 +77,7 @@ def account() -> Iterator[Account]:
         yield Account(aws, aws.with_keys(key["AccessKeyId"], key["SecretAccessKey"]), *instances)
 
 
-def test_the_operator_policy_allows_only_ssh_to_this_clusters_nodes(account: Account) -> None:
+def test_the_operator_iam_policy_allows_only_ssh_to_this_clusters_nodes(account: Account) -> None:
     assert account.send(account.ours)["Success"]
     assert account.start(account.ours)["TokenValue"]
     attempts = [
@@ -97,7 +97,7 @@ def test_a_node_cannot_log_in_to_another_node(account: Account) -> None:
     assert code_of(lambda: intruder.start(account.ours)) == "AccessDeniedException"
 
 
-def test_an_ssh_key_is_served_for_one_minute_to_only_its_instance_and_user(account: Account) -> None:
+def test_an_instance_connect_key_is_valid_for_a_minute_for_one_instance_and_user(account: Account) -> None:
     def keys(instance: str, user: str) -> str | None:
         with socket.create_server(("127.0.0.1", 0)) as listener:
             service = MetadataService(listener, account.aws.cloud, instance)
@@ -112,7 +112,7 @@ def test_an_ssh_key_is_served_for_one_minute_to_only_its_instance_and_user(accou
     assert keys(account.ours, "admin") is None
 
 
-def test_a_session_needs_each_of_the_five_ssm_agent_actions(account: Account) -> None:
+def test_an_ssm_session_needs_each_of_the_five_ssm_agent_actions(account: Account) -> None:
     (statement,) = node_sessions(DEFAULTS)
     assert len(statement["Action"]) == 5
     try:
@@ -126,6 +126,6 @@ def test_a_session_needs_each_of_the_five_ssm_agent_actions(account: Account) ->
         account.aws.policy("node", statement)
 
 
-def test_a_session_token_can_be_redeemed_only_once(account: Account) -> None:
+def test_an_ssm_session_token_can_be_redeemed_only_once(account: Account) -> None:
     token, sessions = account.start(account.ours)["TokenValue"], account.aws.cloud.sessions
     assert [sessions.redeem(token), sessions.redeem(token)] == [(account.ours, 22), None]

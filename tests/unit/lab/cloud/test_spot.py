@@ -36,7 +36,7 @@ def request(aws: Aws, instance: str) -> tuple[str, str]:
     ("marked", "during_notice"),
     [(False, ("closed", "instance-terminated-no-capacity")), (True, ("active", "marked-for-termination"))],
 )
-def test_during_a_spot_notice_only_the_request_status_shows_the_interruption(
+def test_during_a_spot_notice_only_the_spot_requests_status_shows_the_interruption(
     aws: Aws, marked: bool, during_notice: tuple[str, str]
 ) -> None:
     first = spot_group(aws)
@@ -57,7 +57,7 @@ def test_during_a_spot_notice_only_the_request_status_shows_the_interruption(
     assert request(aws, second) == ("active", "fulfilled")
 
 
-def test_a_spot_notice_starts_the_hook_and_heartbeats_do_not_delay_termination(
+def test_a_spot_notice_starts_the_termination_hook_and_heartbeats_cannot_delay_it(
     aws: Aws,
 ) -> None:
     first = spot_group(aws, hooks={"down": TERMINATING}, timeout=900, CapacityRebalance=True)

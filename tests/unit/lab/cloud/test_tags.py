@@ -17,13 +17,13 @@ def test_the_tags_of_a_launch_template_are_not_part_of_its_data(aws):
     assert created["LaunchTemplate"]["Tags"] == TAGS
 
 
-def test_the_tags_of_a_file_system_are_described(aws):
+def test_the_simulated_efs_lists_the_tags_of_a_file_system(aws):
     efs = aws.client("efs")
     file_system = efs.create_file_system(CreationToken="data", Tags=TAGS)["FileSystemId"]
     assert efs.describe_tags(FileSystemId=file_system)["Tags"] == TAGS
 
 
-def test_the_tags_of_an_instance_profile_are_listed(aws):
+def test_the_simulated_iam_lists_the_tags_of_an_instance_profile(aws):
     iam = aws.client("iam")
     iam.create_instance_profile(InstanceProfileName="node", Tags=TAGS)
     assert iam.list_instance_profile_tags(InstanceProfileName="node")["Tags"] == TAGS

@@ -38,14 +38,16 @@ def client():
 
 
 @pytest.mark.parametrize(("action", "arguments", "reason"), INVALID, ids=[row[0] for row in INVALID])
-def test_an_invalid_request_is_rejected(client, action, arguments, reason):
+def test_the_simulated_cloud_rejects_a_request_that_violates_the_aws_service_model(
+    client, action, arguments, reason
+):
     service, operation = action.split(".")
     with pytest.raises(ClientError, match=reason) as raised:
         getattr(client(service), operation)(**arguments)
     assert raised.value.response["Error"]["Code"].startswith(("Invalid", "Validation", "BadRequest"))
 
 
-def test_valid_requests_reach_the_service_unchanged(client):
+def test_request_validation_passes_valid_aws_requests_to_the_service_unchanged(client):
     client("logs").create_log_group(logGroupName="g", tags={"équipe": "東京 1"})
     client("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=["🐳"] * 51, MaxRecords=100)
     s3, key = client("s3"), {"Bucket": "data", "Key": "a/b c"}
@@ -63,7 +65,7 @@ def test_valid_requests_reach_the_service_unchanged(client):
     assert record in dns.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]
 
 
-def test_a_missing_request_member_is_reported_without_quoting_any_value():
+def test_a_missing_aws_request_parameter_is_reported_without_quoting_any_value():
     operation = service_model("ssm").operation_model("PutParameter")
     missing, too_long = violations(operation, {"Value": "secret" * 1000}, is_form=False)
     assert missing == "PutParameter.Name is required"
@@ -71,7 +73,7 @@ def test_a_missing_request_member_is_reported_without_quoting_any_value():
 
 
 @pytest.mark.parametrize("service", sorted({*AWS_SERVICES, *RULES}))
-def test_every_validation_pattern_compiles_and_every_rule_names_a_member(service):
+def test_aws_validation_patterns_compile_and_extra_rules_name_real_parameters(service):
     members = set()
     for name, shape in service_model(service)._service_description["shapes"].items():
         compile_java(shape.get("pattern", ""))

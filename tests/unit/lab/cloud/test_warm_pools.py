@@ -27,7 +27,7 @@ def wait_for_warm(aws: Aws, *states: str) -> list[str]:
     return list(aws.eventually(lambda: sorted((now := warm_states(aws)).values()) == sorted(states) and now))
 
 
-def test_a_warm_instance_runs_the_launch_hook_twice_and_is_stopped_in_between(aws: Aws) -> None:
+def test_a_warm_pool_instance_runs_the_launch_hook_twice_and_stops_in_between(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING}, desired=0)
     warm(aws, 1)
     (first,) = wait_for_warm(aws, "Warmed:Pending:Wait")
@@ -46,7 +46,7 @@ def test_a_warm_instance_runs_the_launch_hook_twice_and_is_stopped_in_between(aw
     assert second != first, "the pool is filled up"
 
 
-def test_a_warm_instances_target_lifecycle_state_is_warmed_stopped(aws: Aws) -> None:
+def test_a_warm_pool_instances_target_lifecycle_state_is_warmed_stopped(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING}, desired=0)
     warm(aws, 1)
     (instance,) = wait_for_warm(aws, "Warmed:Pending:Wait")
@@ -54,7 +54,7 @@ def test_a_warm_instances_target_lifecycle_state_is_warmed_stopped(aws: Aws) -> 
     assert view.target_lifecycle_state == "Warmed:Stopped"
 
 
-def test_a_warm_instance_ends_only_if_marked_unhealthy_or_its_pool_is_deleted(aws: Aws) -> None:
+def test_a_warm_pool_instance_terminates_only_if_unhealthy_or_its_pool_is_deleted(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING}, desired=0)
     warm(aws, 1)
     (first,) = wait_for_warm(aws, "Warmed:Stopped")
@@ -75,7 +75,7 @@ def test_a_warm_instance_ends_only_if_marked_unhealthy_or_its_pool_is_deleted(aw
     assert aws.ec2_state(second) == "terminated"
 
 
-def test_a_group_of_spot_instances_cannot_have_a_warm_pool(aws: Aws) -> None:
+def test_an_auto_scaling_group_of_spot_instances_cannot_have_a_warm_pool(aws: Aws) -> None:
     template = aws.template()
     policy = {
         "LaunchTemplate": {"LaunchTemplateSpecification": {"LaunchTemplateId": template, "Version": "1"}},

@@ -16,7 +16,7 @@ BUSY_SECONDS = 0.5
 """How long the daemon accepts no connections, so that all clients have connected."""
 
 
-def test_a_busy_daemon_serves_all_queued_concurrent_commands(tmp_path: Path):
+def test_a_busy_lab_daemon_serves_all_queued_concurrent_commands(tmp_path: Path):
     server = control_socket.ControlServer(tmp_path, {("GET", "/hosts"): lambda _: {"hosts": 3}})
     with ThreadPoolExecutor(32) as pool:
         futures = [pool.submit(control_socket.ask, tmp_path, "GET", "/hosts") for _ in range(32)]
@@ -27,7 +27,7 @@ def test_a_busy_daemon_serves_all_queued_concurrent_commands(tmp_path: Path):
     assert responses == [{"hosts": 3}] * 32
 
 
-def test_a_client_waits_while_the_daemons_connection_queue_is_full(tmp_path: Path):
+def test_a_client_waits_while_the_lab_daemons_connection_queue_is_full(tmp_path: Path):
     with socket.socket(socket.AF_UNIX) as listener, ThreadPoolExecutor(8) as pool:
         listener.bind(str(tmp_path / control_socket.SOCKET))
         listener.listen(0)
@@ -48,7 +48,7 @@ def test_a_client_waits_while_the_daemons_connection_queue_is_full(tmp_path: Pat
         serving.join()
 
 
-def test_a_connection_queue_that_stays_full_gives_a_one_line_timeout_error(tmp_path: Path):
+def test_a_lab_daemon_whose_connection_queue_stays_full_gives_a_one_line_timeout(tmp_path: Path):
     with socket.socket(socket.AF_UNIX) as listener, socket.socket(socket.AF_UNIX) as first:
         listener.bind(str(tmp_path / control_socket.SOCKET))
         listener.listen(0)
@@ -57,7 +57,7 @@ def test_a_connection_queue_that_stays_full_gives_a_one_line_timeout_error(tmp_p
             control_socket.ask(tmp_path, "GET", "/hosts", timeout=BUSY_SECONDS)
 
 
-def test_a_daemon_error_reaches_the_command_with_its_message(tmp_path: Path):
+def test_a_lab_daemon_error_reaches_the_command_with_its_message(tmp_path: Path):
     def refuse(_: object) -> dict[str, object]:
         raise Failed("zone use1-az9 is not in this lab")
 
@@ -68,7 +68,7 @@ def test_a_daemon_error_reaches_the_command_with_its_message(tmp_path: Path):
     server.stop()
 
 
-def test_the_control_socket_works_in_a_very_long_directory_path(tmp_path):
+def test_the_lab_daemons_control_socket_works_in_a_very_long_directory_path(tmp_path):
     deep = tmp_path / ("deep-" * 30) / ("deeper-" * 30)
     deep.mkdir(parents=True)
 

@@ -10,7 +10,7 @@ import pytest
 from quorate_lab.daemon.process import DaemonProcess, start_ticks
 
 
-def test_a_reused_process_id_is_not_mistaken_for_the_daemon(tmp_path):
+def test_a_reused_process_id_is_not_mistaken_for_the_lab_daemon(tmp_path):
     own = DaemonProcess.own("lab", 4615, "nonce")
     own.write(tmp_path)
     assert DaemonProcess.read(tmp_path) == own and own.alive
@@ -26,7 +26,7 @@ def test_a_reused_process_id_is_not_mistaken_for_the_daemon(tmp_path):
 
 
 @pytest.mark.parametrize("content", ["", "{", "[]", '{"pid": 1}'])
-def test_an_unreadable_daemon_record_counts_as_no_daemon(tmp_path, content):
+def test_an_unreadable_lab_daemon_pid_file_counts_as_no_daemon(tmp_path, content):
     (tmp_path / "daemon.json").write_text(content)
 
     assert DaemonProcess.read(tmp_path) is None

@@ -28,5 +28,5 @@ def test_five_managers_in_five_zones_survive_all_ten_zone_pair_outages():
 
 
 @pytest.mark.parametrize(("spread", "outages"), [((2, 2, 1), 3), ((1, 1, 1, 1, 1), 15)])
-def test_by_default_zone_pairs_are_drilled_only_if_the_layout_survives_all(spread, outages):
+def test_by_default_a_lab_drill_fails_zone_pairs_only_if_the_layout_survives_all(spread, outages):
     assert len(list(zone_losses(dict(zip("abcde", spread, strict=False))))) == outages

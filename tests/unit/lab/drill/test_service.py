@@ -39,7 +39,7 @@ def lines(*ends: str) -> list[tuple[float, str]]:
         "no request",
     ],
 )
-def test_a_drill_is_ready_once_each_client_has_reached_every_task(
+def test_a_lab_outage_drill_is_ready_once_each_client_has_reached_every_task(
     monkeypatch: pytest.MonkeyPatch, second: list[str], begins: bool
 ) -> None:
     printed = {"first": lines(*["ok a", "ok b", "ok c"] * 5), "second": lines(*second)}

@@ -26,7 +26,7 @@ print(json.dumps({
 
 
 @pytest.mark.parametrize("off", [3600.0, -3600.0, 0.0])
-def test_a_clock_offset_shifts_every_wall_clock_api_but_not_the_monotonic_one(
+def test_a_lab_hosts_clock_offset_shifts_every_wall_clock_but_not_the_monotonic_one(
     tmp_path: Path, off: float
 ) -> None:
     (tmp_path / "clock").write_text(f"{off}\n")

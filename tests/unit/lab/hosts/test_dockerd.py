@@ -18,7 +18,7 @@ def test_lab_engine_settings_differ_from_the_image_only_where_unsupported() -> N
     }
 
 
-def test_image_and_lab_engines_use_the_bridge_address_pools_of_the_contract() -> None:
+def test_image_and_lab_engines_use_the_bridge_address_pools_that_quorate_reserves() -> None:
     agreed = [{"base": str(pool.base), "size": pool.size} for pool in BRIDGE_POOLS]
 
     assert json.loads(IMAGE_SETTINGS.read_text())["default-address-pools"] == agreed

@@ -22,7 +22,7 @@ from quorate_lab.hosts.power import HostPower, PowerState, power_of
         ("terminated", PowerState.GONE),
     ],
 )
-def test_a_hosts_power_state_follows_its_instance_state(state, power):
+def test_a_lab_hosts_power_state_follows_its_instance_state(state, power):
     assert power_of(state) is power
 
 
@@ -44,7 +44,7 @@ class SwitchedOff:
 
 
 @pytest.mark.parametrize(("failures", "fault"), [(2, ""), (3, "3 of 3")])
-def test_a_failed_host_boot_is_retried_twice(monkeypatch, failures, fault):
+def test_a_failed_lab_host_boot_is_retried_twice(monkeypatch, failures, fault):
     monkeypatch.setattr(power, "PAUSE_SECONDS", 0.0)
     reasons = [f"{number} of {failures}" for number in range(failures, 0, -1)]
     host: Any = SwitchedOff()

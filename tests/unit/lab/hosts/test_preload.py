@@ -18,6 +18,6 @@ print(*set(sys.modules) - before)
 """
 
 
-def test_the_imports_of_backup_and_rejoin_are_preloaded():
+def test_the_lab_preloads_the_imports_of_the_backup_and_rejoin_agents():
     found = subprocess.check_output([sys.executable, "-c", PROBE], env={"PYTHONPATH": PYTHON_PATH}, text=True)
     assert found.split() == ["quorate.agent.rejoin"]  # runpy must load the entry point itself

@@ -10,14 +10,14 @@ from quorate.errors import QuorateError
 from quorate_lab.hosts import requirements
 
 
-def test_without_root_the_error_says_how_to_become_root(monkeypatch):
+def test_without_root_the_lab_says_how_to_become_root(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
 
     with pytest.raises(QuorateError, match=r"needs root .* this is user 1000.* sudo "):
         requirements.check_machine()
 
 
-def test_missing_commands_are_named_with_their_packages(monkeypatch):
+def test_the_lab_names_missing_commands_with_their_packages(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(
         "shutil.which", lambda command, path: None if command in {"dockerd", "busybox"} else command

@@ -15,7 +15,7 @@ from quorate_lab.hosts.units import failure_in, role_in
         ("", ""),
     ],
 )
-def test_the_failure_reason_of_a_unit_is_read_from_its_log(tmp_path, log, reason):
+def test_the_lab_reads_the_failure_reason_of_an_agent_service_from_its_log(tmp_path, log, reason):
     (tmp_path / "join.log").write_text(log)
 
     assert failure_in(tmp_path / "join.log") == reason
@@ -32,5 +32,5 @@ def test_the_failure_reason_of_a_unit_is_read_from_its_log(tmp_path, log, reason
         ("", None),
     ],
 )
-def test_the_role_is_read_from_user_data_and_is_none_if_malformed(user_data, role):
+def test_a_lab_hosts_role_is_read_from_user_data_and_is_none_if_that_is_malformed(user_data, role):
     assert role_in(user_data) == role

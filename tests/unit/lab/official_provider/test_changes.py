@@ -13,7 +13,7 @@ from .configurations import CHANGES, IMMUTABLE
 
 @pytest.mark.part("official-provider")
 @pytest.mark.parametrize("row", CHANGES)
-def test_the_official_provider_applies_and_reverts_each_setting(account, row):
+def test_the_official_aws_provider_applies_and_reverts_each_setting(account, row):
     change = CHANGES[row]
     if account.applied != change.before:
         account.run("up", change.before)
@@ -27,7 +27,7 @@ def test_the_official_provider_applies_and_reverts_each_setting(account, row):
     assert replaced == set(change.replaces)
 
 
-def test_every_mutable_key_has_an_official_provider_test_case():
+def test_every_changeable_setting_is_tested_with_the_official_aws_provider():
     untested = {
         ".".join(path)
         for path in key_paths(Settings)

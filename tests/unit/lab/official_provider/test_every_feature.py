@@ -24,7 +24,7 @@ VARIABLE_IDS = {
 """Types with more than one valid ID. The provider must be able to read the one that `adopt` chooses."""
 
 
-def test_the_official_provider_creates_refreshes_and_destroys_every_feature(account, subtests):
+def test_the_official_aws_provider_creates_refreshes_and_destroys_every_feature(account, subtests):
     planned = account.run("preview", EVERY_FEATURE)
     assert set(account.run("up", EVERY_FEATURE)) == set(planned)
     resources, created = account.resources(EVERY_FEATURE), CreatedResources(account.aws)

@@ -13,7 +13,7 @@ def tagged_image(ec2, engine):
     return image["ImageId"]
 
 
-def test_an_engine_downgrade_is_refused(account):
+def test_an_engine_downgrade_is_refused_under_the_official_aws_provider(account):
     ec2 = account.aws("ec2")
     old, current = tagged_image(ec2, "20.10.24"), tagged_image(ec2, "26.1.5")
     tags = [{"Key": "quorate:cluster", "Value": "shop"}, {"Key": "quorate:slot", "Value": "manager-a-1"}]

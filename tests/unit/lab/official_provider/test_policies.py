@@ -48,11 +48,11 @@ def exported_policies(state):
     return [value for name, value in state["outputs"].items() if name.endswith("Policy")]
 
 
-def test_each_exported_policy_fits_in_a_managed_policy(state):
+def test_each_exported_iam_policy_fits_the_size_limit_of_a_managed_policy(state):
     assert max(map(size, exported_policies(state))) <= MANAGED_POLICY_LIMIT
 
 
-def test_flow_logs_cannot_recreate_their_log_group(state):
+def test_the_flow_logs_role_may_not_recreate_its_log_group(state):
     policies = [
         resource for resource in state["resources"] if resource["urn"].endswith(f"{ROLE_POLICY}::flow-logs")
     ]
@@ -61,7 +61,7 @@ def test_flow_logs_cannot_recreate_their_log_group(state):
 
 
 @pytest.mark.part("official-provider")
-def test_cfn_lint_accepts_every_policy_and_finds_planted_mistakes(state):
+def test_cfn_lint_accepts_every_iam_policy_and_detects_deliberately_added_mistakes(state):
     operator = state["outputs"]["operatorPolicy"]
     resources = [
         *map(managed_policy, exported_policies(state)),

@@ -39,7 +39,7 @@ def chains(text: str) -> dict[str, list[str]]:
     return found
 
 
-def test_without_any_rule_every_host_is_closed_in_both_directions():
+def test_without_security_group_rules_all_traffic_to_and_from_a_lab_host_is_blocked():
     found = chains(render([MANAGER, WORKER], groups_with(), (), SERVICES))
     for chain in ("e-a", "e-b", "i-a", "i-b"):
         assert [rule.split()[1] for rule in found[chain]] == ["NFLOG", "DROP"]
@@ -47,7 +47,7 @@ def test_without_any_rule_every_host_is_closed_in_both_directions():
     assert found["HOSTS"][-1] == "-j DROP"
 
 
-def test_a_rule_between_groups_opens_its_port_for_their_members():
+def test_a_rule_between_security_groups_opens_its_port_for_their_members():
     groups = groups_with(
         ingress=(SecurityGroupRule(*SWARM, group="nodes"),),
         egress=(SecurityGroupRule(*SWARM, group="managers"),),
@@ -66,7 +66,7 @@ def test_a_partitioned_zone_keeps_internal_traffic_and_drops_external_traffic():
     assert found["HOSTS"][0] == found["OUTPUT"][0] == "-j CUT"
 
 
-def test_reaching_aws_needs_https_egress_to_anywhere_a_prefix_list_or_endpoint():
+def test_a_lab_host_reaches_aws_only_if_its_security_group_allows_https_egress_to_it():
     https = ("tcp", (443, 443))
     for rule in (
         SecurityGroupRule(*https, cidr="0.0.0.0/0"),
@@ -85,7 +85,7 @@ def test_reaching_aws_needs_https_egress_to_anywhere_a_prefix_list_or_endpoint()
     assert not groups_with(egress=(SecurityGroupRule(*https, group="endpoints"),)).reaches_aws(["managers"])
 
 
-def test_a_packet_denial_names_the_direction_the_groups_and_the_port():
+def test_a_blocked_packet_is_reported_with_its_direction_security_groups_and_port():
     hosts = {host.address: host for host in (MANAGER, WORKER)}
     packet = DeniedPacket("in", "10.0.1.4", "10.0.0.4", "tcp", 2377)
     expected = (
@@ -107,7 +107,7 @@ def test_a_packet_denial_names_the_direction_the_groups_and_the_port():
     assert "not its sender's own address" in str(explain(spoofed, hosts, AWS, groups_with()))
 
 
-def test_a_repeated_packet_denial_is_counted_but_reported_once():
+def test_repeated_blocked_packets_are_counted_but_reported_once():
     denials = PacketDenials()
     assert denials.add("x")
     assert not denials.add("x")

@@ -46,7 +46,7 @@ def inputs(make: Any, boto: Boto) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.parametrize("token", [ATTACHMENT, GATEWAY_ROUTE, DEFAULT_GROUP, LOG_GROUP, FLOW_LOG])
-def test_an_attached_resource_is_found_once_created_and_reads_back_unchanged(
+def test_the_lab_provider_finds_an_attachment_it_created_and_reads_it_back_unchanged(
     make: Any, inputs: dict[str, dict[str, Any]], token: str
 ) -> None:
     given, provider = inputs[token], make.provider
@@ -63,7 +63,9 @@ def test_an_attached_resource_is_found_once_created_and_reads_back_unchanged(
     assert (provider.read(token, created.id, created.inputs) is None) == (token != DEFAULT_GROUP)
 
 
-def test_a_role_with_an_attached_policy_is_not_deleted(make: Any, inputs: dict[str, dict[str, Any]]) -> None:
+def test_the_lab_provider_does_not_delete_a_role_with_an_attached_policy(
+    make: Any, inputs: dict[str, dict[str, Any]]
+) -> None:
     role = role_of(make, "attached")
     make(ATTACHMENT, **{**inputs[ATTACHMENT], "role": role.id})
 
@@ -71,7 +73,7 @@ def test_a_role_with_an_attached_policy_is_not_deleted(make: Any, inputs: dict[s
         make.delete(ROLE, role)
 
 
-def test_a_flow_log_that_ec2_lists_as_unsuccessful_fails_to_create(
+def test_the_lab_provider_fails_if_ec2_lists_a_new_flow_log_as_unsuccessful(
     make: Any, inputs: dict[str, dict[str, Any]]
 ) -> None:
     nowhere = {"logDestinationType": "s3", "logDestination": "arn:aws:s3:::absent", "trafficType": "ALL"}

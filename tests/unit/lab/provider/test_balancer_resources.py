@@ -51,7 +51,7 @@ def inputs(boto: Boto) -> dict[str, dict[str, Any]]:
     }
 
 
-def test_load_balancer_resources_are_found_after_a_crash_and_show_drift(
+def test_the_lab_provider_finds_load_balancer_resources_after_a_crash_and_sees_drift(
     make: Any, inputs: Any, boto: Boto
 ) -> None:
     created = {token: make(token, **given) for token, given in inputs.items()}
@@ -89,7 +89,7 @@ def test_load_balancer_resources_are_found_after_a_crash_and_show_drift(
         assert make.provider.read(token, created[token].id, created[token].inputs) is None
 
 
-def test_a_protected_load_balancer_is_not_deleted(make: Any, inputs: Any) -> None:
+def test_the_lab_provider_does_not_delete_a_protected_load_balancer(make: Any, inputs: Any) -> None:
     given = inputs[BALANCER] | {"name": "protected"}
     created = make(BALANCER, **given, enableDeletionProtection=True)
     with pytest.raises(Failed, match="OperationNotPermitted"):
@@ -107,7 +107,7 @@ def test_a_protected_load_balancer_is_not_deleted(make: Any, inputs: Any) -> Non
         ("securityGroups", [], ["a"], True),
     ],
 )
-def test_removing_a_subnet_or_adding_a_first_group_replaces_a_load_balancer(
+def test_removing_a_subnet_or_adding_a_first_security_group_replaces_a_load_balancer(
     provider: Any, name: str, old: list[str], new: list[str], replaced: bool
 ) -> None:
     assert provider.diff(BALANCER, {name: old}, {name: new}).replaces == ((name,) if replaced else ())

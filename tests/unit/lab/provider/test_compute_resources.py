@@ -51,7 +51,7 @@ def latest(boto: Boto, template: Any) -> dict[str, Any]:
     return found["LaunchTemplateVersions"][0]
 
 
-def test_a_launch_template_passes_every_instance_setting_to_ec2(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_passes_every_launch_template_setting_to_ec2(make: Any, boto: Boto) -> None:
     created = make(TEMPLATE, name="whole", **TEMPLATE_INPUTS)
 
     data = latest(boto, created)["LaunchTemplateData"]
@@ -79,7 +79,7 @@ def test_a_launch_template_passes_every_instance_setting_to_ec2(make: Any, boto:
     assert make.unchanged(TEMPLATE, created)
 
 
-def test_a_changed_template_has_a_new_default_version(make: Any, boto: Boto) -> None:
+def test_a_changed_launch_template_gets_a_new_default_version(make: Any, boto: Boto) -> None:
     created = make(TEMPLATE, name="versioned", **TEMPLATE_INPUTS)
     changed = make.update(
         TEMPLATE, created, name="versioned", **{**TEMPLATE_INPUTS, "instanceType": "t3.large"}
@@ -100,7 +100,7 @@ def test_a_changed_template_has_a_new_default_version(make: Any, boto: Boto) -> 
     ]
 
 
-def test_user_data_must_be_base64(make: Any) -> None:
+def test_the_lab_provider_requires_base64_user_data(make: Any) -> None:
     assert make.provider.check(TEMPLATE, "x", {}, {"userData": "{}"}).failures[0].property == "userData"
 
 
@@ -176,7 +176,7 @@ def group_of(boto: Boto, name: str) -> dict[str, Any]:
     return found[0] if found else {}
 
 
-def test_a_group_has_its_hooks_before_its_first_instance(
+def test_an_auto_scaling_group_has_its_lifecycle_hooks_before_its_first_instance(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     hooks = [hook("launch", "LAUNCHING"), hook("leave", "TERMINATING")]
@@ -200,7 +200,7 @@ def test_a_group_has_its_hooks_before_its_first_instance(
     assert make.unchanged(GROUP, created)
 
 
-def test_a_group_is_deleted_after_its_instances_and_their_hooks(
+def test_an_auto_scaling_group_is_deleted_after_its_instances_finish_their_hooks(
     make: Any, boto: Boto, subnet: Any, template: Any, completing_hooks: None
 ) -> None:
     hooks = [hook("launch", "LAUNCHING"), hook("leave", "TERMINATING")]
@@ -218,7 +218,7 @@ def test_a_group_is_deleted_after_its_instances_and_their_hooks(
     }
 
 
-def test_deleting_a_group_times_out_if_it_does_not_empty(
+def test_deleting_an_auto_scaling_group_times_out_if_it_does_not_empty(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     created = make(
@@ -233,7 +233,7 @@ def test_deleting_a_group_times_out_if_it_does_not_empty(
     assert group_of(boto, "stuck")["MaxSize"] == 0
 
 
-def test_updating_group_limits_and_tags_keeps_its_desired_capacity(
+def test_updating_auto_scaling_group_limits_and_tags_keeps_its_desired_capacity(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     created = make(
@@ -250,7 +250,7 @@ def test_updating_group_limits_and_tags_keeps_its_desired_capacity(
     make.provider.delete(GROUP, changed.id, changed.inputs)
 
 
-def test_changing_initial_hooks_replaces_a_group_but_a_retention_policy_does_not(
+def test_changing_initial_lifecycle_hooks_replaces_a_group_but_retention_does_not(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     more = {"desiredCapacity": 0, "minSize": 0, "initialLifecycleHooks": [hook("leave", "TERMINATING")]}
@@ -274,7 +274,7 @@ def test_changing_initial_hooks_replaces_a_group_but_a_retention_policy_does_not
     assert make.provider.diff(GROUP, created.inputs, other).replaces == ("initialLifecycleHooks",)
 
 
-def test_a_hook_resource_updates_the_groups_initial_hook_of_the_same_name(
+def test_a_lifecycle_hook_resource_updates_its_groups_initial_hook_of_the_same_name(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     more = {"desiredCapacity": 0, "minSize": 0, "initialLifecycleHooks": [hook("leave", "TERMINATING")]}
@@ -345,7 +345,7 @@ def test_a_warm_pool_is_created_updated_and_deleted_with_its_group(
     ]
 
 
-def test_group_creation_waits_for_capacity_if_a_timeout_is_set(
+def test_auto_scaling_group_creation_waits_for_capacity_if_a_timeout_is_set(
     make: Any, boto: Boto, subnet: Any, template: Any, completing_hooks: None
 ) -> None:
     more = {"initialLifecycleHooks": [hook("launch", "LAUNCHING")], "waitForCapacityTimeout": "60s"}
@@ -356,7 +356,7 @@ def test_group_creation_waits_for_capacity_if_a_timeout_is_set(
     ]
 
 
-def test_a_group_needs_exactly_one_of_launch_template_and_mixed_policy(
+def test_an_auto_scaling_group_needs_either_a_launch_template_or_a_mixed_policy(
     make: Any, subnet: Any, template: Any
 ) -> None:
     inputs = group_inputs(subnet, template)

@@ -19,7 +19,7 @@ def given(endpoint: str, **more: Any) -> dict[str, Any]:
     return {"region": "us-east-1", "endpoints": json.dumps([dict.fromkeys(AWS_SERVICES, endpoint)]), **more}
 
 
-def test_endpoints_are_parsed_from_a_json_string_or_a_list() -> None:
+def test_the_lab_provider_parses_aws_endpoints_from_a_json_string_or_a_list() -> None:
     as_text = Configuration.parse(given("http://127.0.0.1:1"))
     as_list = Configuration.parse({"region": "us-east-1", "endpoints": [{"ec2": "http://127.0.0.1:1"}]})
     assert as_text.endpoints["ec2"] == as_list.endpoints["ec2"] == "http://127.0.0.1:1"
@@ -38,34 +38,34 @@ def test_endpoints_are_parsed_from_a_json_string_or_a_list() -> None:
         "http://127.0.0.1.nip.io:4615",
     ],
 )
-def test_an_endpoint_that_is_not_loopback_is_refused_before_any_call(endpoint: str, cloud: Any) -> None:
+def test_the_lab_provider_refuses_a_non_loopback_endpoint_before_any_call(endpoint: str, cloud: Any) -> None:
     with pytest.raises(Refused, match=r"only http:// on 127\.0\.0\.0/8 or ::1"):
         Provider.configure(Configuration.parse(given(endpoint)), cloud.nonce)
 
 
-def test_one_non_loopback_service_endpoint_is_refused(cloud: Any) -> None:
+def test_the_lab_provider_refuses_a_non_loopback_endpoint_for_even_one_service(cloud: Any) -> None:
     endpoints = {**dict.fromkeys(AWS_SERVICES, cloud.endpoint), "iam": "https://iam.amazonaws.com"}
     with pytest.raises(Refused, match=r"iam.amazonaws.com"):
         verify(Configuration("us-east-1", endpoints), cloud.nonce)
 
 
-def test_a_missing_service_endpoint_is_refused_because_it_would_reach_real_aws(cloud: Any) -> None:
+def test_the_lab_provider_refuses_a_missing_endpoint_because_it_would_reach_real_aws(cloud: Any) -> None:
     endpoints = {service: cloud.endpoint for service in AWS_SERVICES if service != "kms"}
     with pytest.raises(Refused, match="aws:endpoints without kms"):
         verify(Configuration("us-east-1", endpoints), cloud.nonce)
 
 
-def test_another_labs_cloud_is_refused(cloud: Any) -> None:
+def test_the_lab_provider_refuses_the_simulated_cloud_of_another_lab(cloud: Any) -> None:
     with pytest.raises(Refused, match="nonce is not this lab's"):
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "another")
 
 
-def test_the_provider_refuses_any_cloud_without_a_nonce(cloud: Any) -> None:
+def test_the_lab_provider_refuses_an_endpoint_that_does_not_identify_itself_as_a_lab(cloud: Any) -> None:
     with pytest.raises(Refused, match="QUORATE_LAB_NONCE is not set"):
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "")
 
 
-def test_a_cloud_that_is_not_running_is_reported() -> None:
+def test_the_lab_provider_reports_a_simulated_cloud_that_is_not_running() -> None:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         endpoint = f"http://127.0.0.1:{free.getsockname()[1]}"
@@ -73,7 +73,7 @@ def test_a_cloud_that_is_not_running_is_reported() -> None:
         verify(Configuration.everywhere(endpoint, "us-east-1"), "any")
 
 
-def test_the_provider_accepts_and_queries_the_labs_own_cloud(cloud: Any) -> None:
+def test_the_lab_provider_accepts_and_queries_the_labs_own_cloud(cloud: Any) -> None:
     provider = Provider.configure(
         Configuration.parse(given(cloud.endpoint, skipRegionValidation="true")), cloud.nonce
     )
@@ -84,7 +84,9 @@ def test_the_provider_accepts_and_queries_the_labs_own_cloud(cloud: Any) -> None
     assert provider.invoke("aws:index/getPartition:getPartition", {})["partition"] == "aws"
 
 
-def test_a_proxy_in_the_environment_is_not_used(cloud: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_lab_provider_ignores_an_http_proxy_in_the_environment(
+    cloud: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for name in ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "ALL_PROXY"):
         monkeypatch.setenv(name, "http://127.0.0.1:9")
     monkeypatch.setenv("NO_PROXY", "")
@@ -93,12 +95,12 @@ def test_a_proxy_in_the_environment_is_not_used(cloud: Any, monkeypatch: pytest.
     assert provider.invoke("aws:index/getCallerIdentity:getCallerIdentity", {})["accountId"]
 
 
-def test_a_provider_setting_that_the_lab_would_ignore_is_refused() -> None:
+def test_an_aws_provider_setting_that_the_lab_would_ignore_is_refused() -> None:
     with pytest.raises(UsageError, match="aws:defaultTags"):
         Configuration.parse(given("http://127.0.0.1:1", defaultTags='{"tags":{"a":"b"}}'))
 
 
-def test_a_cloud_that_stops_responding_is_reported_in_one_line(cloud: Any) -> None:
+def test_the_lab_provider_reports_an_unresponsive_simulated_cloud_in_one_line(cloud: Any) -> None:
     from quorate_lab.cloud.faults import Fault
 
     provider = Provider.configure(Configuration.everywhere(cloud.endpoint, "us-east-1"), cloud.nonce)
@@ -110,7 +112,7 @@ def test_a_cloud_that_stops_responding_is_reported_in_one_line(cloud: Any) -> No
     assert "ec2 create-vpc" in str(caught.value)
 
 
-def test_an_older_stack_file_without_the_newer_endpoints_stays_valid() -> None:
+def test_an_older_lab_stack_file_without_the_newer_aws_endpoints_stays_valid() -> None:
     older = [
         "autoscaling",
         "dynamodb",

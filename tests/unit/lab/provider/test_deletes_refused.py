@@ -67,7 +67,7 @@ def test_deleting_a_security_group_that_a_rule_references_is_refused(make: Any, 
     refused(make, "aws:ec2/securityGroup:SecurityGroup", group, other.id)
 
 
-def test_deleting_the_address_or_subnet_of_a_nat_gateway_is_refused(make: Any, vpc: Any) -> None:
+def test_deleting_the_elastic_ip_or_subnet_of_a_nat_gateway_is_refused(make: Any, vpc: Any) -> None:
     subnet = make(
         "aws:ec2/subnet:Subnet", vpcId=vpc.id, cidrBlock="10.1.2.0/24", availabilityZoneId="use1-az1"
     )

@@ -24,7 +24,9 @@ def rules(boto: Boto, group: Any) -> list[dict[str, Any]]:
     return boto("ec2").describe_security_group_rules(Filters=wanted)["SecurityGroupRules"]
 
 
-def test_a_new_security_group_allows_no_egress(make: Any, boto: Boto, vpc: Any) -> None:
+def test_a_security_group_that_the_lab_provider_creates_allows_no_egress(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     created = make(
         GROUP, name="closed", description="nothing in or out", vpcId=vpc.id, tags={"Name": "closed"}
     )
@@ -71,7 +73,7 @@ def test_a_security_group_rule_is_created_with_protocol_ports_and_peer(
     assert rules(boto, group) == []
 
 
-def test_a_rule_for_esp_has_no_ports(make: Any, boto: Boto, vpc: Any) -> None:
+def test_a_security_group_rule_for_the_esp_protocol_has_no_ports(make: Any, boto: Boto, vpc: Any) -> None:
     group = make(GROUP, name="esp", description="x", vpcId=vpc.id)
     created = make(INGRESS, securityGroupId=group.id, ipProtocol="50", cidrIpv4="10.1.0.0/16")
 
@@ -80,7 +82,9 @@ def test_a_rule_for_esp_has_no_ports(make: Any, boto: Boto, vpc: Any) -> None:
     assert make.unchanged(INGRESS, created)
 
 
-def test_a_rule_is_created_with_a_prefix_list_as_its_peer(make: Any, boto: Boto, vpc: Any) -> None:
+def test_a_security_group_rule_is_created_with_a_prefix_list_as_its_peer(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     group = make(GROUP, name="prefix", description="x", vpcId=vpc.id)
     prefix = boto("ec2").describe_managed_prefix_lists()["PrefixLists"][0]["PrefixListId"]
     created = make(
@@ -91,7 +95,7 @@ def test_a_rule_is_created_with_a_prefix_list_as_its_peer(make: Any, boto: Boto,
     assert make.unchanged(EGRESS, created)
 
 
-def test_changing_the_kind_of_peer_replaces_a_security_group_rule(make: Any, vpc: Any) -> None:
+def test_switching_a_security_group_rule_between_cidr_and_group_replaces_it(make: Any, vpc: Any) -> None:
     old = {"securityGroupId": "sg-1", "ipProtocol": "50", "cidrIpv4": "10.0.0.0/8"}
     new = {"securityGroupId": "sg-1", "ipProtocol": "50", "referencedSecurityGroupId": "sg-1"}
 
@@ -99,7 +103,7 @@ def test_changing_the_kind_of_peer_replaces_a_security_group_rule(make: Any, vpc
     assert make.provider.diff(INGRESS, old, {**old, "cidrIpv4": "10.0.0.0/9"}).replaces == ()
 
 
-def test_a_security_group_rule_needs_exactly_one_peer(make: Any) -> None:
+def test_a_security_group_rule_needs_exactly_one_source_or_destination(make: Any) -> None:
     peers = {"cidrIpv4": "10.0.0.0/8", "prefixListId": "pl-1"}
     checked = make.provider.check(INGRESS, "x", {}, {"securityGroupId": "sg-1", "ipProtocol": "-1", **peers})
     assert "exactly one" in checked.failures[0].reason

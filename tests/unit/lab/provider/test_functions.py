@@ -51,7 +51,7 @@ def unknown_names(response: dict[str, Any], result: type) -> list[str]:
 
 
 @pytest.mark.parametrize("token", [*account_functions.FUNCTIONS, *vpc_functions.FUNCTIONS])
-def test_provider_function_arguments_and_results_match_pulumi_aws(
+def test_lab_provider_function_arguments_and_results_match_pulumi_aws(
     cloud: Cloud, arguments: dict[str, dict[str, Any]], token: str
 ) -> None:
     service, name = token.split(":")[1].split("/")
@@ -74,7 +74,7 @@ def test_the_route_targets_that_preflight_checks_exist_in_pulumi_aws() -> None:
     assert unknown_names(dict.fromkeys(ROUTE_TARGETS), route) == []
 
 
-def test_get_instance_type_returns_the_size_that_ec2_reports(cloud: Cloud) -> None:
+def test_the_lab_providers_instance_type_lookup_returns_the_size_that_ec2_reports(cloud: Cloud) -> None:
     aws = AwsClients(dict.fromkeys(AWS_SERVICES, cloud.endpoint), cloud.region)
 
     response = functions.invoke(aws, "aws:ec2/getInstanceType:getInstanceType", {"instanceType": "m5.xlarge"})

@@ -33,7 +33,9 @@ def role_of(make: Any, name: str) -> Any:
     return make(ROLE, name=name, assumeRolePolicy=json.dumps(TRUST), tags={"Name": name})
 
 
-def test_a_role_is_created_and_updated_with_its_trust_policy(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_creates_and_updates_an_iam_role_with_its_trust_policy(
+    make: Any, boto: Boto
+) -> None:
     created = make(
         ROLE, name="boss", description="of all", assumeRolePolicy=json.dumps(TRUST), tags={"a": "1"}
     )
@@ -54,7 +56,7 @@ def test_a_role_is_created_and_updated_with_its_trust_policy(make: Any, boto: Bo
     assert "boss" not in [role["RoleName"] for role in boto("iam").list_roles()["Roles"]]
 
 
-def test_an_inline_policy_is_created_updated_and_deleted_on_its_role(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_creates_updates_and_deletes_a_roles_inline_policy(make: Any, boto: Boto) -> None:
     role = role_of(make, "inlined")
     created = make(POLICY, name="small", role=role.id, policy=allowing("ssm:GetParameter"))
 
@@ -88,7 +90,9 @@ def test_an_instance_profile_has_one_role_and_can_change_it(make: Any, boto: Bot
     assert boto("iam").list_instance_profiles()["InstanceProfiles"] == []
 
 
-def test_a_key_is_created_with_rotation_and_scheduled_for_deletion(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_creates_a_rotating_kms_key_and_schedules_its_deletion(
+    make: Any, boto: Boto
+) -> None:
     inputs = {
         "description": "token",
         "enableKeyRotation": True,
@@ -119,7 +123,7 @@ def test_a_key_is_created_with_rotation_and_scheduled_for_deletion(make: Any, bo
     assert boto("kms").describe_key(KeyId=created.id)["KeyMetadata"]["KeyState"] == "PendingDeletion"
 
 
-def test_a_key_deletion_window_must_be_seven_to_thirty_days(make: Any) -> None:
+def test_a_kms_key_deletion_window_must_be_seven_to_thirty_days(make: Any) -> None:
     checked = make.provider.check(KEY, "x", {}, {"deletionWindowInDays": 3})
     assert checked.failures[0].reason == "is 3; KMS takes 7 to 30 days"
 

@@ -35,22 +35,28 @@ def reasons(provider: Provider, token: str, **inputs: Any) -> dict[str, str]:
     return {failure.property: failure.reason for failure in provider.check(token, "x", {}, inputs).failures}
 
 
-def test_an_unknown_property_is_refused_by_name(offline_provider: Provider) -> None:
+def test_the_lab_provider_refuses_an_unknown_resource_property_and_names_it(
+    offline_provider: Provider,
+) -> None:
     found = reasons(offline_provider, VPC, cidrBlock="10.0.0.0/16", instanceTenancy="dedicated")
     assert list(found) == ["instanceTenancy"]
     assert "is not supported" in found["instanceTenancy"]
 
 
-def test_a_misspelt_property_is_refused_with_the_nearest_name(offline_provider: Provider) -> None:
+def test_the_lab_provider_refuses_a_misspelt_property_and_suggests_the_nearest_name(
+    offline_provider: Provider,
+) -> None:
     assert "did you mean cidrBlock?" in reasons(offline_provider, VPC, cidrBlok="10.0.0.0/16")["cidrBlok"]
 
 
-def test_an_unknown_nested_property_is_refused_with_its_path(offline_provider: Provider) -> None:
+def test_the_lab_provider_refuses_an_unknown_nested_property_and_gives_its_path(
+    offline_provider: Provider,
+) -> None:
     found = reasons(offline_provider, TEMPLATE, blockDeviceMappings=[{"ebs": {"snapshotId": "snap-1"}}])
     assert list(found) == ["blockDeviceMappings[0].ebs.snapshotId"]
 
 
-def test_a_missing_required_property_is_reported_by_name(offline_provider: Provider) -> None:
+def test_the_lab_provider_names_a_missing_required_resource_property(offline_provider: Provider) -> None:
     assert reasons(offline_provider, ROLE) == {"assumeRolePolicy": "is required"}
 
 
@@ -66,20 +72,22 @@ def test_a_missing_required_property_is_reported_by_name(offline_provider: Provi
         (ROLE, {"assumeRolePolicy": "{not json"}, "assumeRolePolicy"),
     ],
 )
-def test_a_property_value_of_the_wrong_type_is_refused(
+def test_the_lab_provider_refuses_a_property_value_of_the_wrong_type(
     offline_provider: Provider, token: str, inputs: dict[str, Any], wrong: str
 ) -> None:
     assert wrong in reasons(offline_provider, token, **inputs)
 
 
-def test_integral_floats_are_converted_to_integers(offline_provider: Provider) -> None:
+def test_the_lab_provider_converts_whole_number_floats_to_integers(offline_provider: Provider) -> None:
     checked = offline_provider.check(
         SCALING, "x", {}, {"minSize": 1.0, "maxSize": 3.0, "launchTemplate": {"id": "lt-1"}}
     )
     assert repr(checked.inputs["maxSize"]) == "3"
 
 
-def test_an_unknown_type_and_function_are_refused_by_name(offline_provider: Provider) -> None:
+def test_the_lab_provider_refuses_an_unknown_resource_type_or_function_and_names_it(
+    offline_provider: Provider,
+) -> None:
     with pytest.raises(UsageError, match="aws:sqs/queue:Queue"):
         offline_provider.check("aws:sqs/queue:Queue", "x", {}, {})
     with pytest.raises(UsageError, match="getKeyPair"):
@@ -93,21 +101,27 @@ def test_an_unknown_type_and_function_are_refused_by_name(offline_provider: Prov
 class TestNames:
     """A resource without an explicit name gets a generated one, and keeps it."""
 
-    def test_a_generated_name_is_the_logical_name_plus_seven_hex_digits(
+    def test_a_generated_resource_name_is_the_logical_name_plus_seven_hex_digits(
         self, offline_provider: Provider
     ) -> None:
         checked = offline_provider.check(GROUP, "nodes", {}, {})
         assert re.fullmatch(r"nodes-[0-9a-f]{7}", checked.inputs["name"])
 
-    def test_a_generated_name_is_stable_between_runs(self, offline_provider: Provider) -> None:
+    def test_a_generated_resource_name_is_stable_between_pulumi_runs(
+        self, offline_provider: Provider
+    ) -> None:
         first = offline_provider.check(GROUP, "nodes", {}, {}).inputs
         assert offline_provider.check(GROUP, "nodes", first, {}).inputs["name"] == first["name"]
 
-    def test_removing_an_explicit_name_generates_a_new_one(self, offline_provider: Provider) -> None:
+    def test_removing_a_resources_explicit_name_makes_the_lab_provider_generate_one(
+        self, offline_provider: Provider
+    ) -> None:
         first = offline_provider.check(GROUP, "nodes", {}, {"name": "given"}).inputs
         assert offline_provider.check(GROUP, "nodes", first, {}).inputs["name"] != "given"
 
-    def test_the_same_seed_generates_the_same_name(self, offline_provider: Provider) -> None:
+    def test_the_lab_provider_generates_the_same_resource_name_from_the_same_seed(
+        self, offline_provider: Provider
+    ) -> None:
         names = {offline_provider.check(GROUP, "nodes", {}, {}, b"seed").inputs["name"] for _ in range(2)}
         assert len(names) == 1
 
@@ -119,32 +133,42 @@ class TestNames:
 class TestDiff:
     """A diff reports what changed, whether that forces a replacement, and the order of create and delete."""
 
-    def test_identical_inputs_have_an_empty_diff(self, offline_provider: Provider) -> None:
+    def test_the_lab_provider_finds_no_diff_between_identical_resource_inputs(
+        self, offline_provider: Provider
+    ) -> None:
         assert (
             offline_provider.diff(VPC, {"cidrBlock": "10.0.0.0/16"}, {"cidrBlock": "10.0.0.0/16"}).changed
             == ()
         )
 
-    def test_set_order_and_json_formatting_are_not_differences(self, offline_provider: Provider) -> None:
+    def test_the_lab_providers_diff_ignores_set_order_and_json_formatting(
+        self, offline_provider: Provider
+    ) -> None:
         old = {"subnetIds": ["b", "a"], "policy": '{"a": 1, "b": 2}'}
         assert (
             offline_provider.diff(ENDPOINT, old, {"subnetIds": ["a", "b"], "policy": '{"b":2,"a":1}'}).changed
             == ()
         )
 
-    def test_defaults_of_the_official_provider_are_not_differences(self, offline_provider: Provider) -> None:
+    def test_the_lab_providers_diff_ignores_defaults_of_the_official_provider(
+        self, offline_provider: Provider
+    ) -> None:
         assert offline_provider.diff(ENDPOINT, {}, {"vpcEndpointType": "Gateway"}).changed == ()
         assert offline_provider.diff(VPC, {}, {"enableDnsSupport": True}).changed == ()
 
-    def test_omitting_a_computed_property_is_not_a_difference(self, offline_provider: Provider) -> None:
+    def test_the_lab_providers_diff_ignores_an_omitted_computed_property(
+        self, offline_provider: Provider
+    ) -> None:
         old = {"minSize": 1, "maxSize": 3, "desiredCapacity": 2}
         assert offline_provider.diff(SCALING, old, {"minSize": 1, "maxSize": 3}).changed == ()
 
-    def test_an_unknown_value_counts_as_a_change(self, offline_provider: Provider) -> None:
+    def test_the_lab_providers_diff_treats_a_value_unknown_in_a_preview_as_a_change(
+        self, offline_provider: Provider
+    ) -> None:
         diff = offline_provider.diff(ENDPOINT, {"vpcId": "vpc-1"}, {"vpcId": UNKNOWN})
         assert diff.replaces == ("vpcId",)
 
-    def test_an_unchanged_explicit_name_forces_delete_before_replace(
+    def test_a_resource_that_keeps_its_explicit_name_is_deleted_before_it_is_replaced(
         self, offline_provider: Provider
     ) -> None:
         old = {"name": "given", "description": "one"}
@@ -155,14 +179,16 @@ class TestDiff:
             GROUP, old, {"name": "other", "description": "one"}
         ).delete_before_replace
 
-    def test_a_generated_name_allows_create_before_delete(self, offline_provider: Provider) -> None:
+    def test_a_resource_with_a_generated_name_is_replaced_before_the_old_one_is_deleted(
+        self, offline_provider: Provider
+    ) -> None:
         old = offline_provider.check(GROUP, "nodes", {}, {"description": "one"}).inputs
         new = offline_provider.check(GROUP, "nodes", old, {"description": "two"}).inputs
         diff = offline_provider.diff(GROUP, old, new)
         assert diff.replaces == ("description",)
         assert not diff.delete_before_replace
 
-    def test_changing_private_dns_replaces_only_a_non_interface_endpoint(
+    def test_changing_private_dns_replaces_a_gateway_endpoint_but_not_an_interface_one(
         self, offline_provider: Provider
     ) -> None:
         for kind, replaces in (("Gateway", ("privateDnsEnabled",)), ("Interface", ())):
@@ -175,12 +201,16 @@ class TestDiff:
 class TestPreviewOutputs:
     """A preview knows the outputs that follow from the inputs, and leaves the others unknown."""
 
-    def test_a_new_resource_has_its_inputs_and_unknown_outputs(self, offline_provider: Provider) -> None:
+    def test_the_preview_of_a_new_resource_has_its_inputs_and_unknown_outputs(
+        self, offline_provider: Provider
+    ) -> None:
         outputs = offline_provider.preview_outputs(VPC, {"cidrBlock": "10.0.0.0/16"}, None)
         assert outputs["cidrBlock"] == "10.0.0.0/16"
         assert outputs["arn"] is UNKNOWN
 
-    def test_a_changed_template_has_an_unknown_version(self, offline_provider: Provider) -> None:
+    def test_the_preview_of_a_changed_launch_template_has_an_unknown_version(
+        self, offline_provider: Provider
+    ) -> None:
         old = LiveResource("lt-1", {"name": "t", "imageId": "ami-1"}, {"latestVersion": 1, "arn": "arn:x"})
         outputs = offline_provider.preview_outputs(TEMPLATE, {"name": "t", "imageId": "ami-2"}, old)
         assert outputs["latestVersion"] is UNKNOWN
@@ -198,7 +228,9 @@ class TestReplaceRules:
     """Each replacement rule cites the official provider, and agrees with pulumi_aws's documentation."""
 
     @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-    def test_every_replace_rule_cites_its_source(self, row: ResourceType) -> None:
+    def test_every_lab_provider_rule_that_forces_a_replacement_cites_its_source(
+        self, row: ResourceType
+    ) -> None:
         assert row.page.startswith(
             "https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/"
         )

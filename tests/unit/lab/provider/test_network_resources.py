@@ -35,7 +35,7 @@ def subnet_of(make: Any, vpc: Any, cidr: str = "10.1.0.0/24", zone: str = "use1-
     return make(SUBNET, vpcId=vpc.id, cidrBlock=cidr, availabilityZoneId=zone, tags={"Name": cidr})
 
 
-def test_a_vpc_is_created_with_the_given_cidr_and_dns_settings(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_creates_a_vpc_with_the_given_cidr_and_dns_settings(make: Any, boto: Boto) -> None:
     created = make(
         VPC, cidrBlock="10.9.0.0/16", enableDnsSupport=False, enableDnsHostnames=True, tags={"Name": "a"}
     )
@@ -61,7 +61,7 @@ def dns(boto: Boto, vpc_id: str, name: str) -> bool:
     return response[name[0].upper() + name[1:]]["Value"]
 
 
-def test_a_subnet_is_created_in_the_given_zone(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_creates_a_subnet_in_the_given_zone(make: Any, boto: Boto, vpc: Any) -> None:
     created = subnet_of(make, vpc)
 
     seen = boto("ec2").describe_subnets(SubnetIds=[created.id])["Subnets"][0]
@@ -82,7 +82,9 @@ def test_a_subnet_is_created_in_the_given_zone(make: Any, boto: Boto, vpc: Any) 
     assert boto("ec2").describe_subnets(Filters=[{"Name": "vpc-id", "Values": [vpc.id]}])["Subnets"] == []
 
 
-def test_an_internet_gateway_is_attached_moved_and_detached(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_attaches_moves_and_detaches_an_internet_gateway(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     created = make(IGW, vpcId=vpc.id, tags={"Name": "gate"})
     other = make(VPC, cidrBlock="10.2.0.0/16")
 
@@ -104,7 +106,7 @@ def test_an_internet_gateway_is_attached_moved_and_detached(make: Any, boto: Bot
     ]
 
 
-def test_an_address_is_allocated_tagged_and_released(make: Any, boto: Boto) -> None:
+def test_the_lab_provider_allocates_tags_and_releases_an_elastic_ip(make: Any, boto: Boto) -> None:
     created = make(EIP, domain="vpc", tags={"Name": "out"})
 
     seen = boto("ec2").describe_addresses(AllocationIds=[created.id])["Addresses"][0]
@@ -122,7 +124,9 @@ def test_an_address_is_allocated_tagged_and_released(make: Any, boto: Boto) -> N
     assert boto("ec2").describe_addresses()["Addresses"] == []
 
 
-def test_a_nat_gateway_is_created_with_its_subnet_and_address(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_creates_a_nat_gateway_with_its_subnet_and_elastic_ip(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     subnet, address = subnet_of(make, vpc), make(EIP, domain="vpc")
     created = make(NAT, allocationId=address.id, subnetId=subnet.id, tags={"Name": "nat"})
 
@@ -140,7 +144,9 @@ def test_a_nat_gateway_is_created_with_its_subnet_and_address(make: Any, boto: B
     make.delete(SUBNET, subnet)
 
 
-def test_a_route_points_to_its_gateway_and_can_be_updated(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_creates_a_route_to_a_gateway_and_can_update_it(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     subnet, address = subnet_of(make, vpc), make(EIP, domain="vpc")
     gateway = make(IGW, vpcId=vpc.id)
     nat = make(NAT, allocationId=address.id, subnetId=subnet.id)
@@ -166,7 +172,9 @@ def test_a_route_points_to_its_gateway_and_can_be_updated(make: Any, boto: Boto,
     make.delete(TABLE, table)
 
 
-def test_a_subnet_changes_its_route_table_in_place(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_changes_a_subnets_route_table_without_a_replacement(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     subnet = subnet_of(make, vpc)
     first, second = make(TABLE, vpcId=vpc.id), make(TABLE, vpcId=vpc.id)
     created = make(ASSOCIATION, routeTableId=first.id, subnetId=subnet.id)
@@ -225,7 +233,9 @@ def test_a_gateway_endpoints_route_tables_can_be_added_and_removed(make: Any, bo
     ]
 
 
-def test_an_interface_endpoint_has_its_subnets_and_security_groups(make: Any, boto: Boto, vpc: Any) -> None:
+def test_the_lab_provider_sets_an_interface_endpoints_subnets_and_security_groups(
+    make: Any, boto: Boto, vpc: Any
+) -> None:
     subnet = subnet_of(make, vpc)
     group = make("aws:ec2/securityGroup:SecurityGroup", name="endpoint", description="x", vpcId=vpc.id)
     created = make(

@@ -69,7 +69,7 @@ def repeated_update(partly: Any) -> Any:
     )
 
 
-def test_a_partly_created_resource_is_completed_by_an_update_without_changes(
+def test_the_lab_provider_completes_a_partly_created_resource_on_the_next_update(
     plugin: Any, cloud: Cloud, boto: Callable[[str], Any]
 ) -> None:
     ec2 = boto("ec2")
@@ -93,7 +93,7 @@ def test_a_partly_created_resource_is_completed_by_an_update_without_changes(
     assert not any(name.startswith("__") for name in finished)
 
 
-def test_an_update_of_a_missing_resource_fails_in_one_line(
+def test_the_lab_provider_fails_in_one_line_when_updating_a_missing_resource(
     plugin: Any, cloud: Cloud, boto: Callable[[str], Any]
 ) -> None:
     ec2 = boto("ec2")

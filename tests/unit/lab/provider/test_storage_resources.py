@@ -28,7 +28,9 @@ def table_of(make: Any, name: str, **more: Any) -> Any:
     )
 
 
-def test_a_table_is_created_with_its_key_recovery_and_deletion_protection(make: Any, boto: Boto) -> None:
+def test_a_dynamodb_table_is_created_with_its_key_recovery_and_deletion_protection(
+    make: Any, boto: Boto
+) -> None:
     created = table_of(
         make,
         "cluster",
@@ -61,13 +63,15 @@ def test_a_table_is_created_with_its_key_recovery_and_deletion_protection(make: 
     assert "cluster" not in boto("dynamodb").list_tables()["TableNames"]
 
 
-def test_a_protected_table_is_not_deleted(make: Any) -> None:
+def test_the_lab_provider_does_not_delete_a_protected_dynamodb_table(make: Any) -> None:
     created = table_of(make, "guarded", deletionProtectionEnabled=True)
     with pytest.raises(Exception, match="DeletionProtectionEnabled"):
         make.provider.delete(TABLE, created.id, created.inputs)
 
 
-def test_an_item_is_created_once_and_updates_keep_other_writers_attributes(make: Any, boto: Boto) -> None:
+def test_updating_a_dynamodb_item_resource_keeps_attributes_set_by_other_writers(
+    make: Any, boto: Boto
+) -> None:
     table = table_of(make, "items")
     inputs = {"tableName": table.id, "hashKey": "id"}
     item = {"id": {"S": "plan"}, "document": {"S": "one"}, "old": {"N": "1"}}
@@ -97,7 +101,7 @@ def test_an_item_is_created_once_and_updates_keep_other_writers_attributes(make:
     assert seen() is None
 
 
-def test_changing_an_items_key_deletes_the_old_item(make: Any, boto: Boto) -> None:
+def test_changing_the_key_of_a_dynamodb_item_resource_deletes_the_old_item(make: Any, boto: Boto) -> None:
     table = table_of(make, "moving")
     inputs = {"tableName": table.id, "hashKey": "id"}
     created = make(ITEM, **inputs, item=json.dumps({"id": {"S": "a"}, "n": {"N": "1"}}))
@@ -124,7 +128,9 @@ class TestParameter:
             tags={"a": "1"},
         )
 
-    def test_a_parameter_is_encrypted_with_the_named_key(self, make: Any, boto: Boto) -> None:
+    def test_the_lab_provider_encrypts_an_ssm_parameter_with_the_given_kms_key(
+        self, make: Any, boto: Boto
+    ) -> None:
         created = self.make(make, "/cluster/token")
 
         seen = boto("ssm").get_parameter(Name="/cluster/token", WithDecryption=True)["Parameter"]
@@ -137,14 +143,18 @@ class TestParameter:
         make.delete(PARAMETER, created)
         assert boto("ssm").describe_parameters()["Parameters"] == []
 
-    def test_a_parameter_value_is_never_stored_even_after_a_read(self, make: Any) -> None:
+    def test_an_ssm_parameters_value_is_never_stored_in_pulumi_state_even_after_a_read(
+        self, make: Any
+    ) -> None:
         created = self.make(make, "/kept/nowhere")
         read = make.provider.read(PARAMETER, created.id, created.inputs)
 
         assert self.SECRET not in repr(created)
         assert self.SECRET not in repr(read)
 
-    def test_only_a_new_value_version_rewrites_the_parameter_value(self, make: Any, boto: Boto) -> None:
+    def test_a_write_only_ssm_parameter_is_rewritten_only_if_its_value_version_changes(
+        self, make: Any, boto: Boto
+    ) -> None:
         created = self.make(make, "/written/anew")
         boto("ssm").put_parameter(
             Name="/written/anew",
@@ -165,7 +175,9 @@ class TestParameter:
         assert value() == "second"
         assert "second" not in repr(rewritten)
 
-    def test_parameter_changes_other_than_tags_need_a_new_value_version(self, make: Any, boto: Boto) -> None:
+    def test_changing_an_ssm_parameter_other_than_its_tags_needs_a_new_value_version(
+        self, make: Any, boto: Boto
+    ) -> None:
         created = self.make(make, "/described")
         other = make("aws:kms/key:Key", description="other")
 
@@ -176,11 +188,11 @@ class TestParameter:
         seen = boto("ssm").get_parameter(Name="/described", WithDecryption=True)["Parameter"]
         assert (seen["Value"], seen["Version"]) == (self.SECRET, 1)
 
-    def test_a_secure_string_parameter_requires_a_key(self, make: Any) -> None:
+    def test_the_lab_provider_requires_a_kms_key_for_a_secure_string_parameter(self, make: Any) -> None:
         inputs = {"type": "SecureString", "valueWo": "x", "valueWoVersion": 1}
         assert make.provider.check(PARAMETER, "x", {}, inputs).failures[0].property == "keyId"
 
-    def test_a_parameter_value_that_would_be_stored_in_state_is_refused(self, make: Any) -> None:
+    def test_an_ssm_parameter_value_that_would_be_stored_in_pulumi_state_is_refused(self, make: Any) -> None:
         checked = make.provider.check(PARAMETER, "x", {}, {"type": "String", "value": "seen by all"})
         assert checked.failures[0].property == "value"
         assert "seen by all" not in repr(checked.failures)

@@ -94,12 +94,14 @@ def disagreement(type_: Any, wanted: Property, where: str) -> list[str]:
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_resource_type_has_the_property_types_of_pulumi_aws(row: ResourceType) -> None:
+def test_each_lab_resource_type_has_the_property_types_of_pulumi_aws(row: ResourceType) -> None:
     assert problems(args_class(row), row.properties, "") == []
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_required_properties_match_pulumi_aws_apart_from_listed_exceptions(row: ResourceType) -> None:
+def test_the_labs_required_properties_match_pulumi_aws_apart_from_listed_exceptions(
+    row: ResourceType,
+) -> None:
     theirs = {
         name
         for name, parameter in parameters(args_class(row)).items()
@@ -120,19 +122,19 @@ EXTRA = {
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_resource_output_is_an_attribute_of_the_pulumi_aws_class(row: ResourceType) -> None:
+def test_each_lab_resource_output_is_an_attribute_of_the_pulumi_aws_class(row: ResourceType) -> None:
     theirs = set(_types.resource_py_to_pulumi_names(resource_class(row)).values())
     assert set(row.outputs) <= theirs
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_type_token_matches_the_one_that_pulumi_aws_registers(row: ResourceType) -> None:
+def test_each_lab_resource_type_has_the_same_type_token_as_in_pulumi_aws(row: ResourceType) -> None:
     source = inspect.getsource(resource_class(row)._internal_init)
     assert re.search(r"super\(.*?\).__init__\(\s*'([^']+)'", source).group(1) == row.token
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_secrets_of_pulumi_aws_are_write_only_in_the_lab(row: ResourceType) -> None:
+def test_properties_that_are_secret_in_pulumi_aws_are_write_only_in_the_lab(row: ResourceType) -> None:
     source = inspect.getsource(resource_class(row)._internal_init)
     secret = set(re.findall(r"additional_secret_outputs=\[(.*?)\]", source))
     names = {name for text in secret for name in re.findall(r'"(\w+)"', text)}
@@ -140,7 +142,7 @@ def test_secrets_of_pulumi_aws_are_write_only_in_the_lab(row: ResourceType) -> N
     assert not names & kept
 
 
-def test_every_provider_function_exists_in_pulumi_aws() -> None:
+def test_every_lab_provider_function_exists_in_pulumi_aws() -> None:
     from quorate_lab.provider.functions import FUNCTIONS
 
     for token, (_, arguments) in FUNCTIONS.items():

@@ -54,7 +54,7 @@ def without_instances(found: dict[str, int]) -> dict[str, int]:
     return {kind: count for kind, count in found.items() if kind != "instances"}
 
 
-def test_cli_and_lab_engine_plan_create_and_export_the_same_resources(
+def test_the_pulumi_cli_and_the_lab_plan_create_and_export_the_same_resources(
     cli: Callable[[Path], PulumiCli], stack: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     ours = stack("everything")
@@ -97,7 +97,7 @@ def test_cli_and_lab_engine_plan_create_and_export_the_same_resources(
     assert pulumi.plan() == plan_of(changed)
 
 
-def test_cli_and_lab_engine_replace_the_same_resources(
+def test_the_pulumi_cli_and_the_lab_replace_the_same_resources(
     cli: Callable[[Path], PulumiCli], stack: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     ours = stack("small")
@@ -118,7 +118,7 @@ def test_cli_and_lab_engine_replace_the_same_resources(
     assert inventory() == {}
 
 
-def test_cli_and_lab_engine_plan_the_same_cluster(
+def test_the_pulumi_cli_and_the_lab_preview_the_same_cluster_resources(
     cli: Callable[[Path], PulumiCli], cloud: Cloud, tmp_path: Path
 ) -> None:
     run = Run(ROOT, "lab", state_path=tmp_path / "ours.json", endpoint=cloud.endpoint, nonce=cloud.nonce)
@@ -126,7 +126,7 @@ def test_cli_and_lab_engine_plan_the_same_cluster(
     assert cli(ROOT).plan() == plan_of(run)
 
 
-def test_another_labs_nonce_stops_the_cli_before_anything_is_created(
+def test_the_pulumi_cli_creates_nothing_if_pointed_at_another_labs_cloud(
     cli: Callable[[Path], PulumiCli], inventory: Callable[[], dict[str, int]]
 ) -> None:
     output = cli(PROGRAMS / "small").fails(
@@ -138,7 +138,7 @@ def test_another_labs_nonce_stops_the_cli_before_anything_is_created(
     assert inventory() == {}
 
 
-def test_the_next_cli_run_completes_a_partly_created_resource(
+def test_the_next_pulumi_cli_run_completes_a_partly_created_resource(
     cli: Callable[[Path], PulumiCli], cloud: Cloud, inventory: Callable[[], dict[str, int]]
 ) -> None:
     pulumi = cli(PROGRAMS / "small")

@@ -50,7 +50,7 @@ def found(inventory: Callable[[], dict[str, int]]) -> dict[str, int]:
     return {kind: count for kind, count in inventory().items() if kind not in ("routes", "instances")}
 
 
-def test_a_stack_is_previewed_created_left_unchanged_and_deleted_completely(
+def test_the_lab_previews_creates_reapplies_and_completely_deletes_a_pulumi_stack(
     stack: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     everything = stack("everything")
@@ -74,7 +74,7 @@ def test_a_stack_is_previewed_created_left_unchanged_and_deleted_completely(
     assert json.loads(everything.state.read_text())["resources"] == []
 
 
-def test_an_update_changes_exactly_the_resources_that_the_preview_listed(
+def test_a_lab_update_changes_exactly_the_resources_that_the_preview_listed(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -99,7 +99,7 @@ def test_an_update_changes_exactly_the_resources_that_the_preview_listed(
     everything.destroy()
 
 
-def test_no_secret_appears_in_state_outputs_or_events_even_after_a_refresh(
+def test_the_labs_pulumi_state_outputs_and_events_hold_no_secret_even_after_refresh(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -114,7 +114,7 @@ def test_no_secret_appears_in_state_outputs_or_events_even_after_a_refresh(
     everything.destroy()
 
 
-def test_stack_outputs_match_the_resources_in_the_cloud(
+def test_stack_outputs_match_the_resources_in_the_simulated_cloud(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -127,7 +127,7 @@ def test_stack_outputs_match_the_resources_in_the_cloud(
     everything.destroy()
 
 
-def test_a_refresh_shows_drift_and_the_next_run_corrects_it(
+def test_a_lab_refresh_shows_drift_and_the_next_lab_deploy_corrects_it(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -144,7 +144,7 @@ def test_a_refresh_shows_drift_and_the_next_run_corrects_it(
     everything.destroy()
 
 
-def test_ignored_properties_keep_values_that_were_set_outside_pulumi(
+def test_properties_in_ignore_changes_keep_values_that_were_set_outside_pulumi(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")

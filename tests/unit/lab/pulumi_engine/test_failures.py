@@ -31,7 +31,7 @@ def one_line(error: BaseException) -> str:
 
 
 @pytest.mark.parametrize("kind", ["error", "throttle", "cut"])
-def test_a_failure_of_aws_is_one_line_and_the_next_run_continues(
+def test_an_aws_failure_in_a_lab_deploy_is_one_line_and_the_next_deploy_continues(
     written: Callable[[str], Any], boto: Callable[[str], Any], kind: str
 ) -> None:
     stack = written(TWO)
@@ -52,7 +52,7 @@ def test_a_failure_of_aws_is_one_line_and_the_next_run_continues(
     assert (len(vpcs), len(subnets)) == (1, 1)
 
 
-def test_a_partly_created_resource_is_adopted_instead_of_created_again(
+def test_a_lab_deploy_adopts_a_partly_created_resource_instead_of_creating_it_again(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written('aws.ec2.Eip("ip")')
@@ -70,7 +70,7 @@ def test_a_partly_created_resource_is_adopted_instead_of_created_again(
     assert stack.up() == {}
 
 
-def test_operations_that_run_concurrently_with_a_failure_are_recorded(
+def test_a_failed_lab_deploy_still_records_the_operations_that_ran_concurrently(
     written: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     many = "\n".join(f'aws.ec2.Eip("ip-{n}", domain="vpc")' for n in range(6))
@@ -82,7 +82,9 @@ def test_operations_that_run_concurrently_with_a_failure_are_recorded(
     assert inventory()["addresses"] == 6
 
 
-def test_a_missing_cloud_is_reported_in_one_line_and_changes_nothing(written: Callable[[str], Any]) -> None:
+def test_a_lab_deploy_without_a_running_cloud_fails_in_one_line_and_changes_nothing(
+    written: Callable[[str], Any],
+) -> None:
     stack = written(TWO)
     stack.up()
     before = stack.state.read_bytes()
@@ -96,7 +98,9 @@ def test_a_missing_cloud_is_reported_in_one_line_and_changes_nothing(written: Ca
     assert stack.state.read_bytes() == before
 
 
-def test_the_state_of_a_cloud_that_no_longer_exists_is_refused(written: Callable[[str], Any]) -> None:
+def test_a_lab_deploy_refuses_pulumi_state_from_a_cloud_that_no_longer_exists(
+    written: Callable[[str], Any],
+) -> None:
     stack = written(TWO)
     stack.up()
     text = stack.state.read_text()
@@ -107,7 +111,9 @@ def test_the_state_of_a_cloud_that_no_longer_exists_is_refused(written: Callable
 
 
 @pytest.mark.parametrize("text", ["{", "[]", '{"schema": 2}', '{"schema": 1}'])
-def test_a_state_that_cannot_be_read_is_refused(written: Callable[[str], Any], text: str) -> None:
+def test_a_lab_deploy_refuses_an_unreadable_pulumi_state_file_and_names_it(
+    written: Callable[[str], Any], text: str
+) -> None:
     stack = written(TWO)
     stack.state.write_text(text)
     with pytest.raises(Refused) as caught:
@@ -135,7 +141,7 @@ def test_a_state_that_cannot_be_read_is_refused(written: Callable[[str], Any], t
         ('aws.Provider("other", region="us-east-1")', "aws:endpoints without"),
     ],
 )
-def test_a_program_that_cannot_run_reports_the_cause_in_one_line(
+def test_a_pulumi_program_that_cannot_run_reports_the_cause_in_one_line(
     written: Callable[[str], Any], capfd: pytest.CaptureFixture[str], program: str, message: str
 ) -> None:
     stack = written(program)
@@ -146,7 +152,7 @@ def test_a_program_that_cannot_run_reports_the_cause_in_one_line(
     assert "Traceback" not in capfd.readouterr().err
 
 
-def test_a_rejected_create_reports_the_aws_error_and_is_not_left_pending(
+def test_a_resource_creation_that_aws_rejects_is_reported_and_not_left_pending(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     boto("dynamodb").create_table(
@@ -171,7 +177,7 @@ def test_a_rejected_create_reports_the_aws_error_and_is_not_left_pending(
 class TestTwoRuns:
     """Two runs never use one state concurrently, and a killed run holds no lock."""
 
-    def test_a_second_run_is_refused_with_the_process_id_of_the_first(
+    def test_a_concurrent_lab_deploy_is_refused_with_the_process_id_of_the_first(
         self, written: Callable[[str], Any]
     ) -> None:
         stack = written(TWO)
@@ -184,7 +190,7 @@ class TestTwoRuns:
             stack.run().up()
         first.join()
 
-    def test_the_lock_of_a_dead_run_is_taken_over(self, written: Callable[[str], Any]) -> None:
+    def test_the_state_lock_of_a_killed_lab_deploy_is_taken_over(self, written: Callable[[str], Any]) -> None:
         stack = written(TWO)
         script = (
             "import os, pathlib, signal, sys\n"
@@ -197,7 +203,7 @@ class TestTwoRuns:
         assert stack.up() == {"create": ["a", "net"]}
 
 
-def test_an_interrupt_lets_running_operations_finish_and_the_next_run_resumes(
+def test_an_interrupted_lab_deploy_finishes_running_operations_and_the_next_resumes(
     written: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     stack = written(TWO)
@@ -220,7 +226,7 @@ def test_an_interrupt_lets_running_operations_finish_and_the_next_run_resumes(
     assert stack.up() == {"create": ["a"]}
 
 
-def test_a_configuration_error_is_reported_in_one_line(written: Callable[[str], Any]) -> None:
+def test_a_lab_deploy_reports_a_configuration_error_in_one_line(written: Callable[[str], Any]) -> None:
     stack = written(TWO)
     (stack.project / "Pulumi.yaml").write_text("name: test\nruntime: python\n")
     with pytest.raises(UsageError, match="aws:region is not set"):

@@ -101,7 +101,7 @@ def resource_counts(inventory: Inventory) -> dict[str, int]:
 
 
 @in_rounds
-def test_a_run_killed_at_any_step_is_resumed_without_duplicate_resources(
+def test_a_lab_deploy_killed_at_any_step_is_resumed_without_duplicate_resources(
     killer: Callable[[str], Killer], inventory: Inventory, first: int
 ) -> None:
     run = killer("small")
@@ -122,7 +122,7 @@ def test_a_run_killed_at_any_step_is_resumed_without_duplicate_resources(
 
 
 @in_rounds
-def test_a_destroy_after_a_kill_at_any_step_leaves_nothing(
+def test_a_destroy_leaves_nothing_after_a_lab_deploy_was_killed_at_any_step(
     killer: Callable[[str], Killer], inventory: Inventory, first: int
 ) -> None:
     run = killer("small")
@@ -136,7 +136,7 @@ def test_a_destroy_after_a_kill_at_any_step_leaves_nothing(
 
 
 @in_rounds
-def test_a_destroy_killed_at_any_step_is_completed_by_the_next(
+def test_a_lab_destroy_killed_at_any_step_is_completed_by_the_next_destroy(
     killer: Callable[[str], Killer], inventory: Inventory, first: int
 ) -> None:
     run = killer("small")
@@ -151,7 +151,7 @@ def test_a_destroy_killed_at_any_step_is_completed_by_the_next(
 
 
 @in_rounds
-def test_a_replacement_killed_at_any_step_ends_with_one_resource(
+def test_a_resource_replacement_killed_at_any_step_leaves_exactly_one_resource(
     killer: Callable[[str], Killer], inventory: Inventory, first: int
 ) -> None:
     run = killer("small")
@@ -168,7 +168,7 @@ def test_a_replacement_killed_at_any_step_ends_with_one_resource(
 
 
 @pytest.mark.part("kills")
-def test_a_stack_of_every_type_is_completed_after_repeated_kills(
+def test_a_stack_with_every_resource_type_deploys_despite_repeated_kills(
     killer: Callable[[str], Killer], inventory: Inventory
 ) -> None:
     run = killer("everything")

@@ -14,7 +14,7 @@ def resource(name: str, *needs: str, parent: str = "") -> Resource:
     return Resource(urn=name, type="t", id=name, parent=parent, dependencies=needs)
 
 
-def test_a_resource_is_deleted_after_its_dependents() -> None:
+def test_the_lab_deletes_a_pulumi_resource_after_its_dependents() -> None:
     vpc = resource("vpc")
     chain = [vpc, resource("subnet", "vpc"), resource("group", "subnet"), resource("rule", "vpc")]
     deleted: list[str] = []
@@ -31,14 +31,14 @@ def test_a_resource_is_deleted_after_its_dependents() -> None:
     assert sorted(deleted) == ["group", "rule", "subnet", "vpc"]
 
 
-def test_a_child_is_deleted_before_its_parent() -> None:
+def test_the_lab_deletes_a_child_pulumi_resource_before_its_parent() -> None:
     deleted: list[str] = []
     parts = [resource("component"), resource("child", parent="component")]
     delete_all(parts, lambda item: deleted.append(item.urn) is None, lambda: False)
     assert deleted == ["child", "component"]
 
 
-def test_independent_resources_are_deleted_in_parallel() -> None:
+def test_the_lab_deletes_independent_pulumi_resources_in_parallel() -> None:
     # Each delete waits for all the others, so sequential deletes would deadlock.
     together = threading.Barrier(7)
 
@@ -49,7 +49,7 @@ def test_independent_resources_are_deleted_in_parallel() -> None:
     delete_all([resource(f"slot-{n}") for n in range(7)], delete, lambda: False)
 
 
-def test_a_failed_delete_blocks_only_the_deletion_of_its_dependencies() -> None:
+def test_a_failed_resource_deletion_blocks_only_the_deletion_of_its_dependencies() -> None:
     deleted: list[str] = []
 
     def delete(item: Resource) -> bool:
@@ -60,7 +60,7 @@ def test_a_failed_delete_blocks_only_the_deletion_of_its_dependencies() -> None:
     assert sorted(deleted) == ["key", "stuck"]
 
 
-def test_no_delete_starts_after_a_halt() -> None:
+def test_no_resource_deletion_starts_after_a_lab_deploy_is_halted() -> None:
     deleted: list[str] = []
     delete_all(
         [resource("vpc"), resource("subnet", "vpc")],
@@ -77,12 +77,12 @@ def test_a_replaced_resource_is_deleted_before_its_dependencies() -> None:
     assert deleted == ["subnet", "vpc"]
 
 
-def test_indirect_dependents_are_found() -> None:
+def test_the_lab_finds_the_indirect_dependents_of_a_pulumi_resource() -> None:
     parts = [resource("a"), resource("b", "a"), resource("c", "b"), resource("d")]
     assert [item.urn for item in dependents(parts, "a")] == ["b", "c"]
 
 
-def test_independent_resources_are_created_in_parallel(
+def test_the_lab_creates_independent_pulumi_resources_in_parallel(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written("\n".join(f'aws.ec2.Eip("ip-{n}", domain="vpc")' for n in range(8)))

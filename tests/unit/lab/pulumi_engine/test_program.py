@@ -8,7 +8,9 @@ from quorate.errors import Failed
 from quorate_lab.pulumi_engine import Run
 
 
-def test_libraries_stay_loaded_and_errors_point_to_the_users_code(cloud, tmp_path, monkeypatch):
+def test_a_pulumi_program_error_points_to_the_users_code_and_libraries_stay_loaded(
+    cloud, tmp_path, monkeypatch
+):
     site = tmp_path / ".venv/lib/site-packages"
     site.mkdir(parents=True)
     (site / "a_library.py").write_text("def fail(): raise ValueError('invalid')")

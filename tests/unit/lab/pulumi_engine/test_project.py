@@ -41,7 +41,7 @@ def config(project: Path, stack: str, given: str = "", **overrides: str) -> dict
     )
 
 
-def test_defaults_and_values_come_from_the_project(project: Path) -> None:
+def test_the_lab_reads_configuration_defaults_and_values_from_pulumi_yaml(project: Path) -> None:
     assert config(project, "lab") == {
         "test:managers": "3",
         "test:note": "hello",
@@ -51,7 +51,7 @@ def test_defaults_and_values_come_from_the_project(project: Path) -> None:
     }
 
 
-def test_the_stacks_file_overrides_defaults_and_structures_become_json(project: Path) -> None:
+def test_the_pulumi_stack_file_overrides_defaults_and_its_structures_become_json(project: Path) -> None:
     given = "config: {test:managers: 5, test:zones: [a, b], aws:region: us-east-1, test:workers: [{name: x}]}"
     found = config(project, "lab", given)
     assert found["test:managers"] == "5"
@@ -60,11 +60,11 @@ def test_the_stacks_file_overrides_defaults_and_structures_become_json(project: 
     assert found["aws:region"] == "us-east-1"
 
 
-def test_overrides_win_over_every_file(project: Path) -> None:
+def test_lab_configuration_overrides_take_precedence_over_every_pulumi_file(project: Path) -> None:
     assert config(project, "lab", "config: {test:managers: 5}", managers="7")["test:managers"] == "7"
 
 
-def test_the_program_is_in_the_main_directory(project: Path) -> None:
+def test_the_lab_finds_the_pulumi_program_in_the_projects_main_directory(project: Path) -> None:
     assert Project.read(project).program == project / "infra" / "__main__.py"
 
 
@@ -78,24 +78,26 @@ def test_the_program_is_in_the_main_directory(project: Path) -> None:
         ("just text", "expected a map"),
     ],
 )
-def test_an_unusable_file_is_reported_in_one_line(project: Path, given: str, message: str) -> None:
+def test_an_invalid_pulumi_project_file_is_reported_in_one_line(
+    project: Path, given: str, message: str
+) -> None:
     with pytest.raises(UsageError, match=message) as caught:
         config(project, "lab", given)
     assert "\n" not in str(caught.value)
 
 
-def test_a_directory_without_a_project_is_refused(tmp_path: Path) -> None:
+def test_the_lab_refuses_a_directory_without_a_pulumi_project(tmp_path: Path) -> None:
     with pytest.raises(UsageError, match=r"Pulumi\.yaml: cannot be read"):
         Project.read(tmp_path)
 
 
-def test_a_project_without_a_program_is_refused(tmp_path: Path) -> None:
+def test_the_lab_refuses_a_pulumi_project_without_a_program(tmp_path: Path) -> None:
     (tmp_path / "Pulumi.yaml").write_text("name: x\nmain: nowhere\n")
     with pytest.raises(UsageError, match=r"main is .* does not exist"):
         Project.read(tmp_path)
 
 
-def test_the_repositorys_own_stacks_can_be_read() -> None:
+def test_the_lab_can_read_the_pulumi_stack_files_of_this_repository() -> None:
     project = Project.read(ROOT)
     for path in ROOT.glob("Pulumi.*.yaml"):
         stack = path.name.split(".")[1]
@@ -103,25 +105,27 @@ def test_the_repositorys_own_stacks_can_be_read() -> None:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_stack_file_with_a_byte_order_mark_is_read(project: Path, encoding: str) -> None:
+def test_a_pulumi_stack_file_with_a_byte_order_mark_is_read(project: Path, encoding: str) -> None:
     (project / "Pulumi.lab.yaml").write_text("config: {note: café}", encoding)
     assert config(project, "lab")["test:note"] == "café"
 
 
-def test_dates_and_numeric_keys_are_read_as_text(project: Path) -> None:
+def test_dates_and_numeric_keys_in_a_pulumi_stack_file_are_read_as_text(project: Path) -> None:
     found = config(project, "lab", "config: {1: 2026-01-31, tags: {until: 2026-02-30}}")
     assert (found["test:1"], found["test:tags"]) == ("2026-01-31", '{"until": "2026-02-30"}')
 
 
 @pytest.mark.parametrize("content", [b"config: [a]", b"config: text", b"# caf\xe9\nconfig: {}"])
-def test_a_malformed_stack_file_is_a_usage_error(project: Path, content: bytes) -> None:
+def test_a_malformed_pulumi_stack_file_is_a_usage_error(project: Path, content: bytes) -> None:
     (project / "Pulumi.lab.yaml").write_bytes(content)
     with pytest.raises(UsageError, match=r"Pulumi\.lab\.yaml"):
         config(project, "lab")
 
 
 @pytest.mark.parametrize("namespace", ["test", "quorate"])
-def test_an_override_applies_to_the_namespace_that_the_stack_uses(project: Path, namespace: str) -> None:
+def test_a_configuration_override_applies_to_the_namespace_that_the_stack_uses(
+    project: Path, namespace: str
+) -> None:
     (project / "Pulumi.lab.yaml").write_text(f"config:\n  {namespace}:zones: [a]")
     found = Project.read(project).configuration("lab", {"quorate:managers": "7"})
     assert found[f"{namespace}:managers"] == "7"

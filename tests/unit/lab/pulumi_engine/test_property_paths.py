@@ -19,11 +19,13 @@ from quorate_lab.pulumi_engine.property_paths import ignoring, parse, touches
         ("*", ("*",)),
     ],
 )
-def test_a_property_path_is_parsed_into_keys_and_indexes(path: str, steps: tuple[str | int, ...]) -> None:
+def test_a_pulumi_property_path_is_parsed_into_keys_and_indexes(
+    path: str, steps: tuple[str | int, ...]
+) -> None:
     assert parse(path) == steps
 
 
-def test_an_invalid_path_is_refused() -> None:
+def test_an_invalid_pulumi_property_path_is_refused() -> None:
     with pytest.raises(UsageError, match="expected a property path"):
         parse("tags[")
 
@@ -40,19 +42,19 @@ def test_an_invalid_path_is_refused() -> None:
         (("absent",), {"size": 2, "tags": {"a": "new", "b": "new"}}),
     ],
 )
-def test_an_ignored_property_has_its_old_value(paths: tuple[str, ...], expected: object) -> None:
+def test_a_property_in_ignore_changes_keeps_its_old_value(paths: tuple[str, ...], expected: object) -> None:
     old = {"size": 1, "tags": {"a": "old", "c": "old"}}
     new = {"size": 2, "tags": {"a": "new", "b": "new"}}
     assert ignoring(new, old, paths) == expected
     assert new == {"size": 2, "tags": {"a": "new", "b": "new"}}
 
 
-def test_a_wildcard_ignores_a_property_of_each_list_item() -> None:
+def test_a_wildcard_in_ignore_changes_covers_a_property_of_each_list_item() -> None:
     assert ignoring({"r": [{"c": 1}, {"c": 2}]}, {"r": [{"c": 0}]}, ("r[*].c",)) == {
         "r": [{"c": 0}, {"c": 2}]
     }
 
 
-def test_a_property_path_matches_the_top_level_property_that_it_starts_with() -> None:
+def test_a_pulumi_property_path_matches_the_top_level_property_that_it_starts_with() -> None:
     assert touches(("tags.Name",), ("tags", "size")) == {"tags"}
     assert touches(("*",), ("tags", "size")) == {"tags", "size"}

@@ -68,7 +68,9 @@ aws.ec2.Eip("beside", domain="vpc", opts=pulumi.ResourceOptions(depends_on=[grou
     assert len(group["IpPermissions"]) == 1
 
 
-def test_the_program_can_choose_the_order_of_a_replacement(written: Callable[[str], Any]) -> None:
+def test_a_pulumi_program_can_choose_to_delete_a_resource_before_replacing_it(
+    written: Callable[[str], Any],
+) -> None:
     program = """
         aws.ec2.Vpc("net", cidr_block="{cidr}", opts=pulumi.ResourceOptions(delete_before_replace=True))
     """
@@ -80,7 +82,9 @@ def test_the_program_can_choose_the_order_of_a_replacement(written: Callable[[st
     assert order(stack) == ["delete net", "replace net"]
 
 
-def test_replace_on_changes_turns_an_update_into_a_replacement(written: Callable[[str], Any]) -> None:
+def test_the_replace_on_changes_option_turns_an_update_into_a_replacement(
+    written: Callable[[str], Any],
+) -> None:
     program = """
         aws.ec2.Eip("ip", tags={{"a": "{tag}"}}, opts=pulumi.ResourceOptions(replace_on_changes=["tags"]))
     """
@@ -95,7 +99,7 @@ def test_replace_on_changes_turns_an_update_into_a_replacement(written: Callable
     ['aws.ec2.Vpc("net", cidr_block="10.2.0.0/16", opts=pulumi.ResourceOptions(protect=True))', ""],
     ids=["replaced", "taken out"],
 )
-def test_a_protected_resource_is_neither_replaced_nor_deleted(
+def test_a_protected_pulumi_resource_is_neither_replaced_nor_deleted(
     written: Callable[[str], Any], boto: Callable[[str], Any], next_program: str
 ) -> None:
     protected = 'aws.ec2.Vpc("net", cidr_block="10.1.0.0/16", opts=pulumi.ResourceOptions(protect=True))'
@@ -113,7 +117,7 @@ def test_a_protected_resource_is_neither_replaced_nor_deleted(
     stack.up()
 
 
-def test_a_retained_resource_is_removed_only_from_the_state(
+def test_a_retain_on_delete_resource_is_removed_only_from_the_pulumi_state(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written('aws.ec2.Eip("ip", opts=pulumi.ResourceOptions(retain_on_delete=True))')
@@ -125,7 +129,9 @@ def test_a_retained_resource_is_removed_only_from_the_state(
     boto("ec2").release_address(AllocationId=left["AllocationId"])
 
 
-def test_a_dependency_change_is_saved_and_orders_later_deletes(written: Callable[[str], Any]) -> None:
+def test_a_changed_resource_dependency_is_saved_and_orders_later_deletions(
+    written: Callable[[str], Any],
+) -> None:
     program = VPC + 'aws.ec2.Eip("ip", opts=pulumi.ResourceOptions({more}))'
     stack = written(program.format(more=""))
     stack.up()
@@ -137,7 +143,7 @@ def test_a_dependency_change_is_saved_and_orders_later_deletes(written: Callable
     assert order(stack) == ["delete ip", "delete net"]
 
 
-def test_a_resource_is_replaced_with_its_network(
+def test_replacing_a_vpc_also_replaces_its_subnets_and_route_tables(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     program = """

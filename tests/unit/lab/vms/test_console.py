@@ -64,7 +64,7 @@ def shell_that_loses(first: int, path: Path) -> Iterator[None]:
             bash.kill()
 
 
-def test_a_truncated_console_greeting_never_runs_a_program_that_reads_stdin(
+def test_a_truncated_probe_of_a_vm_console_never_runs_a_program_that_reads_stdin(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("quorate_lab.vms.console.token_hex", lambda count: f"{'0' * (2 * count - 2)}dd")
@@ -76,7 +76,7 @@ def test_a_truncated_console_greeting_never_runs_a_program_that_reads_stdin(
 
 
 @pytest.mark.parametrize("lost", range(0, 30))
-def test_the_console_retries_a_greeting_whose_first_bytes_were_lost(
+def test_the_vm_console_repeats_a_shell_probe_whose_first_bytes_were_lost(
     tmp_path: Path, lost: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("quorate_lab.vms.console.RETRY_SECONDS", 0.01)
@@ -92,7 +92,7 @@ def test_the_console_retries_a_greeting_whose_first_bytes_were_lost(
     assert output == "heard\n"
 
 
-def test_a_console_command_fails_cleanly_if_its_vm_is_powered_off(tmp_path: Path) -> None:
+def test_a_vm_console_command_fails_cleanly_if_its_vm_is_powered_off(tmp_path: Path) -> None:
     begun = tmp_path / "begun"
     os.mkfifo(begun)
     console = Console(tmp_path / "shell")

@@ -39,7 +39,7 @@ def unpack(archive: bytes, into: Path) -> None:
         path.chmod(mode & 0o7777)
 
 
-def test_the_appended_archive_follows_the_initramfs_format(tmp_path: Path) -> None:
+def test_the_archive_appended_to_a_vms_ramdisk_follows_the_initramfs_format(tmp_path: Path) -> None:
     # given a ramdisk whose length is no multiple of four
     initrd = tmp_path / "initrd"
     initrd.write_bytes(b"first" * 3)

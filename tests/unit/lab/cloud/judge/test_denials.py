@@ -32,7 +32,7 @@ SHAPES: dict[str, tuple[str, dict[str, Any], str, int]] = {
 
 
 @pytest.mark.parametrize("service", SHAPES)
-def test_a_denial_has_the_error_format_of_its_service(node: Node, service: str) -> None:
+def test_a_simulated_iam_denial_has_the_error_format_of_its_aws_service(node: Node, service: str) -> None:
     call, arguments, code, status = SHAPES[service]
     node.may(allow("none:None"))
     with pytest.raises(ClientError) as refusal:
@@ -43,7 +43,7 @@ def test_a_denial_has_the_error_format_of_its_service(node: Node, service: str) 
     assert "because no identity-based policy allows the " in response["Error"]["Message"]
 
 
-def test_denials_are_listed_and_logged_with_caller_action_and_missing_statement(
+def test_the_lab_lists_and_logs_iam_denials_with_caller_action_and_missing_statement(
     node: Node, caplog: pytest.LogCaptureFixture
 ) -> None:
     node.aws.cloud.denials.clear()
@@ -67,7 +67,7 @@ def test_denials_are_listed_and_logged_with_caller_action_and_missing_statement(
     assert logged == [f"denied: node/{node.instance}, ssm:GetParameter: {denial['reason']}"]
 
 
-def test_recent_denials_are_reported_but_expired_credentials_are_not(node: Node) -> None:
+def test_the_lab_reports_recent_iam_denials_but_not_expired_credentials(node: Node) -> None:
     node.aws.cloud.denials.clear()
     node.may(allow("none:None"))
     old = node.aws.cloud.credentials(node.instance)
@@ -82,14 +82,14 @@ def test_recent_denials_are_reported_but_expired_credentials_are_not(node: Node)
     assert len(listed(node)) == 2
 
 
-def test_an_allowed_call_is_not_listed_as_a_denial(node: Node) -> None:
+def test_the_lab_does_not_list_an_allowed_aws_call_as_denied(node: Node) -> None:
     node.aws.cloud.denials.clear()
     node.may(allow("ec2:DescribeInstances"))
     node.client("ec2").describe_instances()
     assert listed(node) == []
 
 
-def test_rejected_credentials_are_listed_as_a_denial(node: Node) -> None:
+def test_the_lab_lists_a_call_with_rejected_credentials_as_denied(node: Node) -> None:
     node.aws.cloud.denials.clear()
     credentials = node.aws.cloud.credentials(node.instance)
     node.aws.cloud.expire_credentials(node.instance)
@@ -125,7 +125,7 @@ AMBIGUOUS_REQUESTS: dict[str, tuple[str, str, bytes, dict[str, str]]] = {
 
 
 @pytest.mark.parametrize("case", AMBIGUOUS_REQUESTS)
-def test_a_request_with_an_ambiguous_action_is_refused(node: Node, case: str) -> None:
+def test_the_lab_refuses_an_aws_request_with_an_ambiguous_action(node: Node, case: str) -> None:
     # given a role that is allowed one of the possible actions
     node.may(allow("ssm:GetParameter"), allow("ec2:DescribeInstances"))
     service, query, body, more = AMBIGUOUS_REQUESTS[case]

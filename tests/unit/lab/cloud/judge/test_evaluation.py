@@ -100,7 +100,7 @@ WITHOUT_CONDITIONS: dict[str, tuple[list[Statement], str, str | None, EvalDecisi
 
 
 @pytest.mark.parametrize("case", WITHOUT_CONDITIONS)
-def test_statements_match_actions_and_resources_as_aws_documents(case: str) -> None:
+def test_iam_statements_match_actions_and_resources_as_aws_documents(case: str) -> None:
     raw, action, resource, expected = WITHOUT_CONDITIONS[case]
     assert kind(raw, action, resource) is expected
 
@@ -159,7 +159,7 @@ CONDITIONS: dict[str, tuple[dict[str, Any], list[str], EvalDecision]] = {
 
 
 @pytest.mark.parametrize("case", CONDITIONS)
-def test_policy_conditions_are_evaluated_as_aws_documents(case: str) -> None:
+def test_iam_policy_conditions_are_evaluated_as_aws_documents(case: str) -> None:
     block, values, expected = CONDITIONS[case]
     assert kind([allow(READ, TABLE, Condition=block)], READ, TABLE, dynamodb__leadingkeys=values) is expected
 
@@ -167,13 +167,13 @@ def test_policy_conditions_are_evaluated_as_aws_documents(case: str) -> None:
 @pytest.mark.parametrize(
     "case", [case for case, (_, _, expected) in CONDITIONS.items() if expected is UNJUDGED]
 )
-def test_a_deny_with_an_unsupported_condition_still_denies(case: str) -> None:
+def test_an_iam_deny_with_an_unsupported_condition_still_denies(case: str) -> None:
     block, values, _ = CONDITIONS[case]
     raw = [allow("*"), deny(READ, TABLE, Condition=block)]
     assert kind(raw, READ, TABLE, dynamodb__leadingkeys=values) is UNJUDGED
 
 
-def test_a_near_miss_names_the_statement_operator_key_and_value() -> None:
+def test_an_iam_denial_names_the_closest_statement_and_its_failing_condition() -> None:
     block = when("ForAllValues:StringLike", KEY, "claim", "request#*")
     raw = [allow(READ, TABLE, Sid="ReadClaim", Condition=block), allow(READ, QUEUE, Sid="Other")]
 
@@ -324,7 +324,7 @@ def applies(statement: Statement, access: AccessRequest) -> bool | None:
 
 @given(POLICIES, REQUESTS)
 @settings(max_examples=2 * settings().max_examples)
-def test_any_policy_gets_the_same_decision_as_an_independent_evaluator(
+def test_the_labs_iam_evaluator_agrees_with_an_independent_one_on_any_policy(
     raw: list[Statement], access: AccessRequest
 ) -> None:
     hits = [(statement["Effect"], applies(statement, access)) for statement in raw]
@@ -335,7 +335,7 @@ def test_any_policy_gets_the_same_decision_as_an_independent_evaluator(
 
 
 @given(POLICIES, STATEMENTS, st.integers(0, 5), REQUESTS)
-def test_an_extra_allow_removes_no_permission_and_an_extra_deny_adds_none(
+def test_an_extra_iam_allow_removes_no_permission_and_an_extra_deny_adds_none(
     raw: list[Statement], another: Statement, place: int, access: AccessRequest
 ) -> None:
     before = decide(read(*raw), access).allowed
@@ -348,7 +348,7 @@ def test_an_extra_allow_removes_no_permission_and_an_extra_deny_adds_none(
 
 
 @given(POLICIES, st.permutations(range(5)), REQUESTS)
-def test_the_order_of_policy_statements_does_not_matter(
+def test_the_order_of_iam_policy_statements_does_not_matter(
     raw: list[Statement], order: list[int], access: AccessRequest
 ) -> None:
     other = [raw[place] for place in order if place < len(raw)]
@@ -356,7 +356,7 @@ def test_the_order_of_policy_statements_does_not_matter(
 
 
 @given(POLICIES, POLICIES, STATEMENTS, REQUESTS, st.sampled_from(["*", ROOT, {"AWS": ROLE}, ELSE]))
-def test_kms_decisions_are_monotonic_in_added_allows_and_denies(
+def test_an_extra_kms_allow_removes_no_permission_and_an_extra_deny_adds_none(
     key: list[Statement], own: list[Statement], another: Statement, access: AccessRequest, principal: Any
 ) -> None:
     named = [{**statement, "Principal": principal} for statement in key]

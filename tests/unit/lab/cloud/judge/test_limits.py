@@ -53,7 +53,7 @@ def from_its_vpc(node: Node, action: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("prefix", ["aws", "autoscaling"])
-def test_group_tags_are_condition_keys_for_calls_on_the_group_and_its_instances(
+def test_auto_scaling_group_tags_are_iam_condition_keys_for_it_and_its_instances(
     node: Node, prefix: str
 ) -> None:
     scaling = node.client("autoscaling")
@@ -96,7 +96,9 @@ def test_a_permissions_boundary_grants_nothing_and_limits_the_role(node: Node) -
     assert is_denied(ec2.describe_instances) is None
 
 
-def test_source_vpc_is_set_only_for_calls_through_the_services_endpoint(node: Node, inside: Inside) -> None:
+def test_the_source_vpc_condition_key_is_set_only_for_calls_through_a_vpc_endpoint(
+    node: Node, inside: Inside
+) -> None:
     node.may(from_its_vpc(node, "ec2:*"))
     describe = inside("ec2").describe_vpcs
 
@@ -134,7 +136,7 @@ def test_parameter_store_calls_kms_via_the_service_without_a_source_vpc(node: No
 
 
 @pytest.mark.parametrize(("owner", "passes"), [(ACCOUNT, True), ("210987654321", False)])
-def test_a_call_through_an_endpoint_must_be_allowed_by_its_policy(
+def test_a_call_through_a_vpc_endpoint_must_be_allowed_by_its_policy(
     node: Node, inside: Inside, owner: str, passes: bool
 ) -> None:
     node.may(allow("ssm:*"))

@@ -356,7 +356,7 @@ NOT_ENOUGH: dict[str, tuple[str, Callable[[Any, Node], Any], Callable[[Node], li
 
 
 @pytest.mark.parametrize("case", NOT_ENOUGH)
-def test_a_permission_for_another_resource_does_not_allow_the_call(node: Node, case: str) -> None:
+def test_an_iam_permission_for_one_resource_does_not_allow_a_call_on_another(node: Node, case: str) -> None:
     service, request, statements = NOT_ENOUGH[case]
     node.may(*statements(node))
     client = node.client(service)
@@ -364,7 +364,7 @@ def test_a_permission_for_another_resource_does_not_allow_the_call(node: Node, c
     assert is_denied(lambda: request(client, node)) is not None
 
 
-def test_a_write_to_a_missing_table_is_not_found_instead_of_denied(node: Node) -> None:
+def test_a_write_to_a_missing_dynamodb_table_fails_as_not_found_instead_of_denied(node: Node) -> None:
     node.may(items("PutItem", "epoch", table=f"{TABLE}-gone"))
     item = {**key("epoch"), "n": {"N": "1"}}
     with pytest.raises(ClientError, match="ResourceNotFoundException"):

@@ -25,7 +25,9 @@ UNMAPPED: dict[str, tuple[str, Callable[[Any, Node], Any]]] = {
 
 
 @pytest.mark.parametrize("call", UNMAPPED)
-def test_a_call_that_the_lab_cannot_evaluate_is_always_denied(node: Node, call: str) -> None:
+def test_an_aws_call_whose_permissions_the_lab_cannot_evaluate_is_always_denied(
+    node: Node, call: str
+) -> None:
     service, request = UNMAPPED[call]
     node.may(allow("*"))
     client = node.client(service)
@@ -41,7 +43,7 @@ def test_every_role_may_call_get_caller_identity(node: Node) -> None:
     assert node.client("sts").get_caller_identity()["Arn"].endswith(f":assumed-role/node/{node.instance}")
 
 
-def test_a_deny_wins_over_every_allow(node: Node) -> None:
+def test_an_iam_deny_wins_over_every_allow(node: Node) -> None:
     node.may(allow("*"), {"Sid": "Never", "Effect": "Deny", "Action": "ec2:Describe*", "Resource": "*"})
 
     message = is_denied(node.client("ec2").describe_instances)
@@ -52,7 +54,7 @@ def test_a_deny_wins_over_every_allow(node: Node) -> None:
     assert is_denied(node.client("autoscaling").describe_auto_scaling_groups) is None
 
 
-def test_an_inline_policy_change_takes_effect_immediately(node: Node) -> None:
+def test_an_inline_iam_policy_change_takes_effect_immediately(node: Node) -> None:
     call_api = node.client("ec2").describe_instances
     node.may(allow("ec2:DescribeInstances"))
     assert is_denied(call_api) is None
@@ -60,7 +62,7 @@ def test_an_inline_policy_change_takes_effect_immediately(node: Node) -> None:
     assert is_denied(call_api) is not None
 
 
-def test_an_attached_policy_applies_in_its_default_version(node: Node) -> None:
+def test_an_attached_iam_policy_applies_in_its_default_version(node: Node) -> None:
     iam = node.aws.client("iam")
     node.may(allow("none:None"))
     document = {"Version": "2012-10-17", "Statement": [allow("ec2:DescribeInstances")]}
@@ -75,7 +77,7 @@ def test_an_attached_policy_applies_in_its_default_version(node: Node) -> None:
     iam.detach_role_policy(RoleName="node", PolicyArn=made)
 
 
-def test_a_key_whose_policy_does_not_delegate_to_the_account_is_denied_to_roles(node: Node) -> None:
+def test_a_kms_key_whose_policy_does_not_delegate_to_iam_is_denied_to_roles(node: Node) -> None:
     node.may(allow("*"))
     call_api = node.client("ssm").get_parameter
     assert is_denied(lambda: call_api(Name="/cluster/token", WithDecryption=True)) is None
@@ -98,7 +100,7 @@ def test_the_labs_operator_credentials_bypass_iam_evaluation(node: Node) -> None
     assert is_denied(node.aws.ec2.describe_instances) is None
 
 
-def test_an_iam_users_keys_are_limited_by_the_users_policies(node: Node) -> None:
+def test_an_iam_users_access_keys_are_limited_by_the_users_policies(node: Node) -> None:
     iam = node.aws.client("iam")
     iam.create_user(UserName="operator")
     key = iam.create_access_key(UserName="operator")["AccessKey"]
