@@ -157,13 +157,13 @@ def packer(aws, profile, folder):
 
 
 @pytest.mark.parametrize("profile", ["sso", "login", "role", "process"])
-def test_commands_and_packer_sign_with_the_profiles_credentials(aws, tmp_path, profile):
+def test_commands_and_packer_sign_with_the_aws_profiles_credentials(aws, tmp_path, profile):
     assert packer(aws, profile, tmp_path) == {profile}
     for command in (STATUS, DRAIN, PRUNE):
         assert quorate(aws, profile, command)[1] == {profile}
 
 
-def test_one_mfa_code_serves_playbooks_later_commands_and_packer(aws, tmp_path):
+def test_one_mfa_code_is_reused_by_playbooks_later_commands_and_packer(aws, tmp_path):
     assert quorate(aws, "mfa", DRAIN, stdin="123456\n")[1] == {"role"}
     assert quorate(aws, "mfa", PRUNE)[1] == {"role"}
     assert packer(aws, "mfa", tmp_path) == {"role"}
@@ -185,6 +185,6 @@ def test_one_mfa_code_serves_playbooks_later_commands_and_packer(aws, tmp_path):
         ("unknown", STATUS, "aws configure list-profiles"),
     ],
 )
-def test_a_login_problem_is_one_line_with_its_fix(aws, profile, command, advice):
+def test_an_aws_login_problem_is_reported_in_one_line_with_its_fix(aws, profile, command, advice):
     (line,) = quorate(aws, profile, command)[0].splitlines()
     assert advice in line

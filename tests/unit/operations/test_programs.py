@@ -27,7 +27,7 @@ def interrupted(_line: str) -> str | None:
 
 
 @pytest.mark.parametrize("reason", [BrokenPipeError, KeyboardInterrupt])
-def test_an_aborted_build_lets_the_program_clean_up_first(
+def test_an_aborted_image_build_lets_its_subprocess_clean_up_first(
     tmp_path: Path, reason: type[BaseException]
 ) -> None:
     # given a program that cleans up when it is interrupted
@@ -43,14 +43,14 @@ def test_an_aborted_build_lets_the_program_clean_up_first(
     assert mark.read_text() == "cleaned up\n"
 
 
-def test_a_build_in_a_background_shell_job_can_be_interrupted(
+def test_an_image_build_in_a_background_shell_job_can_be_interrupted(
     tmp_path: Path,
 ) -> None:
     # given that SIGINT is ignored, as in a shell's background job
     before = signal.signal(signal.SIGINT, signal.SIG_IGN)
     # when the build is aborted, then the program still receives SIGINT and cleans up
     try:
-        test_an_aborted_build_lets_the_program_clean_up_first(tmp_path, BrokenPipeError)
+        test_an_aborted_image_build_lets_its_subprocess_clean_up_first(tmp_path, BrokenPipeError)
     finally:
         signal.signal(signal.SIGINT, before)
 
@@ -64,7 +64,7 @@ while :; do sleep 0.05; done
 """
 
 
-def test_a_child_that_ignores_sigint_does_not_block_an_interrupted_build(tmp_path: Path) -> None:
+def test_a_subprocess_that_ignores_sigint_does_not_block_an_interrupted_image_build(tmp_path: Path) -> None:
     # given a program with a child that ignores the interrupt and holds the program's output open
     number = tmp_path / "number"
 
@@ -75,7 +75,9 @@ def test_a_child_that_ignores_sigint_does_not_block_an_interrupted_build(tmp_pat
 
 
 @pytest.mark.parametrize("code", [0, 1])
-def test_an_orphaned_child_is_terminated_before_the_call_returns(tmp_path: Path, code: int) -> None:
+def test_running_a_build_subprocess_also_terminates_the_children_that_it_leaves(
+    tmp_path: Path, code: int
+) -> None:
     script = f"sleep 1000 >/dev/null 2>&1 & echo $!; exit {code}"
     assert run_logged(["sh", "-c", script], tmp_path / "log") == code
     assert ended(int((tmp_path / "log").read_text()))
@@ -94,14 +96,14 @@ time.sleep(1000)
 """
 
 
-def test_the_call_waits_for_a_killed_child_that_is_slow_to_exit(tmp_path: Path) -> None:
+def test_an_interrupted_build_waits_for_a_killed_subprocess_that_is_slow_to_exit(tmp_path: Path) -> None:
     # given a child with a lot of memory, like a VM: the kernel frees the memory before it closes the files
     with pytest.raises(KeyboardInterrupt):
         run_logged([sys.executable, "-c", LARGE], tmp_path / "log", progress=interrupted)
     assert ended(int((tmp_path / "log").read_text()))
 
 
-def test_the_log_includes_output_written_during_cleanup(tmp_path: Path) -> None:
+def test_the_build_log_includes_output_that_a_subprocess_writes_during_cleanup(tmp_path: Path) -> None:
     script = "trap 'echo removed i-1; exit 1' INT; echo ready; while :; do sleep 0.05; done"
     with pytest.raises(KeyboardInterrupt):
         run_logged(["bash", "-c", script], tmp_path / "log", progress=interrupted)
@@ -115,7 +117,7 @@ while :; do sleep 0.05; done
 """
 
 
-def test_a_second_interrupt_kills_a_program_that_does_not_exit(tmp_path: Path) -> None:
+def test_a_second_interrupt_kills_a_build_subprocess_that_does_not_exit(tmp_path: Path) -> None:
     # given a program that handles SIGINT but never exits
     number = tmp_path / "number"
     before = signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell's background job ignores it
@@ -136,7 +138,7 @@ def test_a_second_interrupt_kills_a_program_that_does_not_exit(tmp_path: Path) -
     assert ended(int(number.read_text()))
 
 
-def test_an_interrupted_output_of_call_kills_its_child_processes(tmp_path: Path) -> None:
+def test_interrupting_the_capture_of_a_programs_output_kills_its_child_processes(tmp_path: Path) -> None:
     number = tmp_path / "number"
     script = f"""
 import signal

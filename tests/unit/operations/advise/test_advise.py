@@ -60,7 +60,7 @@ def lines(*periods: dict[str, Any]) -> bytes:
     return gzip.compress("".join(f"{json.dumps(period)}\n" for period in complete).encode())
 
 
-def test_usage_of_all_nodes_is_summed_and_nodes_without_history_are_named(stack: ExitStack) -> None:
+def test_advise_sums_the_usage_of_all_nodes_and_names_nodes_without_usage_history(stack: ExitStack) -> None:
     found = histories(stack, lines({"oom_kills": 1}), lines({"oom_kills": 2, "newer": 1}), None, b"<html>")
 
     assert found.periods == {"web": [UsagePeriod(EIGHT, "web", oom_kills=3)]}
@@ -71,7 +71,7 @@ def test_usage_of_all_nodes_is_summed_and_nodes_without_history_are_named(stack:
     }
 
 
-def test_usage_periods_with_impossible_values_or_times_are_dropped(stack: ExitStack) -> None:
+def test_advise_drops_usage_history_entries_with_impossible_values_or_times(stack: ExitStack) -> None:
     absurd = [{"cpu_max": float("nan")}, {"cpu_p95": -1}, {"memory_max": 1e300}, {"throttled": "x"}]
 
     found = histories(stack, lines(*absurd, {"start": EIGHT + 86_400}, {"start": EIGHT - 86_400}))
@@ -79,12 +79,12 @@ def test_usage_periods_with_impossible_values_or_times_are_dropped(stack: ExitSt
     assert found.periods == {}
 
 
-def test_advise_fails_as_unknown_if_no_node_has_a_history(stack: ExitStack) -> None:
+def test_advise_fails_if_no_node_has_a_usage_history(stack: ExitStack) -> None:
     with pytest.raises(Unknown, match=r"n1: connection refused.*image includes quorate-sampler"):
         histories(stack, None)
 
 
-def test_advice_shows_its_time_range_measurements_and_update_command() -> None:
+def test_sizing_advice_shows_its_time_range_measurements_and_update_command() -> None:
     resources = {"Limits": {"NanoCPUs": 500_000_000, "MemoryBytes": 256 * MIB, "Pids": 50}}
     web, api, job = (
         SwarmService(name, 1, {"Name": name, "TaskTemplate": {"Resources": resources}})
@@ -122,6 +122,6 @@ def test_advice_shows_its_time_range_measurements_and_update_command() -> None:
     ("arguments", "message"),
     [("--hours 25", "nodes keep one day"), ("--hours nan", "0.1 to 24"), ("--force", "--apply")],
 )
-def test_invalid_arguments_are_refused_before_any_node_is_contacted(arguments: str, message: str) -> None:
+def test_advise_refuses_invalid_arguments_before_it_contacts_any_node(arguments: str, message: str) -> None:
     with pytest.raises(UsageError, match=message):
         run(["advise", *arguments.split()])

@@ -168,7 +168,7 @@ def test_services_are_resized_one_at_a_time_and_keep_their_update_settings(stewa
     assert swarm.stored["web"].spec == with_resources(web, BIG)
 
 
-def test_the_steward_completes_a_resize_after_the_command_is_killed() -> None:
+def test_the_steward_completes_a_service_resize_after_the_command_is_killed() -> None:
     swarm = Swarm()
     web = swarm.create("web")
     interrupt(swarm, web)
@@ -204,7 +204,7 @@ def test_a_drain_waits_for_a_service_that_is_being_resized() -> None:
     ("task_state", "seconds", "message"),
     [("failed", 600, "a new task failed"), ("pending", 0.01, "0 of 3 tasks are running")],
 )
-def test_a_failed_resize_is_rolled_back_and_no_other_resize_starts(
+def test_a_failed_service_resize_is_rolled_back_and_no_other_resize_starts(
     task_state: str, seconds: float, message: str
 ) -> None:
     swarm = Swarm()
@@ -218,7 +218,7 @@ def test_a_failed_resize_is_rolled_back_and_no_other_resize_starts(
     assert swarm.stored["api"].version == 1
 
 
-def test_a_resize_that_fails_unattended_stays_paused_until_the_next_run() -> None:
+def test_a_service_resize_that_fails_after_the_cli_exits_stays_paused_until_rerun() -> None:
     swarm = Swarm()
     swarm.big_tasks_become = "failed"
     web = swarm.create("web")
@@ -244,7 +244,7 @@ def test_a_resize_that_fails_unattended_stays_paused_until_the_next_run() -> Non
         ({"replicas": 7}, "capacity for 7 tasks of that size, but a start-first update needs 8"),
     ],
 )
-def test_a_service_that_would_lose_capacity_is_refused_and_the_others_proceed(
+def test_resizing_skips_a_service_that_would_lose_capacity_and_resizes_the_others(
     made: dict[str, Any], message: str
 ) -> None:
     swarm = Swarm()
@@ -256,7 +256,7 @@ def test_a_service_that_would_lose_capacity_is_refused_and_the_others_proceed(
     assert (swarm.stored["bound"].version, swarm.sizes("web")) == (1, [2, 2])
 
 
-def test_a_paused_update_is_not_resumed() -> None:
+def test_resizing_a_service_does_not_resume_its_paused_update() -> None:
     swarm = Swarm()
     web = swarm.create("web")
     swarm.stored["web"] = replace(web.service, update="paused")
@@ -266,7 +266,7 @@ def test_a_paused_update_is_not_resumed() -> None:
     assert swarm.writes == 0
 
 
-def test_a_deploy_made_after_the_advice_is_not_overwritten() -> None:
+def test_applying_sizing_advice_does_not_overwrite_a_later_deploy() -> None:
     swarm = Swarm()
     web = swarm.create("web")
     swarm.update_service(web.service, with_resources(web, {"Reservations": {"MemoryBytes": 3 * GIB}}))
@@ -276,14 +276,14 @@ def test_a_deploy_made_after_the_advice_is_not_overwritten() -> None:
     assert swarm.writes == 1
 
 
-def test_check_writes_nothing_and_force_skips_the_capacity_check() -> None:
+def test_a_resize_dry_run_changes_nothing_and_force_skips_the_capacity_check() -> None:
     swarm = Swarm(memory=4 * GIB)
 
     assert apply(swarm, swarm.create("web"), check=True, force=True) == {"web": "would be applied"}
     assert swarm.writes == 0
 
 
-def test_a_resize_does_not_run_completed_tasks_again():
+def test_a_service_resize_does_not_run_completed_tasks_again():
     swarm = Swarm()
     advice = swarm.create("migrate", RestartPolicy={"Condition": "on-failure"})
     swarm.listed = [replace(task, state="complete", wanted="shutdown") for task in swarm.listed]

@@ -39,7 +39,7 @@ def start_lab():
     program("quorate", "echo export AWS_REGION=us-east-1; echo export AWS_ENDPOINT_URL=http://127.0.0.1:9")
 
 
-def test_a_generated_project_is_found_from_a_subdirectory(monkeypatch):
+def test_the_cli_finds_a_generated_project_from_a_subdirectory(monkeypatch):
     main.run(["init", "mine", "--region", "eu-west-1", "--zones", "euw1-az1", "--size", "trial"])
     [file] = Path("mine").glob("Pulumi.*.yaml")
     Path("mine/apps").mkdir()
@@ -56,17 +56,17 @@ def test_a_generated_project_is_found_from_a_subdirectory(monkeypatch):
         ("other", None, ("other", "us-west-2")),
     ],
 )
-def test_the_region_of_a_stack_applies_only_to_its_own_cluster(cluster, region, expected):
+def test_the_region_of_a_pulumi_stack_applies_only_to_its_own_cluster(cluster, region, expected):
     assert find_target(cluster, region) == expected
 
 
-def test_the_stack_may_set_the_cluster_name_and_profile():
+def test_the_cli_takes_the_cluster_name_and_aws_profile_from_the_pulumi_stack():
     add_stack("prod", "eu-central-1", "quorate:cluster: legacy\n  aws:profile: production")
     assert find_target(None, None) == ("legacy", "eu-central-1")
     assert os.environ["AWS_PROFILE"] == "production"
 
 
-def test_several_stacks_require_a_selection():
+def test_the_cli_requires_a_choice_if_the_project_has_several_pulumi_stacks():
     add_stack("dev", "eu-west-1")
     with pytest.raises(UsageError, match=r"several stacks \(dev, prod\)"):
         find_target(None, None)
@@ -79,7 +79,7 @@ def test_several_stacks_require_a_selection():
         find_target(None, None, "staging")
 
 
-def test_a_lab_stack_never_falls_back_to_aws():
+def test_commands_for_a_lab_stack_never_fall_back_to_real_aws():
     Path("Pulumi.prod.yaml").rename("Pulumi.lab.yaml")
     with pytest.raises(UsageError, match="quorate lab up"):
         find_target(None, None)
@@ -88,7 +88,7 @@ def test_a_lab_stack_never_falls_back_to_aws():
     assert os.environ["AWS_ENDPOINT_URL"] == "http://127.0.0.1:9"
 
 
-def test_in_the_checkout_the_lab_is_the_default_even_if_a_stack_is_selected(monkeypatch):
+def test_in_the_source_checkout_commands_use_the_lab_even_if_a_stack_is_selected(monkeypatch):
     monkeypatch.setattr(find_cluster, "source_checkout", Path.cwd)
     os.environ["PULUMI_STACK"] = "prod"
     start_lab()
@@ -107,7 +107,7 @@ def test_in_the_checkout_the_lab_is_the_default_even_if_a_stack_is_selected(monk
         (b"config: {'quorate:cluster': '$(id)'}", "invalid cluster name"),
     ],
 )
-def test_an_unusable_stack_file_is_an_error_unless_the_cluster_is_named(content, message):
+def test_an_invalid_pulumi_stack_file_is_an_error_unless_the_cluster_is_named(content, message):
     Path("Pulumi.prod.yaml").write_bytes(content)
     with pytest.raises(UsageError, match=message):
         find_target(None, None)

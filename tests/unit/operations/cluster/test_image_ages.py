@@ -50,7 +50,9 @@ def test_the_age_is_the_build_time_or_else_the_creation_or_launch_time():
 
 
 @pytest.mark.parametrize("readable", [True, False])
-def test_status_reports_the_images_of_the_clusters_groups_if_it_can_read_them(readable, capsys, monkeypatch):
+def test_status_reports_the_amis_of_the_auto_scaling_groups_if_it_can_read_them(
+    readable, capsys, monkeypatch
+):
     image = built(days_ago=60)
     group = group_states.GroupState("nodes", 1, {"InService": 1}, ids=(launch(image),))
     monkeypatch.setattr(group_states, "group_states", lambda *_: (group,))

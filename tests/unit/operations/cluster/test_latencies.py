@@ -29,7 +29,9 @@ def test_unmeasured_intra_zone_latency_defaults_to_the_lowest_between_zones() ->
 
 
 @pytest.mark.parametrize(("zones", "message"), [("abc", "between a and c"), ("c", "at least two")])
-def test_an_unmeasured_pair_of_zones_is_unknown_instead_of_estimated(zones: str, message: str) -> None:
+def test_latency_between_an_unmeasured_pair_of_zones_is_unknown_instead_of_estimated(
+    zones: str, message: str
+) -> None:
     with pytest.raises(Unknown, match=message):
         zone_latencies(zones, [RoundTrips(0, "a", {"b": 1})])
 

@@ -38,7 +38,7 @@ def consent():
 
 
 @pytest.mark.parametrize("stored", [NodeInventory(ROWS), NodeInventory(replicated=ROWS)])
-def test_without_a_leader_stored_volumes_need_consent(consent, stored):
+def test_without_a_leader_deleting_a_managers_last_known_volumes_needs_consent(consent, stored):
     for names in (None, ["other"]):
         with pytest.raises(RequestFailed, match=r"i-1 holds volume rows.*--delete-volumes"):
             consent(stored, names)
@@ -47,7 +47,7 @@ def test_without_a_leader_stored_volumes_need_consent(consent, stored):
 
 
 @pytest.mark.parametrize("stored", [None, "damaged", Unknown("AccessDenied")], ids=repr)
-def test_an_unknown_inventory_needs_consent_only_if_managers_run_tasks(consent, stored):
+def test_unknown_volumes_of_a_manager_need_consent_only_if_managers_run_tasks(consent, stored):
     with pytest.raises(RequestFailed) as refusal:
         consent(stored, ["rows"])
     assert refusal.value.code == "data-unknown"
@@ -55,7 +55,9 @@ def test_an_unknown_inventory_needs_consent_only_if_managers_run_tasks(consent, 
 
 
 @pytest.mark.parametrize(("warnings", "problem"), [(KEPT, ""), ((), "manager-a-1 is being replaced")])
-def test_a_kept_manager_does_not_make_its_slot_degraded(monkeypatch, warnings, problem):
+def test_a_manager_retained_for_its_data_does_not_make_its_slot_show_as_degraded(
+    monkeypatch, warnings, problem
+):
     names, states = ClusterNames("q"), {"InService": 1, "Terminating:Retained": 1}
     group = GroupState(names.slot_group("manager-a-1"), 1, states, ids=("i-1", "i-2"))
     monkeypatch.setattr(slots, "group_states", lambda *_: [group])
@@ -63,7 +65,7 @@ def test_a_kept_manager_does_not_make_its_slot_degraded(monkeypatch, warnings, p
     assert slots.manager_problems(Mock(names=names), report) == problem
 
 
-def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_leader(monkeypatch):
+def test_a_roll_under_an_older_steward_passes_its_volume_consent_to_the_new_leader(monkeypatch):
     report, repeat = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=KEPT), Mock()
     monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=("i-1",)))
     monkeypatch.setattr(older_leader, "current_report", lambda _: report)
@@ -74,7 +76,7 @@ def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_leader(monke
     assert repeat.call_args.args[1:4] == (request, "replace", ["i-1"])
 
 
-def test_a_roll_under_an_older_leader_checks_only_managers_that_still_exist(monkeypatch):
+def test_a_roll_under_an_older_steward_checks_volumes_only_of_existing_managers(monkeypatch):
     existing = ["i-1", "i-2", "i-3"]
     group = Mock(end=lambda instance, replaced: existing.remove(instance))
 

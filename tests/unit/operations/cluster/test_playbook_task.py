@@ -70,7 +70,7 @@ def run(say: Callable[[str], None] = print, **options: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("changed", [True, False])
-def test_a_task_reports_a_change_only_if_the_steward_does(table: Table, changed: bool) -> None:
+def test_an_ansible_task_reports_a_change_only_if_the_steward_does(table: Table, changed: bool) -> None:
     steward = Thread(
         target=table.answer, args=("request#change", "answer#change", {**ANSWER, "changed": changed})
     )
@@ -84,7 +84,9 @@ def test_a_task_reports_a_change_only_if_the_steward_does(table: Table, changed:
 
 
 @pytest.mark.parametrize(("refused", "changes"), [("", ["ip-1"]), ("", []), ("it is down", ["ip-1"])])
-def test_a_check_writes_only_the_check_item(table: Table, refused: str, changes: list[str]) -> None:
+def test_an_ansible_task_in_check_mode_writes_only_a_dry_run_request_to_the_table(
+    table: Table, refused: str, changes: list[str]
+) -> None:
     forecast = {**FORECAST, "refused": refused, "changes": changes}
     steward = Thread(target=table.answer, args=("request#check", "answer#check", forecast))
     steward.start()
@@ -95,27 +97,27 @@ def test_a_check_writes_only_the_check_item(table: Table, refused: str, changes:
     assert (result["failed"], result["exit_code"]) == ((True, 1) if refused else (False, 0))
 
 
-def test_a_missing_cluster_is_a_one_line_error_with_exit_code_3() -> None:
+def test_an_ansible_task_reports_a_missing_cluster_in_one_line_with_exit_code_3() -> None:
     with mock_aws():
         result = run()
     assert (result["failed"], result["exit_code"]) == (True, 3)
     assert CLUSTER in result["msg"] and REGION in result["msg"]
 
 
-def test_an_unanswered_check_is_withdrawn(table, monkeypatch):
+def test_a_dry_run_request_that_the_steward_does_not_answer_is_withdrawn(table, monkeypatch):
     monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.0)
     assert run(check=True)["exit_code"] == 3
     assert table.documents() == {}
 
 
-def test_an_interrupted_check_is_withdrawn(table, monkeypatch):
+def test_an_interrupted_dry_run_withdraws_its_request_to_the_steward(table, monkeypatch):
     monkeypatch.setattr(RequestTable, "forecast", Mock(side_effect=KeyboardInterrupt))
     with pytest.raises(KeyboardInterrupt):
         run(check=True)
     assert table.documents() == {}
 
 
-def test_the_command_fails_if_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
+def test_a_drain_command_fails_if_the_leader_leaves_it_open_past_its_timeout(table, monkeypatch):
     monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.0)
     monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
     with pytest.raises(Unknown, match="the leader has not closed it"):

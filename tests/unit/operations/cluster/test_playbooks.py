@@ -70,7 +70,7 @@ def cluster(tmp_path, environment):
     return run
 
 
-def test_node_names_and_results_are_not_templated(cluster):
+def test_ansible_does_not_expand_templates_in_node_names_and_results(cluster):
     [options], result = cluster("drain", *NAMES, "--check")
     assert (options["nodes"], options["check"]) == (NAMES, True)
     assert [service["service"] for service in result["services"]] == NAMES
@@ -98,14 +98,14 @@ def test_node_names_and_results_are_not_templated(cluster):
         ),
     ],
 )
-def test_options_reach_the_task_unchanged(cluster, argv, expected):
+def test_command_line_options_reach_the_ansible_task_unchanged(cluster, argv, expected):
     calls, _ = cluster(*argv)
     assert [{key: call[key] for key in keys} for call, keys in zip(calls, expected, strict=True)] == expected
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(120)
-def test_the_task_stops_when_the_command_is_killed(environment, tmp_path):
+def test_the_ansible_task_stops_when_the_cli_is_killed(environment, tmp_path):
     os.mkfifo(tmp_path / "calls")
     with (
         subprocess.Popen([*COMMAND, "roll", "endless"], env=environment) as command,
@@ -131,7 +131,7 @@ def test_an_empty_volume_list_in_a_playbook_is_not_consent(names):
     assert run_playbook.task_options({"kind": "scale", "delete_volumes": names})["delete_volumes"] is None
 
 
-def test_an_argument_that_is_not_utf8_is_a_usage_error():
+def test_a_playbook_argument_that_is_not_utf8_is_a_usage_error():
     with pytest.raises(UsageError, match="expected UTF-8"):
         run_playbook.run_playbook("drain", {"nodes": ["\udcff"]}, check=True, verbose=False, say=print)
 
@@ -139,13 +139,13 @@ def test_an_argument_that_is_not_utf8_is_a_usage_error():
 @pytest.mark.parametrize(
     ("proxies", "expected"), [({}, {"no_proxy": "*"}), ({"https": "http://p"}, {"https_proxy": "http://p"})]
 )
-def test_on_macos_proxies_are_resolved_before_ansible_forks(proxies, expected, monkeypatch, tmp_path):
+def test_on_macos_http_proxy_settings_are_read_before_ansible_forks(proxies, expected, monkeypatch, tmp_path):
     monkeypatch.setattr(sys, "platform", "darwin")
     monkeypatch.setattr(run_playbook, "getproxies", lambda: proxies)
     assert expected.items() <= run_playbook._environment(tmp_path).items()
 
 
-def test_a_value_cannot_add_an_ssh_directive_or_a_shell_command():
+def test_a_profile_name_cannot_inject_an_ssh_directive_or_a_shell_command():
     assert proxy_command(["env", "AWS_PROFILE=$(id) %h"]) == "env 'AWS_PROFILE=$(id) %%h'"
     with pytest.raises(UsageError, match="control characters"):
         proxy_command(["env", "AWS_PROFILE=a\nUser root"])

@@ -139,7 +139,7 @@ def cluster(clients, tmp_path, monkeypatch):
         ({"terminated": [0, 1, 2], "reporting": [3, 4]}, "not-confirmed"),
     ],
 )
-def test_a_refused_recovery_terminates_no_instance(cluster, capsys, outage, code):
+def test_a_refused_quorum_recovery_terminates_no_instance(cluster, capsys, outage, code):
     cluster.lose(**outage)
     before = cluster.existing()
     with pytest.raises(RecoverFailed):
@@ -151,7 +151,7 @@ def test_a_refused_recovery_terminates_no_instance(cluster, capsys, outage, code
 @pytest.mark.parametrize(
     "step", [2, *(pytest.param(step, marks=pytest.mark.part("backup")) for step in (0, 3, 4))]
 )
-def test_an_interrupted_recovery_forces_one_cluster_on_the_newest_manager(cluster, step):
+def test_a_resumed_quorum_recovery_runs_force_new_cluster_once_on_the_newest_manager(cluster, step):
     cluster.lose([0, 1, 2], reporting=[3, 4])
     with pytest.raises(KeyboardInterrupt):
         cluster.recover(interrupt_at=step)
@@ -160,7 +160,7 @@ def test_an_interrupted_recovery_forces_one_cluster_on_the_newest_manager(cluste
     assert cluster.forced == [3]
 
 
-def test_no_manager_is_terminated_until_the_state_is_saved(cluster, monkeypatch):
+def test_quorum_recovery_terminates_no_manager_until_the_raft_state_is_saved(cluster, monkeypatch):
     cluster.lose([0, 1, 2], reporting=[3, 4])
     monkeypatch.setattr(archive, "RESERVED_BYTES", 2**70)
     with pytest.raises(RecoverFailed) as failure:
@@ -171,7 +171,7 @@ def test_no_manager_is_terminated_until_the_state_is_saved(cluster, monkeypatch)
     assert cluster.forced == [3]
 
 
-def test_a_leftover_recovery_request_has_no_effect_in_a_later_outage(cluster):
+def test_a_leftover_quorum_recovery_request_has_no_effect_in_a_later_outage(cluster):
     cluster.lose(range(4), reporting=[4])
     with pytest.raises(KeyboardInterrupt):
         cluster.recover(interrupt_at=0)
@@ -180,7 +180,7 @@ def test_a_leftover_recovery_request_has_no_effect_in_a_later_outage(cluster):
     assert cluster.forced == []
 
 
-def test_recover_waits_for_a_manager_that_has_not_reported_yet(cluster, capsys):
+def test_quorum_recovery_waits_for_a_manager_that_has_not_reported_its_raft_log_yet(cluster, capsys):
     cluster.lose(terminated=[0, 1, 2], reporting=[4])
 
     recover.run(["--check", "--json"])
@@ -190,14 +190,14 @@ def test_recover_waits_for_a_manager_that_has_not_reported_yet(cluster, capsys):
     assert f"waiting for {cluster.ids[3]} to report" in printed.err
 
 
-def test_a_manager_that_never_reports_is_not_terminated(cluster):
+def test_quorum_recovery_does_not_terminate_a_manager_that_never_reports_its_log(cluster):
     cluster.lose(terminated=[0, 1, 2], reporting=[4])
     with pytest.raises(RecoverFailed) as failure:
         recovery.Recovery(cluster.table, print).plan(Deadline(0))
     assert (failure.value.code, cluster.existing()) == ("manager-unreachable", [3, 4])
 
 
-def test_a_raft_snapshot_counts_as_part_of_the_log(cluster):
+def test_quorum_recovery_counts_raft_snapshots_when_choosing_the_newest_manager(cluster):
     swarm = cluster.agents[4].swarm
     (swarm / SEGMENT).write_bytes(b"")
     (swarm / archive.SNAPSHOTS / f"{2:016x}-{900:016x}.snap").touch()
@@ -210,7 +210,7 @@ def store_volume(cluster, number):
     cluster.table.write(INVENTORY_ITEM, document=encode({cluster.ids[number]: inventory}))
 
 
-def test_a_manager_with_data_is_terminated_only_with_consent(cluster, capsys):
+def test_quorum_recovery_terminates_a_manager_with_data_only_with_consent(cluster, capsys):
     store_volume(cluster, 4)
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
 
@@ -223,7 +223,7 @@ def test_a_manager_with_data_is_terminated_only_with_consent(cluster, capsys):
     assert cluster.forced == [3]
 
 
-def test_volumes_are_checked_again_just_before_a_manager_is_terminated(cluster):
+def test_quorum_recovery_checks_volumes_again_just_before_terminating_a_manager(cluster):
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
     store_volume(cluster, 4)
     with pytest.raises(RequestFailed):
@@ -231,7 +231,7 @@ def test_volumes_are_checked_again_just_before_a_manager_is_terminated(cluster):
     assert cluster.existing() == [3, 4]
 
 
-def test_a_recovery_appears_in_the_event_history(cluster):
+def test_a_quorum_recovery_appears_in_the_event_history(cluster):
     events = []
     cluster.agents[3].journal.on_event = events.append
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])

@@ -44,7 +44,7 @@ def refusal(outage):
     ("logs", "survivor"),
     [([(7, 100), (6, 900)], "i-0"), ([(7, 101), (7, 100)], "i-0"), ([(0, 0), (1, 1)], "i-1")],
 )
-def test_logs_are_compared_by_term_before_index(logs, survivor):
+def test_raft_logs_are_compared_by_term_before_index(logs, survivor):
     survivors = {f"i-{n}": SurvivorReport(NOW, *log) for n, log in enumerate(logs)}
     plan = plan_recovery(Outage(NOW, report(5, 900), instances("running", "running"), survivors))
     assert plan.survivor == survivor
@@ -62,14 +62,14 @@ def test_logs_are_compared_by_term_before_index(logs, survivor):
     ],
     ids=["behind", "empty", "later-term", "earlier-outage", "never-reported"],
 )
-def test_a_stopped_manager_whose_log_may_be_newer_is_not_terminated(state, stopped, running, code):
+def test_quorum_recovery_keeps_a_stopped_manager_whose_raft_log_may_be_newer(state, stopped, running, code):
     survivors = {"i-1": SurvivorReport(NOW, *running)} | ({"i-0": stopped} if stopped else {})
     error = refusal(Outage(NOW, report(5, 900), instances(state, "running"), survivors))
     assert error.code == code
     assert f"i-0 ({state})" in str(error)
 
 
-def test_a_stopped_manager_whose_log_is_not_newer_is_terminated():
+def test_quorum_recovery_terminates_a_stopped_manager_whose_raft_log_is_not_newer():
     survivors = {"i-0": SurvivorReport(NOW - 300, 2, 400), "i-1": SurvivorReport(NOW, 2, 400)}
     plan = plan_recovery(Outage(NOW, report(5, 900), instances("stopped", "running"), survivors))
     assert (plan.survivor, plan.terminate) == ("i-1", ("i-0",))
@@ -77,7 +77,7 @@ def test_a_stopped_manager_whose_log_is_not_newer_is_terminated():
 
 @pytest.mark.parametrize("state", ["running", "stopped"])
 @pytest.mark.parametrize("count", [3, 5])
-def test_a_former_manager_that_is_kept_as_a_worker_is_not_a_member(state, count):
+def test_quorum_recovery_does_not_count_a_manager_demoted_to_a_worker_as_a_member(state, count):
     """It reported in an earlier outage, and its instance still has the manager tag."""
     existing = instances("running") | {"i-kept": Instance("i-kept", state, "10.0.0.99")}
     survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-kept": SurvivorReport(NOW - 86_400, 1, 5)}
@@ -85,19 +85,19 @@ def test_a_former_manager_that_is_kept_as_a_worker_is_not_a_member(state, count)
     assert (plan.survivor, plan.terminate) == ("i-0", ())
 
 
-def test_a_manager_promoted_after_the_last_report_is_a_member():
+def test_quorum_recovery_counts_a_manager_promoted_since_the_last_status_report():
     existing = instances("running") | {"i-new": Instance("i-new", "stopped", "10.0.0.99")}
     survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-new": SurvivorReport(NOW - 300, 2, 401)}
     assert refusal(Outage(NOW, report(5, 900), existing, survivors)).code == "newer-log"
 
 
-def test_a_manager_with_an_empty_log_is_never_chosen_as_the_survivor():
+def test_quorum_recovery_never_continues_from_a_manager_with_an_empty_raft_log():
     error = refusal(Outage(NOW, report(3, 900), instances("running"), {"i-0": SurvivorReport(NOW, 0, 0)}))
     assert error.code == "no-survivor"
     assert "cluster restore" in str(error)
 
 
-def test_a_survivor_report_older_than_the_last_leader_report_is_ignored():
+def test_quorum_recovery_ignores_a_manager_report_older_than_the_last_leader_report():
     survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-1": SurvivorReport(NOW - 60, 2, 300)}
     error = refusal(Outage(NOW, report(5, 30), instances("running", "running"), survivors))
     assert error.code == "manager-unreachable"
@@ -107,7 +107,7 @@ def test_a_survivor_report_older_than_the_last_leader_report_is_ignored():
     ("count", "unreachable", "voters"),
     [(2, (), "i-1"), (4, (2, 3), "i-2 i-3"), (5, (1, 3, 4), "i-1 i-3 i-4")],
 )
-def test_the_refusal_for_a_frozen_swarm_names_the_voters_to_terminate(count, unreachable, voters):
+def test_recovery_refuses_a_frozen_swarm_and_names_the_managers_to_terminate(count, unreachable, voters):
     frozen = replace(report(count, 5, unreachable), writable=False)
     outage = Outage(NOW, frozen, instances(*["running"] * count), {})
 
@@ -131,7 +131,7 @@ def test_the_refusal_for_a_frozen_swarm_names_the_voters_to_terminate(count, unr
         (86_400, report(3, 20), 3, "leader-exists"),
     ],
 )
-def test_a_leftover_request_is_not_resumed_in_a_later_outage(forced_ago, last, running, code):
+def test_a_leftover_quorum_recovery_request_is_not_resumed_in_a_later_outage(forced_ago, last, running, code):
     outage = Outage(NOW, last, instances(*["running"] * running), forcing(NOW - forced_ago), REQUEST)
     assert refusal(outage).code == code
 
@@ -151,7 +151,7 @@ def resumed(monkeypatch):
 
 
 @pytest.mark.parametrize("change", [{}, {"at": time.time() + 3600, "writable": False}], ids=["old", "frozen"])
-def test_an_earlier_or_frozen_report_does_not_prove_that_recovery_succeeded(resumed, change):
+def test_an_old_or_frozen_status_report_does_not_prove_that_recovery_succeeded(resumed, change):
     command, table, plan = resumed
     first = table.report()
     table.report.side_effect = [first, first, replace(first, **change)]
@@ -160,7 +160,7 @@ def test_an_earlier_or_frozen_report_does_not_prove_that_recovery_succeeded(resu
     assert raised.value.code == "timed-out"
 
 
-def test_a_new_healthy_report_closes_the_recovery_request(resumed):
+def test_a_new_healthy_status_report_closes_the_quorum_recovery_request(resumed):
     command, table, plan = resumed
     table.report.return_value = report(3, 0, now=time.time())
     command.run(plan, Deadline(0))

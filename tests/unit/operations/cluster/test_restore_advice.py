@@ -35,7 +35,7 @@ def client():
     return client
 
 
-def test_restore_check_fails_if_every_waiting_manager_has_an_older_engine(client):
+def test_a_restore_dry_run_fails_if_every_new_manager_has_an_older_engine(client):
     client.image_tags.return_value = {"i-a": OLD_ENGINE, "i-b": OLD_ENGINE}
     with pytest.raises(RestoreFailed) as raised:
         check_restore(client, RestoreOptions("latest"))
@@ -51,13 +51,13 @@ def test_restore_check_fails_if_every_waiting_manager_has_an_older_engine(client
         (Unknown("AccessDenied"), ["AccessDenied"]),
     ],
 )
-def test_restore_check_warns_about_images_with_an_old_agent_or_engine(client, tags, named):
+def test_a_restore_dry_run_warns_about_images_with_an_old_agent_or_engine(client, tags, named):
     client.image_tags.side_effect = [tags]
     warnings = check_restore(client, RestoreOptions("latest")).warnings
     assert all(name in warning for name, warning in zip(named, warnings, strict=True))
 
 
-def test_a_deregistered_image_has_no_tags():
+def test_a_restore_dry_run_treats_a_deregistered_ami_as_having_no_tags():
     ec2 = boto3.Session("none", "none", region_name="us-east-1").client(
         "ec2", endpoint_url="http://127.0.0.1:1"
     )
@@ -89,13 +89,13 @@ def test_every_stalled_restore_suggests_a_next_step(client, progress, advice):
         run.RestoreFollower(client, client.restore_request(), Deadline(0), Mock()).run()
 
 
-def test_a_request_for_another_backup_explains_how_to_abandon_the_first(client):
+def test_restoring_a_second_backup_explains_how_to_abandon_the_pending_restore(client):
     client.withdraw_command.return_value = "WITHDRAW"
     with pytest.raises(RestoreFailed, match=r"terminate i-a.*WITHDRAW"):
         run.find_active(client, RestoreOptions("other"))
 
 
-def test_the_restored_manager_is_named_in_the_json_document(client, monkeypatch, capsys):
+def test_the_json_output_of_restore_names_the_restored_manager(client, monkeypatch, capsys):
     monkeypatch.setattr(restore.common, "target", lambda _: ())
     monkeypatch.setattr(clients, "RestoreClient", lambda: client)
     monkeypatch.setattr(run.RestoreFollower, "run", lambda _: client.progress())

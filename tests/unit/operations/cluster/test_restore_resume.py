@@ -51,7 +51,7 @@ def test_an_obsolete_restore_request_is_not_resumed(client, finished_ago, age, w
 
 
 @pytest.mark.parametrize("change", [{}, {"at": 2e9, "writable": False}], ids=["old", "frozen"])
-def test_an_earlier_or_frozen_report_does_not_prove_that_a_restore_succeeded(client, change):
+def test_an_old_or_frozen_status_report_does_not_prove_that_a_restore_succeeded(client, change):
     first = report(5)
     client.report.side_effect = [first, replace(first, **change)]
     with pytest.raises(RestoreFailed) as raised:
@@ -59,7 +59,7 @@ def test_an_earlier_or_frozen_report_does_not_prove_that_a_restore_succeeded(cli
     assert raised.value.code == "timed-out"
 
 
-def test_a_just_finished_restore_is_resumed_and_closed_after_a_new_report(client):
+def test_a_just_finished_restore_is_resumed_and_closed_after_a_new_status_report(client):
     client.progress.return_value = replace(client.progress(), finished_at=time.time() - 60)
     earlier, later = report(5), report(0)
     client.report.side_effect = [earlier, earlier, later, later]

@@ -67,14 +67,14 @@ def refusal(client, options):
 
 
 @pytest.mark.parametrize("consent", [False, True])
-def test_restoring_in_place_during_a_zone_outage_is_refused_with_the_procedure(consent):
+def test_restoring_in_place_during_a_zone_outage_is_refused_with_next_steps(consent):
     error = refusal(Region("old"), RestoreOptions("latest", source_is_down=consent))
     assert error.code == "zone-outage"
     assert f"i-old because of a zone outage in {FAILED}" in str(error)
     assert "--from old-bucket --source-is-down" in str(error)
 
 
-def test_the_refusal_names_the_managers_outside_the_outage():
+def test_a_restore_refused_in_a_zone_outage_names_the_managers_in_other_zones():
     client = Region("old")
     client.add("i-other", "old-manager-use1-az2-1", HEALTHY)
     error = refusal(client, RestoreOptions("latest"))
@@ -82,7 +82,7 @@ def test_the_refusal_names_the_managers_outside_the_outage():
     assert "i-other (running)" in str(error)
 
 
-def test_a_new_stack_in_the_same_region_needs_consent_and_gets_a_warning():
+def test_restoring_into_a_new_stack_in_the_same_region_needs_consent_and_warns():
     assert refusal(Region("new"), RestoreOptions("latest", "old-bucket")).code == "source-unknown"
 
     preview = check_restore(Region("new"), ACCEPTED)
@@ -100,7 +100,7 @@ def test_a_new_stack_in_the_same_region_needs_consent_and_gets_a_warning():
         ("new-manager-use1-az1-1", FAILED, "zone-outage"),
     ],
 )
-def test_consent_covers_only_the_old_stacks_instances_in_the_failed_zone(group, zone, code):
+def test_consent_to_restore_covers_only_the_old_stacks_instances_in_the_failed_zone(group, zone, code):
     client = Region("new")
     client.add("i-other", group, zone)
     assert refusal(client, ACCEPTED).code == code

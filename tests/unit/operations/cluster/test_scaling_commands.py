@@ -120,7 +120,7 @@ def test_a_scaling_report_is_capped_at_100_kb_and_counts_omitted_entries(leader:
     assert entries + report["left_out"] == 2000 + 1 + 100 + 100
 
 
-def test_status_shows_each_service_pool_note_and_decision_on_one_line(
+def test_scaling_status_shows_each_service_pool_note_and_decision_on_one_line(
     leader: FakeLeader, capsys: pytest.CaptureFixture[str]
 ) -> None:
     leader.log.decided("service web", "2 -> 4 replicas: why")
@@ -142,7 +142,7 @@ def test_status_shows_each_service_pool_note_and_decision_on_one_line(
     assert {note, decision} <= set(capsys.readouterr().out.splitlines())
 
 
-def test_status_watch_polls_until_it_is_interrupted(
+def test_scaling_status_watch_polls_until_it_is_interrupted(
     leader: FakeLeader, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def sleep(_seconds: float) -> None:
@@ -158,7 +158,7 @@ def test_status_watch_polls_until_it_is_interrupted(
     assert [document["scaling"]["services"][0]["replicas"] for document in documents] == [4, 8]
 
 
-def test_status_distinguishes_no_autoscaling_from_an_unknown_scaling_state(
+def test_scaling_status_distinguishes_disabled_autoscaling_from_an_unknown_state(
     leader: FakeLeader, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert cluster("status", "--scaling") == 3
@@ -175,7 +175,7 @@ def test_status_distinguishes_no_autoscaling_from_an_unknown_scaling_state(
     assert "service web" not in capsys.readouterr().out
 
 
-def test_record_appends_reports_verbatim_and_only_to_a_recording_file(
+def test_scaling_record_appends_reports_unchanged_and_only_to_a_recording_file(
     leader: FakeLeader, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     leader.at(0, WEB, pools=[POOL])
@@ -191,7 +191,7 @@ def test_record_appends_reports_verbatim_and_only_to_a_recording_file(
     assert file.read_text() == "my notes\n"
 
 
-def test_record_writes_each_report_once_and_continues_after_an_aws_error(tmp_path: Path) -> None:
+def test_scaling_record_writes_each_report_once_and_continues_after_an_aws_error(tmp_path: Path) -> None:
     clock, messages = [0.0], list[str]()
 
     def read() -> ScalingReport:

@@ -94,14 +94,14 @@ def done(request: Request) -> StewardAnswer:
     return StewardAnswer(request.id, DONE)
 
 
-def test_a_request_that_no_steward_accepts_is_withdrawn(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_cli_withdraws_a_request_that_no_steward_accepts(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.1)
     with pytest.raises(Unknown, match=r"it was withdrawn\. Either the swarm has no leader"):
         cluster("drain", "w1")
     assert table().read_asked().request is None
 
 
-def test_a_second_operator_can_follow_the_same_request_but_not_submit_another(
+def test_a_second_operator_can_follow_a_running_request_but_not_submit_another(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = Request("first", "drain", ("w1", "w2"), by="arn:first", at="2026-12-21T03:00:00Z")
@@ -118,7 +118,7 @@ def test_a_second_operator_can_follow_the_same_request_but_not_submit_another(
     assert "already requested by arn:first" in capsys.readouterr().err
 
 
-def test_only_one_of_many_concurrent_requests_is_accepted() -> None:
+def test_only_one_of_many_concurrent_operator_requests_is_accepted() -> None:
     requests = [Request(f"r{number}", "drain", (f"w{number}",)) for number in range(8)]
     accepted: list[Request] = []
 
@@ -136,7 +136,7 @@ def test_only_one_of_many_concurrent_requests_is_accepted() -> None:
     assert accepted == [table().read_asked().request]
 
 
-def test_every_event_is_printed_once_and_json_shows_the_final_response(
+def test_following_a_request_prints_each_event_once_and_the_final_response_as_json(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     def respond(request: Request) -> StewardAnswer:
@@ -154,7 +154,7 @@ def test_every_event_is_printed_once_and_json_shows_the_final_response(
     )
 
 
-def test_cancel_and_follow_fail_without_an_active_request() -> None:
+def test_the_cancel_and_follow_commands_fail_without_an_active_request() -> None:
     for command in ("cancel", "follow"):
         with pytest.raises(Failed, match="no active request"):
             cluster(command)
@@ -168,7 +168,9 @@ def test_cancel_and_follow_fail_without_an_active_request() -> None:
         (("polish",), "polish"),
     ],
 )
-def test_invalid_arguments_are_named_in_the_error(arguments: tuple[str, ...], message: str) -> None:
+def test_cluster_commands_name_an_invalid_argument_in_their_error(
+    arguments: tuple[str, ...], message: str
+) -> None:
     with pytest.raises(UsageError, match=message):
         cluster(*arguments)
 
@@ -198,7 +200,7 @@ def test_rebalance_sends_the_request_kind_that_older_stewards_know(name):
     ]
 
 
-def test_cancel_with_check_leaves_the_request_active(capsys):
+def test_a_dry_run_of_cancel_leaves_the_request_active(capsys):
     request, _ = follow.submit(RequestTable(CLUSTER, REGION), Request("first", "drain", ("w1",)))
     assert cluster("cancel", "--check") == 0
     assert "would cancel drain of w1" in capsys.readouterr().out
@@ -302,7 +304,7 @@ def test_status_shows_a_nodes_disk_warning_for_two_hours(capsys: pytest.CaptureF
         (1000, 3, 3, "the last report is 17 min old: the swarm has no leader"),
     ],
 )
-def test_status_shows_the_age_of_a_report_and_treats_a_stale_one_as_unknown(
+def test_status_shows_the_leader_reports_age_and_treats_a_stale_report_as_unknown(
     seconds_ago: float | None, reachable: int, code: int, message: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     if seconds_ago is not None:

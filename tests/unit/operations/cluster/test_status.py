@@ -89,14 +89,16 @@ def run(capsys):
     return run
 
 
-def test_warnings_do_not_change_the_exit_code(cluster, voters, run):
+def test_warnings_do_not_change_the_exit_code_of_cluster_status(cluster, voters, run):
     cluster.report(voters, warnings=(ReportedWarning("service-below-count", "web", "web is down"),))
     found = run("status")
     assert found.code == 0 and CLAIM in found.text and "web is down" in found.text
 
 
 @pytest.mark.parametrize(("count", "state"), [(1, "stopped"), (1, "terminated"), (3, "terminated")])
-def test_status_shows_a_stopped_voter_first_and_omits_the_tolerance(cluster, voters, run, count, state):
+def test_status_shows_a_stopped_manager_first_and_omits_the_fault_tolerance(
+    cluster, voters, run, count, state
+):
     end = cluster.ec2.stop_instances if state == "stopped" else cluster.ec2.terminate_instances
     end(InstanceIds=[voter.instance for voter in voters[:count]])
     found = run("status")
@@ -106,7 +108,7 @@ def test_status_shows_a_stopped_voter_first_and_omits_the_tolerance(cluster, vot
     assert found.code == 1 and "survives" not in found.text
 
 
-def test_status_json_omits_the_tolerance_if_a_voter_is_stopped(cluster, voters, run):
+def test_status_json_omits_the_fault_tolerance_if_a_manager_is_stopped(cluster, voters, run):
     cluster.report(voters, writable=True)
     cluster.terminate(voters[0])
     found = run("status", "--json").json()
@@ -116,14 +118,14 @@ def test_status_json_omits_the_tolerance_if_a_voter_is_stopped(cluster, voters, 
     ]
 
 
-def test_a_report_that_already_shows_the_lost_voter_keeps_its_tolerance(cluster, voters, run):
+def test_status_shows_fault_tolerance_if_the_leader_already_knows_of_a_lost_manager(cluster, voters, run):
     cluster.terminate(voters[0])
     cluster.report([replace(voters[0], reachable=False), *voters[1:]])
     found = run("status", "--json")
     assert found.code == 1 and found.json()["tolerance"] and found.json()["stopped_managers"]
 
 
-def test_an_older_leaders_voters_are_found_by_slot(cluster, voters, run):
+def test_status_matches_managers_to_instances_by_slot_under_an_older_steward(cluster, voters, run):
     cluster.report([replace(voter, instance="") for voter in voters])
     assert run("status").code == 0
     cluster.terminate(voters[1])
@@ -131,7 +133,7 @@ def test_an_older_leaders_voters_are_found_by_slot(cluster, voters, run):
     assert found.code == 1 and "1 of 3 managers as not running: b1" in found.text
 
 
-def test_status_omits_the_tolerance_if_the_report_is_stale(cluster, voters, run):
+def test_status_omits_the_fault_tolerance_if_the_leaders_report_is_stale(cluster, voters, run):
     cluster.report(voters, age=500)
     found = run("status")
     assert found.code == 3 and "survives" not in found.text and "out of date" in found.text
@@ -153,14 +155,14 @@ def test_a_leader_terminated_during_a_roll_is_reported_as_stopped(cluster, voter
     assert found.code == 1 and "survives" not in found.text
 
 
-def test_a_voter_terminated_beside_its_only_peer_is_reported_as_stopped(cluster, voters, run):
+def test_status_reports_one_of_two_managers_as_stopped_if_it_is_terminated(cluster, voters, run):
     old = cluster.launch("a0")
     cluster.report([old, voters[0]])
     cluster.terminate(old)
     assert "EC2 shows 1 of 2" in run("status").text
 
 
-def test_a_voter_removed_between_the_two_reads_is_not_reported_as_stopped(cluster, voters, run, monkeypatch):
+def test_status_does_not_show_a_manager_removed_while_it_runs_as_stopped(cluster, voters, run, monkeypatch):
     old, describe = cluster.launch("a0"), stopped_voters.describe_instances
     cluster.report([old, voters[0]])
 
@@ -173,7 +175,9 @@ def test_a_voter_removed_between_the_two_reads_is_not_reported_as_stopped(cluste
     assert run("status").code == 0
 
 
-def test_a_zone_outage_hides_the_ec2_state_of_only_that_zones_voter(cluster, voters, run, monkeypatch):
+def test_in_a_zone_outage_status_lacks_the_ec2_state_of_only_that_zones_manager(
+    cluster, voters, run, monkeypatch
+):
     describe = stopped_voters.describe_instances
 
     def describe_outside_zone_c(ec2, ids):
@@ -223,7 +227,7 @@ def test_a_heartbeat_does_not_recreate_an_ended_roll(cluster, voters):
     assert not cluster.table.renew_roll(record) and cluster.table.roll() is None
 
 
-def test_only_one_command_takes_over_a_roll(cluster, voters):
+def test_only_one_of_several_commands_takes_over_an_abandoned_roll(cluster, voters):
     first = roll(100, 50)
     cluster.table.begin_roll(first)
     second = take_over(cluster.table, first)

@@ -12,7 +12,7 @@ from quorate.operations.cluster.playbook_task import run_task
 from quorate.resources import resource_path
 
 
-def test_run_task_takes_every_declared_option_with_the_declared_default():
+def test_the_ansible_task_function_and_its_declared_options_have_the_same_defaults():
     defaults = {name: option.get("default") for name, option in run_playbook.declared_options().items()}
     parameters = inspect.signature(run_task).parameters
     arguments = run_playbook.task_options(defaults)
@@ -35,7 +35,7 @@ def test_run_task_takes_every_declared_option_with_the_declared_default():
         ("upgrade --resume --delete-volumes", {"resume": True, "delete_all_volumes": True}),
     ],
 )
-def test_a_command_passes_its_arguments_to_the_task(command, expected, monkeypatch):
+def test_a_cluster_command_passes_its_arguments_to_its_ansible_task(command, expected, monkeypatch):
     calls = []
     monkeypatch.setattr(common, "target", lambda _: ("prod", None))
     monkeypatch.setattr(run_playbook, "run_playbook", lambda *call, **_: calls.append(call) or (None, None))

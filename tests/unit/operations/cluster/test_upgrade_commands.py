@@ -36,7 +36,7 @@ def report(snapshot):
     return read_report(compose(snapshot, Decision(), (), FragileServices()).to_json())
 
 
-def test_status_lists_each_nodes_versions(report):
+def test_status_lists_each_nodes_agent_and_engine_versions(report):
     state = ClusterState("q", 0, report, (), outdated_managers=("i-b1",), outdated_unknown="denied")
     rows = [line.split() for line in shown(state).splitlines() if line.startswith("i-")]
     assert rows[1:] == [
@@ -50,7 +50,7 @@ def test_status_lists_each_nodes_versions(report):
 @pytest.mark.parametrize(
     ("writable", "age", "code"), [(True, 70, 0), (None, 0, 0), (False, 0, 1), (True, 110, 3)]
 )
-def test_status_fails_for_a_frozen_swarm_or_a_stale_report(report, monkeypatch, writable, age, code):
+def test_status_fails_for_a_frozen_swarm_or_a_stale_leader_report(report, monkeypatch, writable, age, code):
     monkeypatch.setattr(status.common, "open_table", lambda _: None)
     monkeypatch.setattr(
         status, "_state", lambda _: ClusterState("q", age, replace(report, writable=writable), ())
@@ -67,7 +67,7 @@ def test_status_fails_for_a_frozen_swarm_or_a_stale_report(report, monkeypatch, 
         ("replace", "20.10.5", ""),
     ],
 )
-def test_a_roll_check_compares_engine_versions_and_changes_nothing(snapshot, kind, engine, code):
+def test_a_roll_dry_run_compares_engine_versions_and_changes_nothing(snapshot, kind, engine, code):
     requests = Requests(check=Request("c", kind, ("b1",), engine=engine))
     (action,) = decide(
         replace(snapshot, requests=requests, occupancy=Occupancy((), (), ())), Memory()
@@ -76,11 +76,11 @@ def test_a_roll_check_compares_engine_versions_and_changes_nothing(snapshot, kin
     assert (action.forecast.code, action.forecast.changes) == (code, ("i-b1",))
 
 
-def test_a_roll_that_an_older_leader_closed_is_not_a_success():
+def test_a_manager_roll_fails_if_an_older_steward_closes_it_without_running_it():
     assert explained(None, StewardAnswer("r", "done")).code == "old-leader"
 
 
 @pytest.mark.parametrize("argv", ["", "general --managers", "--managers --surge 2", "--managers --max 1"])
-def test_roll_takes_either_a_pool_or_the_managers(argv):
+def test_the_roll_command_takes_either_a_pool_or_the_managers_option(argv):
     with pytest.raises(UsageError, match="--managers"):
         roll.run(argv.split())

@@ -49,7 +49,7 @@ def check(new, *, running="", networks=(), new_nodes=0):
         (spec(mode={"ReplicatedJob": {"MaxConcurrent": 2, "TotalCompletions": 300}}), ([], 0)),
     ],
 )
-def test_a_default_network_holds_253_tasks_virtual_ips_and_nodes(new, expected):
+def test_a_default_overlay_network_has_253_addresses_for_tasks_virtual_ips_and_nodes(new, expected):
     assert check(new) == expected
 
 
@@ -57,7 +57,7 @@ def test_a_default_network_holds_253_tasks_virtual_ips_and_nodes(new, expected):
     ("new", "refused"),
     [(spec(2), []), (spec(3), ["back"]), (spec(2, order="start-first"), ["back"]), (spec(0), [])],
 )
-def test_a_full_network_allows_only_updates_that_need_no_further_address(new, refused):
+def test_a_full_overlay_network_allows_only_updates_that_need_no_further_address(new, refused):
     tasks = (("id", "a"), ("id", "b"))
     back = NetworkUse("n1", "back", "10.0.0.0/29", 5, tasks=tasks, virtual_ips=frozenset({"id"}))
     assert check(new, running="ab", networks=[back])[0] == refused
@@ -67,14 +67,16 @@ def test_a_full_network_allows_only_updates_that_need_no_further_address(new, re
     ("publish_mode", "new_nodes", "refused"),
     [("ingress", 0, []), ("ingress", 1, ["ingress"]), ("host", 1, [])],
 )
-def test_mesh_ports_share_the_ingress_network_with_all_nodes(publish_mode, new_nodes, refused):
+def test_services_with_mesh_ports_share_ingress_network_addresses_with_all_nodes(
+    publish_mode, new_nodes, refused
+):
     ingress = NetworkUse("n0", "ingress", "10.0.1.0/29", 5, ingress=True, all_nodes=("m", "a", "b"))
     new = spec(endpoint={"Ports": [{"PublishMode": publish_mode}]})
     assert check(new, networks=[ingress], new_nodes=new_nodes)[0] == refused
 
 
 @pytest.mark.parametrize(("subnet", "codes"), [("10.128.5.0/24", ["subnet-in-use"]), ("10.129.0.0/24", [])])
-def test_a_new_network_cannot_overlap_the_ingress_network(subnet, codes):
+def test_deploy_refuses_a_new_network_that_overlaps_the_ingress_network(subnet, codes):
     ingress = NetworkUse("n0", "ingress", "10.128.0.0/16", 65533, ingress=True)
     back = {"Name": "back", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": subnet}]}}
     now, specs = Occupancy(NODES, (), ()), StackSpecs({"app": spec()}, {"network": {"back": back}})
@@ -82,7 +84,7 @@ def test_a_new_network_cannot_overlap_the_ingress_network(subnet, codes):
     assert [problem.code for problem in result.problems] == codes
 
 
-def test_a_failed_count_only_skips_the_address_check():
+def test_deploy_skips_only_the_address_check_if_it_cannot_count_overlay_addresses():
     def count():
         raise Unknown("network list: the engine did not respond")
 
@@ -105,7 +107,7 @@ def test_a_failed_count_only_skips_the_address_check():
         ("kernel.hostname", "back", "`hostname`"),
     ],
 )
-def test_a_container_can_set_only_namespaced_sysctls(key, network, remedy):
+def test_deploy_allows_a_container_to_set_only_namespaced_sysctls(key, network, remedy):
     template = {"ContainerSpec": {"Sysctls": {key: "1"}}, "Networks": [{"Target": network}]}
     messages = [problem.message for problem in sysctl_problems({"app": spec(**template)})]
     assert [key in message and remedy in message for message in messages] == [True] * bool(remedy)
@@ -121,7 +123,7 @@ def test_a_container_can_set_only_namespaced_sysctls(key, network, remedy):
         ([{"NamedResourceSpec": {"Kind": "gpu", "Value": name}} for name in "xy"], False),
     ],
 )
-def test_a_generic_resource_is_refused_unless_a_node_offers_enough(offered, refused):
+def test_deploy_refuses_a_generic_resource_such_as_a_gpu_unless_a_node_has_enough(offered, refused):
     node = read_node({"ID": "a", "Description": {"Resources": {"GenericResources": offered}}})
     reserved = {"Reservations": {"GenericResources": [{"DiscreteResourceSpec": {"Kind": "gpu", "Value": 2}}]}}
     assert bool(list(resource_problems({"app": spec(Resources=reserved)}, [node]))) == refused
@@ -132,7 +134,7 @@ def test_a_generic_resource_is_refused_unless_a_node_offers_enough(offered, refu
     ("other", "advice"),
     [("node.role == manager", "managersSchedulable"), ("node.hostname == typo", "Change the constraints")],
 )
-def test_two_failing_constraints_are_both_named_and_both_get_advice(other, advice):
+def test_deploy_names_and_advises_on_both_of_two_unsatisfiable_constraints(other, advice):
     new = spec(Placement={"Constraints": [other, "node.labels.disk == ssd"]})
     capacity = check_capacity(Occupancy(NODES, (), ()), {"app": new}, set(), set(), lambda _: ())
     cause, _, fixes = capacity.problems[0].message.partition("). ")

@@ -48,30 +48,30 @@ def check(new, old=None, room=None):
         ({"memory": 5}, ["node-size"]),
     ],
 )
-def test_the_cause_of_an_unschedulable_service_is_named_in_every_mode(mode, settings, codes):
+def test_deploy_names_why_a_service_is_unschedulable_in_every_service_mode(mode, settings, codes):
     assert check(spec(mode, **settings), room=3) == (codes, 0)
 
 
 @pytest.mark.parametrize(
     ("room", "expected"), [(None, (["capacity"], 0)), (1, (["pool-limit"], 1)), (5, ([], 2))]
 )
-def test_growth_is_counted_up_to_the_pools_limit(room, expected):
+def test_the_deploy_capacity_check_counts_nodes_that_a_pool_can_add_up_to_its_max(room, expected):
     assert check(spec(replicas=3, memory=3), room=room) == expected
 
 
 @pytest.mark.parametrize("mode", ["Replicated", "Global", "ReplicatedJob"])
-def test_an_empty_pool_grows_only_for_a_replicated_service(mode):
+def test_deploy_expects_an_empty_pool_to_grow_only_for_a_replicated_service(mode):
     expected = ([], 1) if mode == "Replicated" else (["pool-limit"], 0)
     assert check(spec(mode, constraint="node.labels.disk==ssd"), room=1) == expected
 
 
 @pytest.mark.parametrize("mode", ["Replicated", "Global"])
 @pytest.mark.parametrize(("old", "new", "codes"), [(1, 3, []), (3, 2, ["start-first"])])
-def test_start_first_needs_capacity_for_the_old_and_the_new_task(mode, old, new, codes):
+def test_a_start_first_update_needs_capacity_for_the_old_and_the_new_task(mode, old, new, codes):
     before = spec(mode, memory=old)
     assert check(spec(mode, memory=new, order="start-first"), before) == (codes, 0)
     assert check(spec(mode, memory=new), before) == ([], 0)
 
 
-def test_a_pool_grows_for_a_start_first_update():
+def test_deploy_expects_a_pool_to_grow_for_a_start_first_update():
     assert check(spec(memory=3, order="start-first"), spec(memory=3), room=1) == ([], 1)

@@ -63,7 +63,7 @@ def test_a_service_converges_after_the_same_tasks_run_for_five_seconds() -> None
     ]
 
 
-def test_convergence_waits_for_a_longer_update_monitor_period() -> None:
+def test_deploy_waits_for_the_update_monitor_period_if_it_is_longer_than_usual() -> None:
     web = service()
     web["Spec"]["UpdateConfig"] = {"Monitor": 60 * 10**9}
     scenario = Scenario(web)
@@ -90,7 +90,7 @@ def test_a_task_that_keeps_running_after_a_constraint_change_counts_as_ready() -
     assert [scenario.at(at, task("a", service())).state for at in (0, 5)][-1] == "converged"
 
 
-def test_three_crashes_in_a_slot_fail_the_service_even_if_swarm_prunes_them() -> None:
+def test_three_crashes_of_one_replica_fail_a_deploy_even_if_swarm_prunes_the_tasks() -> None:
     scenario = Scenario(web := service())
     progress = [scenario.at(at, crash) for at, crash in enumerate(crashes(web, 3))]
     assert [poll.state for poll in progress] == ["converging", "converging", "failed"]
@@ -102,20 +102,20 @@ def test_three_crashes_in_a_slot_fail_the_service_even_if_swarm_prunes_them() ->
     }
 
 
-def test_one_crash_in_each_slot_does_not_fail_the_service() -> None:
+def test_one_crash_of_each_replica_does_not_fail_a_deploy() -> None:
     scenario = Scenario(web := service(replicas=3))
     assert (
         scenario.at(0, *(task(f"t{slot}", web, "failed", slot) for slot in (1, 2, 3))).state == "converging"
     )
 
 
-def test_crashes_from_before_the_deploy_are_ignored() -> None:
+def test_deploy_ignores_task_crashes_from_before_it_started() -> None:
     web = service()
     scenario = Scenario(web, before=read_stack([web], crashes(web, 3), NODES))
     assert scenario.at(0, *crashes(web, 4)).state == "converging"
 
 
-def test_a_failed_service_gets_another_attempt_when_another_one_converges() -> None:
+def test_deploy_gives_a_failed_service_another_attempt_when_another_one_converges() -> None:
     scenario = Scenario(db := service("db"), web := service())
     assert scenario.at(0, task("d", db), *crashes(web, 3)).state == "failed"
     assert scenario.at(5, task("d", db), *crashes(web, 3)).state == "converging"
@@ -129,7 +129,7 @@ def test_a_failed_service_gets_another_attempt_when_another_one_converges() -> N
         ({"MaxAttempts": 1}, "failed", 2),
     ],
 )
-def test_a_service_fails_at_once_if_swarm_will_not_restart_its_task(
+def test_a_deploy_fails_at_once_if_swarm_will_not_restart_a_failed_task(
     policy: dict, state: str, count: int
 ) -> None:
     scenario = Scenario(web := service(RestartPolicy=policy))
@@ -137,7 +137,7 @@ def test_a_service_fails_at_once_if_swarm_will_not_restart_its_task(
     assert [scenario.at(0, *ended[:-1]).state, scenario.at(1, *ended).state] == ["converging", "failed"]
 
 
-def test_a_task_may_stay_unschedulable_for_thirty_seconds() -> None:
+def test_deploy_lets_a_task_stay_unschedulable_for_thirty_seconds() -> None:
     scenario = Scenario(web := service())
     waiting = task("a", web, "pending", error="no suitable node")
     assert [scenario.at(at, waiting).state for at in (10, 39, 40)] == ["converging", "converging", "failed"]
@@ -151,7 +151,9 @@ def test_a_task_may_stay_unschedulable_for_thirty_seconds() -> None:
         ([service(update="rollback_completed", image="old")], "rolling back the update"),
     ],
 )
-def test_a_paused_or_rolled_back_update_fails_and_names_the_task(now: list[dict], reason: str) -> None:
+def test_a_paused_or_rolled_back_update_fails_the_deploy_and_names_the_task(
+    now: list[dict], reason: str
+) -> None:
     scenario = Scenario(web := service())
     found = scenario.at(0, task("old", service(image="old")), *crashes(web, 1), services=now)
     assert (found.state, found.task.id) == ("failed", "t0")
@@ -174,7 +176,7 @@ def test_a_job_converges_when_the_tasks_of_its_current_run_complete() -> None:
     assert [scenario.at(at, previous, current).state for at in (20, 30)][-1] == "converged"
 
 
-def test_a_global_service_needs_a_running_task_on_each_assigned_node() -> None:
+def test_a_global_service_converges_once_it_has_a_running_task_on_each_assigned_node() -> None:
     logs = service()
     logs["Spec"]["Mode"] = {"Global": {}}
     scenario = Scenario(logs)
@@ -182,14 +184,14 @@ def test_a_global_service_needs_a_running_task_on_each_assigned_node() -> None:
     assert (found.ready, found.wanted) == (1, 2)
 
 
-def test_a_stack_observed_between_two_crashes_is_not_healthy() -> None:
+def test_deploy_does_not_report_a_crash_looping_stack_as_healthy_between_crashes() -> None:
     web, previous = service(), service(image="old")
     histories = [crashes(previous, 1), crashes(web, 1)]
     found = [has_converged(read_stack([web], [*history, task("a", web)], NODES)) for history in histories]
     assert found == [True, False]
 
 
-def test_rejected_tasks_fail_a_service_only_after_the_registry_login_grace() -> None:
+def test_rejected_tasks_fail_a_deploy_only_after_the_wait_for_a_registry_login() -> None:
     scenario = Scenario(web := service())
     rejected = [task(f"t{number}", web, "rejected") for number in range(4)]
     paused = [service(update="paused")]
@@ -204,7 +206,7 @@ def test_rejected_tasks_fail_a_service_only_after_the_registry_login_grace() -> 
 
 @pytest.mark.parametrize("condition", ["none", "on-failure", "any"])
 @pytest.mark.parametrize("redeploy", [False, True])
-def test_exit_code_0_is_complete_unless_the_task_restarts(condition, redeploy):
+def test_deploy_treats_exit_code_0_as_completion_unless_the_task_restarts(condition, redeploy):
     once = service(RestartPolicy={"Condition": condition})
     done = task("done", once, "complete")
     scenario = Scenario(once, before=read_stack([once], [done] * redeploy, NODES))
@@ -226,20 +228,20 @@ def test_an_update_paused_by_a_clean_exit_fails_only_if_it_skipped_a_replica(ima
     assert [scenario.at(at, *tasks).state for at in (0, 5)][-1] == state
 
 
-def test_redeploying_a_failed_one_shot_does_not_wait_for_the_timeout():
+def test_redeploying_a_failed_run_once_service_does_not_wait_for_the_timeout():
     once = service(RestartPolicy={"Condition": "none"})
     scenario = Scenario(once, before=read_stack([once], crashes(once, 1), NODES))
     assert [scenario.at(at, *crashes(once, 1)).state for at in (0, 5)] == ["converging", "failed"]
 
 
-def test_a_task_may_stay_pending_while_a_pool_grows():
+def test_deploy_lets_a_task_stay_pending_while_a_pool_grows():
     stack = read_stack([web := service()], [task("a", web, "pending", error="no suitable node")], NODES)
     convergence = Convergence(["web"], StackState(), stack, ["web"])
     assert [convergence.look(stack, at)[0].state for at in (0, 600)] == ["converging"] * 2
 
 
 @pytest.mark.parametrize(("delay", "state"), [(59, "converging"), (60, "converged")])
-def test_a_service_that_awaits_its_next_run_has_converged(delay, state):
+def test_a_periodic_service_that_awaits_its_next_run_has_converged(delay, state):
     report = service(RestartPolicy={"Delay": delay * 10**9})
     tasks = task("done", report, "complete"), task("next", report, "ready", DesiredState="ready")
     scenario = Scenario(report)
@@ -248,7 +250,7 @@ def test_a_service_that_awaits_its_next_run_has_converged(delay, state):
 
 
 @pytest.mark.parametrize("state", ["complete", "failed"])
-def test_an_earlier_run_of_a_global_service_on_a_drained_node_is_not_awaited(state):
+def test_deploy_does_not_wait_for_an_old_run_of_a_global_service_on_a_drained_node(state):
     old, new = (service(image=image, RestartPolicy={"Condition": "none"}) for image in ("old", "new"))
     new["Spec"]["Mode"] = {"Global": {}}
     tasks = task("earlier", old, state, slot=0, NodeID="drained"), task("done", new, "complete", slot=0)

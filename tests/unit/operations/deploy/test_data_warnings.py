@@ -31,7 +31,7 @@ ALL = "(volume shop_rows, anonymous volume shop_db:/scratch, bind mount /srv/log
         (3, "quorate.volumes.replicted: rows, quorate.volumes.disposable: true", ["invalid label", ALL]),
     ],
 )
-def test_only_unmarked_local_mounts_are_named(replicas, labels, expected):
+def test_deploy_warns_only_of_local_mounts_not_labelled_disposable_or_replicated(replicas, labels, expected):
     marks = {key: str(value) for key, value in yaml.safe_load(f"{{{labels}}}").items()}
     spec = {
         "Name": "shop_db",

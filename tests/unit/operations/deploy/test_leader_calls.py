@@ -43,29 +43,31 @@ def call_leader(leaders: list, responses: list, events: list[str]) -> object:
 @pytest.mark.parametrize(
     "loss", [NO_RESPONSE, EngineRefused("list", 503, "This node is not a swarm manager")]
 )
-def test_a_call_is_retried_on_the_new_leader_after_an_election(loss: Exception) -> None:
+def test_a_deploy_engine_call_is_retried_on_the_new_leader_after_an_election(loss: Exception) -> None:
     events: list[str] = []
     assert call_leader(["a", Unknown("nobody leads"), "b"], [loss, "answer"], events) == "answer"
     assert events == ["open a", "close a", "open b"]
 
 
-def test_an_out_of_sequence_write_is_retried_on_the_same_connection() -> None:
+def test_deploy_retries_an_update_out_of_sequence_error_on_the_same_connection() -> None:
     overtaken = EngineRefused("update", 500, "rpc error: code = Unknown desc = update out of sequence")
     assert call_leader(["a"], [overtaken, "answer"], []) == "answer"
 
 
 @pytest.mark.parametrize("status", [400, 404, 409, 501])
-def test_a_permanent_engine_error_is_raised_without_a_retry(status: int) -> None:
+def test_deploy_raises_a_permanent_engine_error_without_a_retry(status: int) -> None:
     with pytest.raises(EngineRefused):
         call_leader(["a", "b"], [EngineRefused("update", status, "no"), "answer"], [])
 
 
-def test_a_failure_of_the_first_connection_is_not_retried() -> None:
+def test_deploy_does_not_retry_if_its_first_connection_to_the_leader_fails() -> None:
     with pytest.raises(Unknown, match="no such table"):
         call_leader([Unknown("no such table"), "a"], ["answer"], [])
 
 
-def test_a_call_fails_as_unknown_if_no_leader_is_elected_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_deploy_fails_with_an_unknown_outcome_if_no_leader_is_elected_in_time(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.0)
     with pytest.raises(Unknown, match="no leader has responded"):
         call_leader(["a", "b"], [NO_RESPONSE, "answer"], [])

@@ -73,7 +73,7 @@ def test_the_deploy_lock_blocks_only_its_own_stack_while_it_is_renewed(swarm: Co
     assert second.take(swarm) is None
 
 
-def test_an_unrenewed_lock_is_taken_over_and_its_holder_stops(swarm: Configs) -> None:
+def test_a_deploy_lock_that_is_not_renewed_is_taken_over_and_its_holder_stops(swarm: Configs) -> None:
     first, second = swarm.lock(), swarm.lock()
     first.take(swarm)
     swarm.now += 1000  # The second has not seen this time pass.
@@ -122,7 +122,7 @@ def test_the_last_good_revision_outlives_any_number_of_failed_deploys(swarm: Con
     assert former_revision(revisions, specs("bad 29")).specs == specs("good")
 
 
-def test_file_fingerprints_are_kept_only_while_the_spec_is_unchanged(swarm: Configs) -> None:
+def test_a_revision_keeps_its_file_hashes_only_while_the_service_spec_is_unchanged(swarm: Configs) -> None:
     swarm.record("1", fingerprints={"shop_web": {"image": "aa"}})
     swarm.record("1")
     swarm.record("by hand")
@@ -132,7 +132,7 @@ def test_file_fingerprints_are_kept_only_while_the_spec_is_unchanged(swarm: Conf
 @pytest.mark.parametrize(
     ("update", "message"), [("updating", "moving tasks of shop_web"), ("paused", "no revision 7")]
 )
-def test_a_deploy_waits_for_an_active_task_move_and_releases_its_lock(
+def test_a_deploy_waits_for_a_drain_that_is_moving_tasks_and_releases_its_lock(
     swarm: Configs, update: str, message: str
 ) -> None:
     moving = SwarmService("1", 1, {"Name": "shop_web", "Labels": {"quorate.moving": "{}"}}, update)

@@ -27,12 +27,12 @@ def prepared(swarm, spec):
     )
 
 
-def test_the_pin_is_written_with_the_spec():
+def test_deploy_writes_a_services_pin_in_the_same_update_as_its_spec():
     found = prepared(pinned_swarm(), spec_of(version="2"))
     assert (pin_of(found.specs.services["db"]), found.preview.pins) == (PIN, {"db": "i-w1"})
 
 
-def test_a_terminated_pin_instance_is_the_only_placement_problem_reported():
+def test_deploy_reports_a_terminated_home_as_a_pinned_services_only_problem():
     swarm = pinned_swarm()
     swarm.terminate("w1")
     swarm.start("")
@@ -41,7 +41,7 @@ def test_a_terminated_pin_instance_is_the_only_placement_problem_reported():
     ]
 
 
-def test_an_unchanged_pin_keeps_the_stewards_constraint_spelling():
+def test_deploy_keeps_the_stewards_spelling_of_an_unchanged_pin_constraint():
     """With renewed registry credentials, any difference in the placement restarts the task."""
     swarm = pinned_swarm()
     swarm.deploy(with_respelled_pin(swarm.listed["db"].spec, PIN), on="w1")

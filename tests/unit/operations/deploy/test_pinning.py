@@ -33,14 +33,14 @@ def volume(name):
     return {"Type": "volume", "Source": name, "Target": f"/{name}"}
 
 
-def test_new_services_are_spread_unless_they_share_a_volume():
+def test_deploy_pins_new_services_to_different_nodes_unless_they_share_a_volume():
     specs = spec_of("a"), spec_of("b", mounts=[volume("other")]), spec_of("c")
     pins = plan(PinnedSwarm(), *specs).pins
     assert pins["a"] == pins["c"] != pins["b"]
     assert all(pin.value.startswith("i-w") for pin in pins.values())
 
 
-def test_a_new_service_is_pinned_to_the_only_volume_copy_and_two_are_ambiguous():
+def test_deploy_pins_a_new_service_to_its_volumes_only_copy_and_refuses_if_two_exist():
     swarm = PinnedSwarm()
     swarm.store_copy("w3")
     assert plan(swarm, spec_of()).pins["db"].value == "i-w3"
@@ -60,7 +60,7 @@ def test_a_deploy_without_table_access_still_writes_the_stored_pin():
     assert found.pins == {"db": PIN}
 
 
-def test_a_running_service_is_pinned_where_it_runs():
+def test_deploy_pins_a_running_service_to_its_current_node():
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(), on="w3")
     assert plan(swarm, spec_of(version="2")).pins["db"].value == "i-w3"
@@ -76,19 +76,19 @@ def test_a_running_service_is_pinned_where_it_runs():
         ({"mounts": [{"Type": "volume", "Target": "/data"}]}, "anonymous"),
     ],
 )
-def test_a_service_that_cannot_be_pinned_is_named_with_the_reason(settings, reason):
+def test_deploy_names_a_service_that_cannot_be_pinned_and_the_reason(settings, reason):
     found = plan(PinnedSwarm(), spec_of(**settings))
     (warning,) = found.warnings
     assert warning.startswith("db cannot be pinned") and reason in warning and not found.pins
 
 
-def test_services_that_need_no_pin_are_not_named():
+def test_deploy_does_not_warn_about_services_that_need_no_pin():
     replicated = spec_of("c", replicas=3, labels={"quorate.volumes.replicated": "true"})
     found = plan(PinnedSwarm(), spec_of("a", mounts=[]), spec_of("b", mode={"Global": {}}), replicated)
     assert (found.pins, found.warnings) == ({}, [])
 
 
-def test_nothing_is_pinned_under_a_leader_that_could_not_release_it():
+def test_deploy_pins_nothing_if_the_steward_is_too_old_to_release_pins():
     found = plan(PinnedSwarm(), spec_of(), supported=False)
     assert not found.pins and "upgrade" in found.warnings[0]
 
@@ -109,14 +109,14 @@ def test_a_completed_service_is_pinned_only_by_an_update_that_reruns_it():
         ({}, ["node.hostname==w2"], "pin-conflict"),
     ],
 )
-def test_a_pinned_node_that_cannot_run_the_task_is_reported_and_stays_pinned(change, constraints, code):
+def test_a_service_stays_pinned_to_a_node_that_cannot_run_it_and_deploy_reports_it(change, constraints, code):
     swarm = pinned_swarm()
     swarm.change("w1", **change)
     found = plan(swarm, spec_of(Placement={"Constraints": constraints}))
     assert (found.pins, [problem.code for problem in found.problems]) == ({"db": PIN}, [code])
 
 
-def test_a_pin_limits_a_node_to_one_task_except_with_start_first():
+def test_a_pinned_service_gets_max_one_replica_per_node_unless_it_uses_start_first():
     overlapping = {**spec_of(), "UpdateConfig": {"Order": "start-first"}}
     assert with_pin(spec_of(), PIN)["TaskTemplate"]["Placement"]["MaxReplicas"] == 1
     assert "MaxReplicas" not in with_pin(overlapping, PIN)["TaskTemplate"]["Placement"]
@@ -132,7 +132,7 @@ def test_revisions_store_the_users_placement_without_the_pin(pin, placement):
     assert StackState((swarm.listed["db"],)).specs == {"db": spec_of(Placement=placement)}
 
 
-def test_the_data_warning_recommends_pin_volumes_only_where_it_helps():
+def test_the_local_data_warning_recommends_volume_pinning_only_where_it_helps():
     single, pair = data_warnings([spec_of(), spec_of(replicas=2)], recommend_pins=True)
     assert "pinVolumes" in single and "pinVolumes" not in pair
 
@@ -142,7 +142,7 @@ def test_revisions_store_the_replica_count_from_before_an_interrupted_deploy():
     assert StackState((reduced,)).specs == {"db": spec_of(replicas=3)}
 
 
-def test_scaling_in_to_one_replica_lets_swarm_choose_the_task():
+def test_when_a_deploy_scales_a_service_to_one_replica_swarm_chooses_which_remains():
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(replicas=2), on="w1")
     swarm.all_tasks.append(replace(swarm.all_tasks[0], id="second", slot=2, node="n-w2"))

@@ -17,14 +17,14 @@ def codes(port, mode="ingress", **live):
 
 
 @pytest.mark.parametrize("mode", ["ingress", "host"])
-def test_only_the_nodes_own_ports_are_reserved(mode):
+def test_deploy_refuses_to_publish_only_the_ports_that_the_node_itself_uses(mode):
     for port in ("22/tcp", "22/", "22/TCP", "2377/tcp", "7946/tcp", "7946/udp", "4789/udp", "9377/tcp"):
         assert codes(port, mode) == ["reserved-port"]
     for port in ("22/udp", "2222/tcp", "8404/tcp"):
         assert codes(port, mode) == []
 
 
-def test_a_port_that_swarm_assigned_is_taken():
+def test_deploy_refuses_a_port_that_swarm_assigned_to_another_service():
     assert codes("30000/tcp", other={"Spec": {}, "Endpoint": endpoint("30000/tcp")}) == ["port-in-use"]
 
 
@@ -38,13 +38,13 @@ def test_a_port_that_swarm_assigned_is_taken():
         ({}, {"Mounts": [{"VolumeOptions": {"Labels": {"quorate.volumes.disposable": "true"}}}]}, 1),
     ],
 )
-def test_misspelled_and_misplaced_labels_are_reported(labels, container, count):
+def test_deploy_reports_misspelled_and_misplaced_quorate_labels(labels, container, count):
     specs = StackSpecs({"app": {"Labels": labels, "TaskTemplate": {"ContainerSpec": container}}})
     assert len(list(label_warnings(specs))) == count
 
 
 @pytest.mark.parametrize("change", [{}, {"Attachable": True}, {"Options": {"encrypted": ""}}])
-def test_a_change_to_an_existing_network_is_reported(change):
+def test_deploy_reports_a_change_to_an_existing_network(change):
     live = {"Driver": "overlay", "Attachable": False, "Options": {"vxlanid_list": "4097"}}
     specs = StackSpecs({}, {"network": {"back": {"Driver": "overlay", **change}}})
     assert len(list(network_warnings(specs, {"network": {"back": live}}))) == len(change)

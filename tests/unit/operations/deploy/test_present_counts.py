@@ -24,21 +24,21 @@ def scale(**labels: str) -> dict[str, dict[str, str]]:
         (scale(cpu="70", max="5"), 7),
     ],
 )
-def test_the_current_count_is_clamped_to_the_new_limits_if_the_labels_are_valid(
+def test_deploy_clamps_an_autoscaled_services_replica_count_to_its_new_valid_limits(
     labels: dict[str, dict[str, str]], count: int
 ) -> None:
     assert present_counts(labels, SEVEN, NOON) == {"web": count}
 
 
 @pytest.mark.parametrize("labels", [{"web": {}}, {"web": {"team": "shop"}}, scale(min="2", max="20")])
-def test_without_a_signal_or_schedule_the_stack_file_sets_the_count(
+def test_without_a_scaling_metric_or_schedule_the_stack_file_sets_the_replica_count(
     labels: dict[str, dict[str, str]],
 ) -> None:
     assert present_counts(labels, SEVEN, NOON) == {}
 
 
 @pytest.mark.parametrize("deployed", [{}, {"web": {"Mode": {"Global": {}}}}])
-def test_new_and_global_services_have_no_replica_count_to_keep(
+def test_deploy_has_no_replica_count_to_preserve_for_new_or_global_services(
     deployed: dict[str, dict[str, object]],
 ) -> None:
     assert present_counts(scale(cpu="70%", max="20"), deployed, NOON) == {}

@@ -93,12 +93,14 @@ def test_resource_and_placement_requirements_are_read_from_the_stack_file() -> N
         ("key-1", "key-2", ("secrets",)),
     ],
 )
-def test_a_stack_file_change_is_listed_without_its_secret_values(old: str, new: str, details: tuple) -> None:
+def test_a_deploy_preview_lists_a_stack_file_change_without_its_secret_values(
+    old: str, new: str, details: tuple
+) -> None:
     change = change_by_file(web(old, new), spec(), LAST, "sha256:aa")
     assert (change.action, change.details) == ("update" if details else "unchanged", details)
 
 
-def test_an_unchanged_file_still_updates_manual_edits_and_a_moved_image_tag() -> None:
+def test_deploying_an_unchanged_file_reverts_manual_edits_and_follows_a_moved_tag() -> None:
     assert change_by_file(web(), spec(replicas=5, user="root"), LAST, "sha256:bb").details == (
         "image web:1 is now sha256:bb",
         "replicas 5 -> 2",
@@ -111,7 +113,7 @@ def test_a_service_deployed_by_other_tools_is_never_reported_as_unchanged(last: 
     assert change_by_file(web(), spec(), last, None).action == "update"
 
 
-def test_a_revision_is_compared_with_the_running_spec() -> None:
+def test_a_rollback_preview_compares_the_revision_with_the_running_spec() -> None:
     assert [change_by_spec(spec(), running).action for running in (None, spec())] == ["create", "unchanged"]
     assert change_by_spec(spec(), spec(replicas=3, user="root")).details == (
         "replicas 3 -> 2",
@@ -119,7 +121,7 @@ def test_a_revision_is_compared_with_the_running_spec() -> None:
     )
 
 
-def test_zone_loss_lists_this_stacks_services_and_those_that_it_displaces() -> None:
+def test_a_deploy_preview_lists_the_services_that_each_zone_outage_would_leave_short() -> None:
     nodes = tuple(NodeInfo(name, zone=name, memory=100) for name in "ab")
     pinned = Service("pinned", "pinned", 1, constraints=("node.id==a",))
     now = Occupancy(
@@ -136,7 +138,7 @@ def test_zone_loss_lists_this_stacks_services_and_those_that_it_displaces() -> N
 
 
 @pytest.mark.parametrize(("prune", "action", "unplaced"), [(False, "leave", 1), (True, "remove", 0)])
-def test_a_service_removed_from_the_file_keeps_its_capacity_unless_pruned(
+def test_a_service_removed_from_the_stack_file_still_uses_capacity_unless_pruned(
     prune: bool, action: str, unplaced: int
 ) -> None:
     now = Occupancy((NodeInfo("a", memory=100),), (Service("1", "old", 1, memory=60),), (Task("1", "a"),))

@@ -50,13 +50,15 @@ class FakeEngine:
         pytest.param([*map(running, (1, 2, 3)), pending(4)], "", True, [3], id="scaling-in"),
     ],
 )
-def test_pending_tasks_are_recreated_only_if_no_running_task_is_at_risk(tasks, update, keeps_tasks, counts):
+def test_deploy_recreates_pending_tasks_only_if_no_running_task_is_at_risk(
+    tasks, update, keeps_tasks, counts
+):
     engine = FakeEngine(tasks, update)
     write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=keeps_tasks)
     assert engine.counts == counts
 
 
-def test_a_concurrent_update_is_not_overwritten():
+def test_deploy_does_not_overwrite_a_concurrent_service_update():
     engine = FakeEngine([pending(1)])
 
     def updated_by_another_client():
@@ -70,7 +72,7 @@ def test_a_concurrent_update_is_not_overwritten():
 
 
 @pytest.mark.parametrize("error", [EngineRefused("service update", 400, "invalid spec"), KeyboardInterrupt()])
-def test_a_rejected_or_interrupted_update_leaves_the_service_unchanged(error):
+def test_a_rejected_or_interrupted_service_update_leaves_the_service_unchanged(error):
     engine = FakeEngine([running(1), pending(2), pending(3)])
     engine.write_service = Mock(side_effect=error)
     with pytest.raises(type(error)):
@@ -78,7 +80,7 @@ def test_a_rejected_or_interrupted_update_leaves_the_service_unchanged(error):
     assert (engine.counts, engine.current.labels) == ([1, 3], {})
 
 
-def test_a_lost_connection_leaves_the_count_in_a_label_until_the_next_deploy():
+def test_a_deploy_that_loses_its_connection_saves_the_replica_count_for_the_next_one():
     engine = FakeEngine([running(1), pending(2), pending(3)])
     with patch.object(engine, "write_service", side_effect=Unknown("no response")), pytest.raises(Unknown):
         write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=True)

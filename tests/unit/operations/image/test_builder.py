@@ -33,16 +33,16 @@ def site(tmp_path: Path) -> Iterator[str]:
     server.server_close()
 
 
-def test_the_caller_cidr_defaults_to_the_public_address_that_aws_sees(site: str) -> None:
+def test_an_image_build_allows_ssh_from_the_public_address_that_aws_sees_by_default(site: str) -> None:
     assert str(caller_network("", "public_ip", f"{site}/address")) == "203.0.113.7/32"
 
 
-def test_an_explicit_caller_cidr_is_used_without_a_lookup() -> None:
+def test_an_image_build_uses_an_explicit_ssh_source_cidr_without_an_address_lookup() -> None:
     assert str(caller_network("10.1.0.0/16", "private_ip", UNREACHABLE)) == "10.1.0.0/16"
 
 
 @pytest.mark.parametrize("page", ["portal", "missing"])
-def test_a_failed_address_lookup_stops_the_build_and_names_the_setting(site: str, page: str) -> None:
+def test_a_failed_public_ip_lookup_stops_an_image_build_and_names_the_setting(site: str, page: str) -> None:
     with pytest.raises(Failed, match=rf"^{site}/{page}[^\n]*Set caller_cidr[^\n]*$"):
         caller_network("", "", f"{site}/{page}")
 
@@ -50,7 +50,9 @@ def test_a_failed_address_lookup_stops_the_build_and_names_the_setting(site: str
 @pytest.mark.parametrize(
     ("given", "interface"), [("0.0.0.0/0", ""), ("10.0.0.1/24", ""), ("me", ""), ("", "private_ip")]
 )
-def test_an_open_invalid_or_undeterminable_caller_cidr_is_refused(given: str, interface: str) -> None:
+def test_an_image_build_refuses_an_open_invalid_or_unknown_ssh_source_cidr(
+    given: str, interface: str
+) -> None:
     with pytest.raises(Refused, match="caller_cidr"):
         caller_network(given, interface, UNREACHABLE)
 
@@ -79,14 +81,14 @@ def tokens(ec2: Any) -> dict[str, str]:
     return {instance["InstanceId"]: instance["MetadataOptions"]["HttpTokens"] for instance in instances}
 
 
-def test_imdsv2_is_required_only_on_the_instance_of_this_build(ec2: Any) -> None:
+def test_an_image_build_enforces_imdsv2_only_on_its_own_build_instance(ec2: Any) -> None:
     ours, other = launch(ec2, "5ce1"), launch(ec2, "0a7b")
     assert builder.main(["us-east-1", "5ce1"]) == 0
     assert tokens(ec2) == {ours: "required", other: "optional"}
 
 
 @pytest.mark.parametrize("build", ["5ce1", "unlisted"])
-def test_the_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
+def test_an_image_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
     ec2: Any, build: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     instance = ec2_backends["123456789012"]["us-east-1"].get_instance(launch(ec2, "5ce1"))
@@ -97,7 +99,7 @@ def test_the_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
     assert "requires IMDSv2" in capsys.readouterr().err
 
 
-def test_the_imdsv2_command_runs_in_any_folder_and_reports_errors_in_one_line(tmp_path: Path) -> None:
+def test_the_script_that_enforces_imdsv2_runs_in_any_folder_and_fails_in_one_line(tmp_path: Path) -> None:
     environment = {"PATH": "/usr/bin:/bin", "AWS_ENDPOINT_URL": UNREACHABLE, "AWS_MAX_ATTEMPTS": "1"}
     environment |= {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"}
     command = ["sh", "-c", imds_v2_command("us-east-1", "5ce1")]

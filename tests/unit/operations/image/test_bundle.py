@@ -38,7 +38,7 @@ def run_on(node, *argv):
 
 
 @pytest.mark.parametrize("role", ["manager", "worker"])
-def test_every_systemd_entry_point_imports_from_the_bundle_alone(node, role, tmp_path):
+def test_every_systemd_entry_point_imports_using_only_the_code_bundled_in_the_image(node, role, tmp_path):
     units = "".join(path.read_text() for path in ROOTFS.rglob("*.service"))
     modules = set(re.findall(r"python -m (quorate\.\S+)", units))
     assert len(modules) >= 4
@@ -57,7 +57,7 @@ def test_every_systemd_entry_point_imports_from_the_bundle_alone(node, role, tmp
     assert result.stdout.strip() == str(node / "quorate"), result.stderr
 
 
-def test_imports_inside_the_agents_functions_are_bundled_too(node):
+def test_modules_imported_inside_agent_functions_are_bundled_in_the_image_too(node):
     imported = {
         statement.module
         for path in (node / "quorate/agent").rglob("*.py")
@@ -69,7 +69,7 @@ def test_imports_inside_the_agents_functions_are_bundled_too(node):
     assert [path for path in paths if not path.is_dir() and not path.with_suffix(".py").exists()] == []
 
 
-def test_the_pulumi_program_is_not_bundled(node):
+def test_the_pulumi_program_is_not_bundled_in_the_node_image(node):
     assert not (node / "quorate/components").exists()
 
 
@@ -84,7 +84,7 @@ def test_quorum_layout_on_a_node_queries_the_local_engine(node):
     assert plan.returncode == 2 and "only the live command" in plan.stderr
 
 
-def test_wheels_are_selected_for_the_node_whatever_the_host(node):
+def test_python_wheels_are_selected_for_the_nodes_platform_and_not_the_build_machine(node):
     arguments = (node.parent / "pip.arguments").read_text()
     assert "--only-binary :all: --implementation cp --python-version 3.13 --abi cp313" in arguments
     assert "--platform=manylinux_2_28_x86_64" in arguments
@@ -92,20 +92,20 @@ def test_wheels_are_selected_for_the_node_whatever_the_host(node):
     assert not re.search(r"^[^#\n]*;", LOCK.read_text(), re.MULTILINE)
 
 
-def test_file_modes_match_the_checkout(node):
+def test_files_bundled_in_the_image_keep_their_modes_from_the_checkout(node):
     for archive in (node / "rootfs").iterdir():
         with tarfile.open(archive) as tar:
             for member in tar:
                 assert member.mode & 0o100 == (ROOTFS / archive.stem / member.name).stat().st_mode & 0o100
 
 
-def test_nodes_keep_the_models_of_the_services_that_the_agent_calls(node):
+def test_the_image_keeps_the_botocore_models_of_the_services_that_the_agent_calls(node):
     kept = set((node / "aws-services.txt").read_text().split())
     assert {"autoscaling", "dynamodb", "ec2", "ecr", "elbv2", "s3", "ssm"} <= kept
     assert len(kept) < 25
 
 
-def test_a_new_client_adds_its_model(tmp_path):
+def test_a_new_aws_client_in_the_agent_adds_its_botocore_model_to_the_image(tmp_path):
     (tmp_path / "agent").mkdir()
     (tmp_path / "agent/queue.py").write_text('SERVICE = "sqs"  # not "sns"\nconnect(SERVICE, "other")\n')
     assert aws_services(tmp_path) == ["sqs"]

@@ -12,7 +12,7 @@ from ....conda_packages import conda_prefix
 pytestmark = pytest.mark.part("official-provider")
 
 
-def test_the_templates_pass_the_format_and_syntax_checks(tmp_path):
+def test_the_packer_templates_pass_the_format_and_syntax_checks(tmp_path):
     packer = Packer(str(conda_prefix("packer=1.15.1") / "bin/packer"))
     packer.write_current_template(current := tmp_path / "current")
     assert "metadata_options" in (current / "node.pkr.hcl").read_text()

@@ -55,7 +55,7 @@ def clear(log: Path, text: str, all_of_it: bool = True) -> list[str]:
     return messages
 
 
-def test_leftovers_of_this_build_are_deleted_and_those_of_others_are_kept(ec2: Any, tmp_path: Path):
+def test_image_build_cleanup_deletes_its_own_resources_and_keeps_other_builds(ec2: Any, tmp_path: Path):
     ours, others = launch(ec2, OURS), launch(ec2, OTHERS)
     for name in (GROUP, "packer_others"):
         ec2.create_security_group(GroupName=name, Description="Temporary group for Packer")
@@ -71,7 +71,7 @@ def test_leftovers_of_this_build_are_deleted_and_those_of_others_are_kept(ec2: A
     assert all(any(name in line for line in messages) for name in (ours, GROUP, KEY))
 
 
-def test_cleanup_waits_for_an_instance_that_ec2_lists_late(
+def test_image_build_cleanup_waits_for_an_instance_that_ec2_lists_late(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     launched: list[str] = []
@@ -85,7 +85,7 @@ def test_cleanup_waits_for_an_instance_that_ec2_lists_late(
     assert len(launched) == 1 and states(ec2) == {launched[0]: "terminated"}
 
 
-def test_cleanup_does_not_wait_if_packer_knew_its_instance(
+def test_image_build_cleanup_does_not_wait_for_ec2_if_packer_knew_its_instance(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setattr(waiting.time, "sleep", lambda _: pytest.fail("it waited"))
@@ -93,7 +93,7 @@ def test_cleanup_does_not_wait_if_packer_knew_its_instance(
     assert clear(tmp_path / "log", "") == []
 
 
-def test_leftovers_are_listed_for_manual_removal_if_aws_is_unreachable(
+def test_build_leftovers_are_listed_for_manual_removal_if_aws_is_unreachable(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:1")
@@ -105,7 +105,7 @@ def test_leftovers_are_listed_for_manual_removal_if_aws_is_unreachable(
     assert "AMIs named quorate-worker-x" in left[2]
 
 
-def test_an_interrupt_skips_the_current_cleanup_step_and_names_its_resource(
+def test_an_interrupt_skips_the_current_build_cleanup_step_and_names_its_resource(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     def sleep(_: float) -> None:

@@ -39,7 +39,7 @@ def test_a_packer_crash_leaves_no_files_in_the_working_directory(
     assert not list(tmp_path.rglob("crash.log"))
 
 
-def test_plugin_socket_paths_are_short_even_in_a_long_build_directory(
+def test_packer_plugin_socket_paths_are_short_even_in_a_long_build_directory(
     panicking: Path, tmp_path: Path
 ) -> None:
     work = tmp_path / ("long-" * 20)

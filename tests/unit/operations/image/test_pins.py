@@ -46,7 +46,7 @@ def pin(url: str, checksum: str) -> dict[str, str]:
     return {"ssm_agent_version": "3.3.1.0", "ssm_agent_sha256": checksum, "ssm_agent_url": url}
 
 
-def test_every_group_of_image_variables_has_a_var_file() -> None:
+def test_every_group_of_image_variables_has_a_packer_var_file() -> None:
     for concern in CONCERNS:
         assert read_variables(concern), concern
 
@@ -62,12 +62,12 @@ def test_an_ssm_agent_package_with_the_wrong_checksum_is_rejected(source: str, t
     assert not (tmp_path / "amazon-ssm-agent.deb").exists()
 
 
-def test_the_ssm_agent_is_not_downloaded_without_a_pin(tmp_path: Path) -> None:
+def test_the_ssm_agent_is_not_downloaded_without_a_pinned_version(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="must be pinned"):
         fetch_ssm_agent(pin("https://example.invalid/{version}", ""), tmp_path)
 
 
-def test_an_unreachable_download_url_is_reported_with_a_workaround(tmp_path: Path) -> None:
+def test_an_unreachable_ssm_agent_download_url_is_reported_with_a_workaround(tmp_path: Path) -> None:
     with pytest.raises(Failed, match=r"127\.0\.0\.1:9/.*--without-ssm-agent"):
         fetch_ssm_agent(pin("http://127.0.0.1:9/{version}", "0" * 64), tmp_path)
 
@@ -80,7 +80,7 @@ def test_pinning_the_ssm_agent_records_the_latest_version_and_its_checksum(sourc
     assert pinned["ssm_agent_sha256"] == hashlib.sha256(BODY).hexdigest()
 
 
-def test_writing_a_pin_changes_only_its_line(folder: Path) -> None:
+def test_pinning_a_version_changes_only_its_line_in_the_packer_var_file(folder: Path) -> None:
     before = (folder / "base.pkrvars.hcl").read_text()
     write_variables("base", folder, {"source_ami_name": "debian-12-amd64-20990101-1"})
     after = (folder / "base.pkrvars.hcl").read_text()
@@ -90,7 +90,7 @@ def test_writing_a_pin_changes_only_its_line(folder: Path) -> None:
     assert len(changed) == 1 and "20990101" in changed[0][1]
 
 
-def test_a_value_that_would_break_the_var_file_is_refused(folder: Path) -> None:
+def test_a_value_that_would_break_the_packer_var_file_is_refused(folder: Path) -> None:
     before = (folder / "base.pkrvars.hcl").read_text()
     with pytest.raises(Failed):
         write_variables("base", folder, {"source_ami_name": 'x"\nsource_ami_owner = "1'})
@@ -106,7 +106,7 @@ def package_list(source: str, top: Path, name: str, *versions: str) -> str:
     return source.split("{", maxsplit=1)[0] + name
 
 
-def test_pinning_picks_the_newest_tested_engine_without_its_rebuild_suffix(
+def test_version_pinning_picks_the_newest_tested_engine_without_its_rebuild_suffix(
     source: str, folder: Path, tmp_path: Path
 ) -> None:
     before = read_variables("engine", folder)["engine_version"]
@@ -127,7 +127,7 @@ def test_pinning_picks_the_newest_tested_engine_without_its_rebuild_suffix(
         ("latest/VERSION", "not a valid package list"),
     ],
 )
-def test_the_engine_pin_is_unchanged_if_no_tested_version_is_found(
+def test_the_pinned_engine_version_is_unchanged_if_no_tested_version_is_found(
     source: str, folder: Path, tmp_path: Path, name: str, message: str
 ) -> None:
     before = (folder / "engine.pkrvars.hcl").read_text()
@@ -140,7 +140,9 @@ def test_the_engine_pin_is_unchanged_if_no_tested_version_is_found(
 @pytest.mark.parametrize(
     ("allowed", "chosen", "expected"), [("", "", "28.5.2"), ("29", "", "29.5.2"), ("", "28.4.0", "28.4.0")]
 )
-def test_dockers_engine_is_pinned_with_its_containerd(source, folder, allowed, chosen, expected):
+def test_pinning_the_docker_ce_version_also_pins_its_containerd_version(
+    source, folder, allowed, chosen, expected
+):
     suffix = "-1~debian.13~trixie"
     offered = [("docker-ce", f"5:{version}") for version in ("28.4.0", "28.5.2", "29.5.2")]
     offered += [("containerd.io", "1.7.28"), ("containerd.io", "1.7.9")]
@@ -158,7 +160,7 @@ def test_dockers_engine_is_pinned_with_its_containerd(source, folder, allowed, c
     assert mismatched_pins(folder) == []
 
 
-def test_the_ssm_agent_follows_the_architecture(source, folder, tmp_path):
+def test_the_ssm_agent_package_is_downloaded_for_the_images_architecture(source, folder, tmp_path):
     (tmp_path / "source/3.3.1.0/arm64.deb").write_bytes(b"arm")
     write_variables("base", folder, {"architecture": "arm64"})
     write_variables("access", folder, {"ssm_agent_url": source.replace("agent.deb", "{architecture}.deb")})
@@ -166,7 +168,7 @@ def test_the_ssm_agent_follows_the_architecture(source, folder, tmp_path):
     assert fetch_ssm_agent(read_variables("access", folder), tmp_path).read_bytes() == b"arm"
 
 
-def test_a_build_replaces_a_chosen_version_only_if_it_is_for_another_platform(tmp_path, monkeypatch):
+def test_an_image_build_repins_a_package_only_if_its_version_is_for_another_platform(tmp_path, monkeypatch):
     suffix = "-1~debian.13~trixie"
     offered = {"docker-ce": [f"5:28.5.2{suffix}"], "containerd.io": [f"1.7.9{suffix}", f"1.7.28{suffix}"]}
     monkeypatch.setattr("quorate.operations.image.pin.offered_versions", lambda name, _: offered[name])

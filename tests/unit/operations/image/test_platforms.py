@@ -28,13 +28,13 @@ def project(tmp_path):
     return write
 
 
-def test_a_new_project_gets_debian_13(project):
+def test_a_new_project_builds_debian_13_images(project):
     assert read_platform(project()) == DEFAULT_PLATFORM == Platform("13", "x86_64")
     assert mismatched_pins(None) == []
 
 
 @pytest.mark.parametrize("base", [DEBIAN_12_PINS["source_ami_name"], "company-base"])
-def test_a_pinned_project_stays_on_debian_12(project, base):
+def test_a_project_with_pinned_debian_12_versions_stays_on_debian_12(project, base):
     source = project(**DEBIAN_12_PINS | {"source_ami_name": base})
     assert read_platform(source).python == "3.11"
     assert missing_pins(source) == []
@@ -48,7 +48,9 @@ def test_a_pinned_project_stays_on_debian_12(project, base):
         ({"engine_source": "docker"}, ["engine"]),
     ],
 )
-def test_a_change_invalidates_only_the_affected_pins(project, tmp_path, change, pins):
+def test_changing_the_image_platform_invalidates_only_the_affected_version_pins(
+    project, tmp_path, change, pins
+):
     source = project(**DEBIAN_12_PINS, **change)
     assert missing_pins(source) == pins
     with pytest.raises(Failed, match=f"quorate image pin {pins[0]}"):
@@ -57,17 +59,17 @@ def test_a_change_invalidates_only_the_affected_pins(project, tmp_path, change, 
 
 
 @pytest.mark.parametrize("name", ["debian_release", "architecture", "engine_source", "allow_untested_engine"])
-def test_an_invalid_value_names_the_alternatives(project, name):
+def test_an_invalid_image_platform_setting_is_rejected_with_the_valid_values(project, name):
     with pytest.raises(QuorateError, match=f"invalid {name} 'yes'.*expected"):
         missing_pins(project(**{name: "yes"}))
 
 
-def test_package_lists_follow_the_platform():
+def test_an_image_build_uses_the_package_lists_of_its_release_and_architecture():
     urls = [url for urls in package_indexes(Platform("12", "arm64")).values() for url in urls]
     assert urls and all("/bookworm" in url and "/binary-arm64/" in url for url in urls)
 
 
-def test_local_disks_are_only_for_x86(project, tmp_path):
+def test_local_vm_disk_images_can_be_built_only_for_x86(project, tmp_path):
     shop = Workshop(BuildPaths(tmp_path / "out"), Packer(vars_folder=project(architecture="arm64")), print)
     with pytest.raises(Refused, match="must be for x86_64"):
         build_disk(shop, "worker")

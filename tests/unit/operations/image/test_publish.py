@@ -57,7 +57,7 @@ def account(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Account
         yield Account(tmp_path)
 
 
-def test_a_stack_uses_a_published_image_only_once_it_is_published_for_it(account: Account) -> None:
+def test_a_stack_uses_a_new_image_only_once_it_is_published_for_that_stack(account: Account) -> None:
     first, second = account.build("first"), account.build("second")
     assert account.publish("first", PROD)["stacks"] == [PROD]
 

@@ -26,17 +26,17 @@ def deleted_ids(
     return {verdict.image.id for verdict in verdicts if verdict.stays is None}
 
 
-def test_the_newest_images_of_each_role_are_kept_and_older_ones_deleted() -> None:
+def test_pruning_keeps_the_newest_images_of_each_role_and_deletes_older_ones() -> None:
     managers = [image(n, days=100 + n) for n in range(4)]
     workers = [image(10 + n, role="worker", days=100 + n) for n in range(4)]
     assert deleted_ids(managers + workers, RetentionRule(newest=2)) == {image(n).id for n in (2, 3, 12, 13)}
 
 
-def test_a_recent_image_is_kept_regardless_of_its_rank() -> None:
+def test_pruning_keeps_a_recent_image_however_many_newer_ones_exist() -> None:
     assert deleted_ids([image(n, days=13) for n in range(6)], RetentionRule(newest=0, days=14)) == set()
 
 
-def test_an_image_shared_with_other_accounts_is_kept() -> None:
+def test_pruning_keeps_an_image_that_is_shared_with_other_accounts() -> None:
     assert deleted_ids([image(1, shared=("123456789012",))], RetentionRule(newest=0)) == set()
 
 

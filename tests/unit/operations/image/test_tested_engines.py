@@ -19,7 +19,7 @@ from quorate.resources import resource_path
 
 
 @pytest.mark.parametrize("version", ["20.10.24+dfsg1-1+deb12u1+b6", "5:26.1.4-1~debian.12~bookworm"])
-def test_a_package_of_a_tested_engine_version_is_accepted(version: str) -> None:
+def test_an_image_build_accepts_a_package_of_a_tested_engine_version(version: str) -> None:
     require_tested_engine(version)
 
 
@@ -43,7 +43,7 @@ def test_a_build_with_an_untested_engine_is_refused_before_it_creates_anything(
     assert not shop.paths.top.exists()
 
 
-def test_the_override_allows_only_the_named_major_version():
+def test_the_untested_engine_override_allows_only_the_named_major_version():
     require_tested_engine("5:29.5.2-1", "29")
     with pytest.raises(Refused, match='allow_untested_engine = "27"'):
         require_tested_engine("5:27.5.1-1", "29")

@@ -20,7 +20,7 @@ region_kms_key_ids = {
 
 
 @pytest.mark.parametrize("text", [EDITED, "\ufeff" + EDITED.replace("\n", "\r\n")])
-def test_an_edited_file_is_read_and_updated_in_place(tmp_path, text):
+def test_a_hand_edited_packer_var_file_is_read_and_updated_in_place(tmp_path, text):
     path = tmp_path / "image.pkrvars.hcl"
     path.write_bytes(text.encode())
     assert read_variables("region", path) == {
@@ -48,7 +48,7 @@ def test_an_edited_file_is_read_and_updated_in_place(tmp_path, text):
         ('region = "a"'.encode("utf-16"), "not UTF-8"),
     ],
 )
-def test_a_malformed_file_never_falls_back_to_the_default_region(tmp_path, content, message):
+def test_a_malformed_packer_var_file_never_falls_back_to_the_default_region(tmp_path, content, message):
     path = tmp_path / "image.pkrvars.hcl"
     path.write_bytes(content)
     with pytest.raises(UsageError, match=message):

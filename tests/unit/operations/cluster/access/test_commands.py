@@ -82,7 +82,7 @@ def refusal(kind: type[QuorateError], *arguments: str) -> str:
         ("ssh", ["shell", "leader"]),
     ],
 )
-def test_a_missing_program_is_reported_before_aws_is_called(
+def test_node_access_commands_report_a_missing_program_before_calling_aws(
     machine: Path, missing: str, arguments: list[str]
 ) -> None:
     (machine / "bin" / missing).unlink()
@@ -101,7 +101,7 @@ def test_the_docker_command_without_arguments_shows_its_usage(arguments: list[st
     assert "quorate cluster docker -- node ls" in refusal(UsageError, *arguments)
 
 
-def test_a_node_is_found_by_any_of_its_names_and_typos_get_a_suggestion() -> None:
+def test_node_access_finds_a_node_by_any_of_its_names_and_suggests_fixes_for_typos() -> None:
     for name_or_id in ("i-2", "ip-10-0-0-2", "10.0.0.2", "manager-use1-az2-1"):
         assert named_node(name_or_id, NODES) == NODES[1]
     with pytest.raises(UsageError, match="did you mean 'leader'"):
@@ -113,7 +113,7 @@ def test_a_node_is_found_by_any_of_its_names_and_typos_get_a_suggestion() -> Non
 
 
 @pytest.mark.usefixtures("account")
-def test_context_is_idempotent_and_precedes_the_users_own_ssh_hosts(
+def test_the_context_command_is_idempotent_and_precedes_the_users_own_ssh_hosts(
     machine: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     own, link = machine / "dotfiles-config", machine / ".ssh/config"
@@ -135,7 +135,7 @@ def test_context_is_idempotent_and_precedes_the_users_own_ssh_hosts(
 
 
 @pytest.mark.usefixtures("account")
-def test_context_refuses_existing_or_invalid_names_and_unknown_clusters(machine: Path) -> None:
+def test_the_context_command_refuses_existing_or_invalid_names_and_unknown_clusters(machine: Path) -> None:
     subprocess.run(
         ["docker", "context", "create", "old", "--docker", "host=tcp://127.0.0.1:2375"], check=True
     )
@@ -175,7 +175,7 @@ THIRD_LEADS = ("Reachable ip-10-0-0-1", "Leader ip-10-0-0-3")
 @pytest.mark.parametrize(
     ("first", "expected"), [(THIRD_LEADS, ["i-1", "i-3"]), (Unknown("cut off"), ["i-1", "i-2", "i-3"])]
 )
-def test_a_stale_report_still_leads_to_the_current_leader(
+def test_the_cli_finds_the_current_leader_even_if_the_status_report_names_an_old_one(
     monkeypatch: pytest.MonkeyPatch, first: Any, expected: list[str]
 ) -> None:
     logins, opened = fake_logins(monkeypatch, {"i-1": first, "i-2": THIRD_LEADS, "i-3": THIRD_LEADS})
@@ -184,13 +184,15 @@ def test_a_stale_report_still_leads_to_the_current_leader(
     assert (logins, opened) == (expected, [])
 
 
-def test_without_a_leader_the_error_suggests_the_node_option(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_a_leader_the_docker_command_suggests_choosing_a_node_explicitly(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     fake_logins(monkeypatch, {node.instance: ("The swarm does not have a leader.",) for node in NODES})
     with pytest.raises(Unknown, match=r"does not have a leader.*--node NODE"):
         leader_engine.leader_engine(TABLE, patience=0).__enter__()
 
 
-def test_a_denied_permission_is_not_retried_on_the_next_manager(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_login_that_iam_denies_is_not_retried_on_the_next_manager(monkeypatch: pytest.MonkeyPatch) -> None:
     logins, _ = fake_logins(monkeypatch, {"i-1": Failed("denied")})
     with pytest.raises(Failed):
         leader_engine.leader_engine(TABLE).__enter__()

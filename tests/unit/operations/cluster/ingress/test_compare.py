@@ -114,7 +114,7 @@ def site(account: Account, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captu
     return made
 
 
-def test_a_healthy_ingress_lists_each_listener_with_its_service_and_targets(site: Site) -> None:
+def test_the_ingress_command_lists_healthy_listeners_with_their_service_and_targets(site: Site) -> None:
     (balancer,) = site.account.aws("elbv2").describe_load_balancers()["LoadBalancers"]
     before = site.account.writes()
     assert cluster_command.run(["ingress", "--cluster", CLUSTER]) == 0
@@ -162,14 +162,14 @@ def test_a_healthy_ingress_lists_each_listener_with_its_service_and_targets(site
         ([service("proxy", 8080, mode="ingress"), HEALTH], []),
     ],
 )
-def test_missing_or_misconfigured_swarm_services_are_reported(
+def test_the_ingress_command_reports_missing_or_misconfigured_swarm_services(
     site: Site, specs: list[Any], gaps: list[str]
 ) -> None:
     site.specs = specs
     assert site.gaps() == gaps
 
 
-def test_ports_can_be_ignored_and_a_service_without_tasks_is_reported(site: Site) -> None:
+def test_the_ingress_command_can_ignore_ports_and_reports_a_service_without_tasks(site: Site) -> None:
     site.specs.append(service("db", 3306))
     site.swarm = replace(site.swarm, without_tasks=("proxy",))
     assert site.gaps("--ignore", "3306") == ["service: proxy publishes 8080/tcp but has no running tasks"]
@@ -187,7 +187,7 @@ def test_ports_can_be_ignored_and_a_service_without_tasks_is_reported(site: Site
         ("nodes", "ingress", 8404, "no rule lets the nodes accept 8404/tcp from the load balancer"),
     ],
 )
-def test_a_revoked_security_group_rule_is_reported(
+def test_the_ingress_command_reports_a_revoked_security_group_rule(
     site: Site, group: str, direction: str, port: int, gap: str
 ) -> None:
     ec2, group_id = site.account.aws("ec2"), site.security_group(group)
@@ -211,7 +211,7 @@ def test_a_revoked_security_group_rule_is_reported(
         ("nodes", "lets 0.0.0.0/0 reach 8080/tcp of the nodes directly"),
     ],
 )
-def test_an_extra_security_group_rule_is_reported(site: Site, group: str, gap: str) -> None:
+def test_the_ingress_command_reports_an_extra_security_group_rule(site: Site, group: str, gap: str) -> None:
     ec2, group_id = site.account.aws("ec2"), site.security_group(group)
     opened = {"IpProtocol": "tcp", "FromPort": 8000, "ToPort": 8100, "IpRanges": [{"CidrIp": "0.0.0.0/0"}]}
     ec2.authorize_security_group_ingress(GroupId=group_id, IpPermissions=[opened])
@@ -221,7 +221,7 @@ def test_an_extra_security_group_rule_is_reported(site: Site, group: str, gap: s
         ec2.revoke_security_group_ingress(GroupId=group_id, IpPermissions=[opened])
 
 
-def test_a_listener_on_the_wrong_port_is_reported(site: Site) -> None:
+def test_the_ingress_command_reports_a_listener_on_the_wrong_port(site: Site) -> None:
     elb = site.account.aws("elbv2")
     (balancer,) = elb.describe_load_balancers()["LoadBalancers"]
     (listener,) = elb.describe_listeners(LoadBalancerArn=balancer["LoadBalancerArn"])["Listeners"]
@@ -235,7 +235,7 @@ def test_a_listener_on_the_wrong_port_is_reported(site: Site) -> None:
         elb.modify_listener(ListenerArn=listener["ListenerArn"], Port=80)
 
 
-def test_a_missing_load_balancer_and_target_group_are_reported(site: Site) -> None:
+def test_the_ingress_command_reports_a_missing_load_balancer_and_target_group(site: Site) -> None:
     missing = replace(site.swarm.listeners[0], balancer="gone", target_group=f"{site.target_group[:-4]}ffff")
     site.swarm = replace(site.swarm, listeners=(missing,))
     assert site.gaps() == [
@@ -244,7 +244,7 @@ def test_a_missing_load_balancer_and_target_group_are_reported(site: Site) -> No
     ]
 
 
-def test_unhealthy_and_unregistered_targets_are_reported(site: Site) -> None:
+def test_the_ingress_command_reports_unhealthy_and_unregistered_targets(site: Site) -> None:
     first, second = site.swarm.labelled["web"]
     site.record(first, passed=False)
     (gap,) = site.gaps()
@@ -259,7 +259,7 @@ def test_unhealthy_and_unregistered_targets_are_reported(site: Site) -> None:
     ]
 
 
-def test_the_operator_permissions_for_ingress_suffice_for_the_command(
+def test_the_operator_iam_policy_is_sufficient_for_the_ingress_command(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     iam, allowed = site.account.aws("iam"), [*INGRESS_DESCRIBES, "ec2:DescribeInstances"]
@@ -274,14 +274,14 @@ def test_the_operator_permissions_for_ingress_suffice_for_the_command(
     assert site.gaps() == []
 
 
-def test_without_ingress_published_ports_are_reported_and_aws_is_not_called(site: Site) -> None:
+def test_without_a_load_balancer_the_ingress_command_only_lists_published_ports(site: Site) -> None:
     site.swarm, site.specs = SwarmIngress(), [PROXY]
     before = site.account.cloud.calls()
     assert site.gaps() == ["listener: it publishes 8080/tcp, but no listener forwards to that port"]
     assert site.account.cloud.calls() == before
 
 
-def test_a_failed_aws_call_or_an_old_steward_gives_an_unknown_result(
+def test_the_ingress_command_reports_unknown_on_an_aws_error_or_with_an_old_steward(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site.account.deny("*:DescribeTargetHealth")

@@ -30,7 +30,7 @@ def left_behind(world, pool, *, abandoned):
 
 
 @pytest.mark.parametrize("pool", ["general", "batch"])
-def test_a_recent_roll_blocks_a_new_one_and_says_for_how_long(world, pool):
+def test_an_unfinished_recent_roll_blocks_a_new_one_and_says_for_how_long(world, pool):
     left_behind(world, pool, abandoned=False)
     with pytest.raises(Failed, match="stops blocking other work 15 minutes after"):
         world.roll()
@@ -65,7 +65,7 @@ def test_resuming_an_abandoned_roll_is_refused_while_other_work_is_active(world)
     assert not world.pool.writes
 
 
-def test_a_roll_suspended_until_it_is_abandoned_makes_no_further_change(world, monkeypatch):
+def test_a_roll_command_suspended_until_it_counts_as_abandoned_changes_nothing_more(world, monkeypatch):
     def suspend_while_the_canary_launches():
         if world.pool.writes:
             monkeypatch.setattr(
@@ -78,7 +78,7 @@ def test_a_roll_suspended_until_it_is_abandoned_makes_no_further_change(world, m
     assert world.pool.writes == [5] and world.table.record.count == 4
 
 
-def test_a_roll_suspended_during_a_drain_does_not_terminate_the_node(world, monkeypatch):
+def test_a_roll_command_suspended_during_a_drain_does_not_terminate_the_node(world, monkeypatch):
     def suspend_during_the_drain():
         if world.table.drains:
             monkeypatch.setattr(
@@ -92,7 +92,7 @@ def test_a_roll_suspended_during_a_drain_does_not_terminate_the_node(world, monk
     assert world.request.kind == "drain", "another command may rely on the drain"
 
 
-def test_a_roll_suspended_before_a_drain_does_not_start_it(world, monkeypatch):
+def test_a_roll_command_suspended_before_a_drain_does_not_start_it(world, monkeypatch):
     def suspend_during_the_last_check():
         if world.pool.writes and world.check:
             monkeypatch.setattr(
@@ -105,7 +105,7 @@ def test_a_roll_suspended_before_a_drain_does_not_start_it(world, monkeypatch):
     assert world.table.drains == []
 
 
-def test_a_suspended_command_cannot_renew_or_end_a_roll_that_another_resumed(world):
+def test_a_suspended_roll_command_cannot_renew_or_end_a_roll_that_another_resumed(world):
     left_behind(world, "general", abandoned=False)
     first, renewed = world.table.record, []
 
@@ -119,7 +119,7 @@ def test_a_suspended_command_cannot_renew_or_end_a_roll_that_another_resumed(wor
     assert renewed and not any(renewed)
 
 
-def test_heartbeats_continue_during_waits_and_after_a_failed_heartbeat(monkeypatch):
+def test_roll_heartbeats_continue_during_waits_and_after_a_failed_heartbeat(monkeypatch):
     monkeypatch.setattr(roll_heartbeat, "HEARTBEAT_SECONDS", 0.01)
     record, sent, done = Request("r", "roll", ("general",), renewed=time.time() - 60), [], Event()
 
@@ -143,7 +143,7 @@ def test_a_roll_stops_if_another_command_has_ended_it():
         heartbeat.require_held()
 
 
-def test_a_late_heartbeat_does_not_revive_the_roll():
+def test_a_late_heartbeat_does_not_revive_a_roll_that_has_ended():
     record, sent = Request("r", "roll", ("general",), renewed=time.time() - ABANDONED_SECONDS), []
     RollHeartbeat(SimpleNamespace(renew_roll=sent.append), record).send()
     assert sent == []

@@ -20,7 +20,7 @@ def world(monkeypatch):
 
 
 @pytest.mark.parametrize("given", [Clearance(frozenset({"i-w2"})), Clearance(frozenset(ORIGINAL), at=0.0)])
-def test_a_stale_clearance_or_one_for_other_instances_changes_nothing(world, given):
+def test_a_termination_check_that_is_stale_or_for_other_instances_allows_nothing(world, given):
     with pytest.raises(Failed, match="i-w1 may hold data"):
         terminate(world.pool, "i-w1", given)
     with pytest.raises(Failed, match="may hold data"):
@@ -43,14 +43,14 @@ def test_a_command_suspended_between_terminations_checks_the_volumes_again(world
     assert len(world.pool.members) == 3
 
 
-def test_scaling_out_to_a_smaller_size_never_lets_aws_choose_a_node(world):
+def test_scale_out_never_lowers_the_desired_size_which_would_let_aws_choose_a_node(world):
     with pytest.raises(scale.Resized):
         scale.scale_out(world.table, world.pool, 3, Request("", "roll", seconds=20), world.say)
     assert world.pool.writes == []
 
 
 @pytest.mark.parametrize(("listed", "marked"), [({}, ["i-1"]), ({"i-1": "InService"}, [])])
-def test_a_warm_instance_is_not_replaced_once_it_has_entered_the_group(listed, marked):
+def test_a_warm_pool_instance_is_not_replaced_once_it_has_entered_service(listed, marked):
     calls = []
     client = SimpleNamespace(set_instance_health=lambda InstanceId, **_: calls.append(InstanceId))
     PoolGroup.replace_warm(SimpleNamespace(size=lambda: PoolSize(1, 0, 2, listed), _client=client), "i-1")

@@ -41,7 +41,7 @@ def world(monkeypatch):
     return GlobalWorld(monkeypatch)
 
 
-def test_a_rejected_task_fails_the_roll_at_once_and_the_old_nodes_stay(world):
+def test_a_rejected_global_service_task_fails_a_roll_at_once_and_the_old_nodes_stay(world):
     world.new = "rejected"
     with raises_code("task-failed", r"task proxy\.n-w5 .* is rejected on w5 \(No such image: proxy\)"):
         world.roll()
@@ -50,27 +50,27 @@ def test_a_rejected_task_fails_the_roll_at_once_and_the_old_nodes_stay(world):
 
 
 @pytest.mark.parametrize(("state", "text"), [("pending", "unsupported platform"), (None, "no task on w5")])
-def test_a_task_that_never_runs_makes_the_roll_time_out(world, state, text):
+def test_a_global_service_task_that_never_runs_on_a_new_node_makes_a_roll_time_out(world, state, text):
     world.new = state
     with raises_code("timed-out", text):
         world.roll()
     assert_restored(world)
 
 
-def test_a_service_that_was_broken_before_does_not_stop_the_roll(world):
+def test_a_global_service_that_was_already_broken_does_not_stop_a_roll(world):
     world.old = world.new = "rejected"
     world.roll()
     assert_rolled(world)
 
 
-def test_a_service_whose_constraints_exclude_the_new_nodes_is_not_awaited(world):
+def test_a_roll_does_not_wait_for_a_service_whose_constraints_exclude_the_new_nodes(world):
     template = {**TEMPLATE, "Placement": {"Constraints": ["node.hostname==w1"]}}
     world.service, world.new = replace(PROXY, spec={**PROXY.spec, "TaskTemplate": template}), None
     world.roll()
     assert_rolled(world)
 
 
-def test_a_resumed_roll_does_not_take_its_broken_canary_for_an_earlier_fault(world):
+def test_a_resumed_roll_still_fails_if_its_canary_node_rejects_a_global_service(world):
     world.new = "rejected"
     interrupt_roll(world, lambda: "n-w5" in world.swarm.available)
     with raises_code("task-failed"):
@@ -78,7 +78,7 @@ def test_a_resumed_roll_does_not_take_its_broken_canary_for_an_earlier_fault(wor
     assert_restored(world)
 
 
-def test_a_pool_at_its_max_loses_one_old_node_however_often_the_roll_is_tried(world):
+def test_repeated_failing_rolls_cost_a_pool_at_its_max_only_one_node_in_total(world):
     world.new, world.pool.largest = "rejected", 4
     for _ in range(2):
         with raises_code("task-failed"):
@@ -94,7 +94,7 @@ def older(world, monkeypatch):
     return world
 
 
-def test_under_an_older_leader_the_command_reads_the_tasks_itself(older, monkeypatch):
+def test_with_an_older_steward_the_roll_command_checks_global_service_tasks_itself(older, monkeypatch):
     def read_swarm(_):
         snapshot = older.snapshot()
         return older_leader.SwarmState(snapshot.nodes, snapshot.workload)
@@ -106,7 +106,7 @@ def test_under_an_older_leader_the_command_reads_the_tasks_itself(older, monkeyp
     assert_restored(older)
 
 
-def test_a_roll_warns_once_if_an_older_leaders_engine_is_unreachable(older, monkeypatch):
+def test_a_roll_warns_once_if_it_cannot_reach_the_engine_of_an_older_release_leader(older, monkeypatch):
     def read_swarm(_):
         raise Unknown("ssh failed")
 

@@ -66,7 +66,9 @@ def observed_holds(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
     return seen
 
 
-def test_scaling_an_autoscaled_pool_without_a_hold_is_refused_with_advice(observed_holds: list[Any]) -> None:
+def test_manually_scaling_an_autoscaled_pool_requires_pausing_its_autoscaling(
+    observed_holds: list[Any],
+) -> None:
     for more in ((), ("--check",)):
         with pytest.raises(Failed, match=r"between 0 and 6 nodes\. Pass --hold 1h .* pool's `min` to 4"):
             cluster("scale", "web=4", *more)
@@ -76,7 +78,7 @@ def test_scaling_an_autoscaled_pool_without_a_hold_is_refused_with_advice(observ
     assert not observed_holds and held_for() is None
 
 
-def test_the_pool_is_held_during_scaling_and_for_the_requested_time_afterwards(
+def test_autoscaling_pauses_during_manual_scaling_and_for_the_requested_time_after(
     observed_holds: list[Any],
 ) -> None:
     assert cluster("scale", "web=4", "--hold", "2h") == 0
@@ -86,7 +88,7 @@ def test_the_pool_is_held_during_scaling_and_for_the_requested_time_afterwards(
     assert held_for() == pytest.approx(-150, abs=150)
 
 
-def test_rolls_and_failed_scaling_hold_the_pool_and_restore_the_previous_hold(
+def test_rolls_and_failed_scaling_pause_autoscaling_and_then_restore_its_prior_state(
     observed_holds: list[Any],
 ) -> None:
     assert cluster("roll", "web") == 0
@@ -97,7 +99,7 @@ def test_rolls_and_failed_scaling_hold_the_pool_and_restore_the_previous_hold(
     assert held_for() == pytest.approx(86_400, abs=300)
 
 
-def test_a_hold_is_refused_for_a_fixed_pool_or_an_invalid_duration() -> None:
+def test_pausing_autoscaling_is_refused_for_a_fixed_pool_or_an_invalid_duration() -> None:
     make_pool("web", autoscale=False)
     with pytest.raises(Failed, match="does not use autoscaling"):
         cluster("scale", "web=4", "--hold", "1h")

@@ -24,7 +24,7 @@ def test_a_pool_cannot_grow_beyond_the_free_ingress_addresses():
         require_addresses(replace(report, **unknown), "general", 2)
 
 
-def test_a_node_that_joins_without_ingress_fails_the_scale_out_at_once(monkeypatch):
+def test_a_node_that_joins_without_an_ingress_address_fails_the_scale_out_at_once(monkeypatch):
     world = World(monkeypatch)
     original_report = world.table.report
 

@@ -9,7 +9,7 @@ from .simulated_pool import NEW, OLD, World
 
 
 @pytest.mark.parametrize("launch", [OLD, NEW])
-def test_only_the_named_worker_is_replaced_after_its_successor_joins(monkeypatch, launch):
+def test_replace_terminates_only_the_named_worker_and_only_after_its_successor_joins(monkeypatch, launch):
     world = World(monkeypatch)
     world.pool.members["i-w3"] = launch
     pace = Pace(bake_seconds=0.0, instances=("i-w3",))

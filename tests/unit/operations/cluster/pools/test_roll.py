@@ -92,7 +92,7 @@ class Pool:
         self.desired -= not replaced
 
 
-def test_a_node_missing_from_the_report_before_a_roll_is_still_replaced(
+def test_a_roll_also_replaces_a_node_that_is_missing_from_the_status_report(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     table, pool = Table(), Pool(3)
@@ -159,7 +159,7 @@ def balanced(monkeypatch: pytest.MonkeyPatch, reports: int) -> tuple[Any, Any]:
     return table, pool
 
 
-def test_no_old_node_is_drained_before_a_new_one_is_a_healthy_target(
+def test_a_roll_drains_no_old_node_until_a_new_one_is_a_healthy_load_balancer_target(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     table, pool = balanced(monkeypatch, reports=30)
@@ -171,7 +171,7 @@ def test_no_old_node_is_drained_before_a_new_one_is_a_healthy_target(
     }
 
 
-def test_an_unhealthy_canary_is_terminated_and_the_old_nodes_are_kept(
+def test_a_roll_terminates_an_unhealthy_canary_node_and_keeps_the_old_nodes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     table, pool = balanced(monkeypatch, reports=10**9)
@@ -180,7 +180,9 @@ def test_an_unhealthy_canary_is_terminated_and_the_old_nodes_are_kept(
     assert sorted(pool.there) == ["i-1", "i-2", "i-3"]
 
 
-def test_scale_out_finishes_when_the_new_targets_are_healthy(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_scale_out_finishes_when_the_new_load_balancer_targets_are_healthy(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     table, pool = balanced(monkeypatch, reports=30)
     messages: list[str] = []
     scale_pool.scale_pool(table, pool, 4, Request("r", "scale"), lambda _, text: messages.append(text))

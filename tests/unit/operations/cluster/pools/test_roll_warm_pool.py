@@ -33,7 +33,7 @@ def _cloud(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_cloud")
-def test_an_outdated_warm_pool_instance_is_replaced_before_any_node(
+def test_a_roll_replaces_outdated_warm_pool_instances_before_any_running_node(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(roll_pool, "POLL_SECONDS", 0.02)

@@ -53,7 +53,7 @@ def assert_rolled(world):
 
 @COMMANDS
 @pytest.mark.parametrize("options", [{}, {"interrupt": True, "force": True}, {"delete_volumes": ("other",)}])
-def test_without_consent_every_volume_is_listed_and_nothing_changes(world, run, options):
+def test_without_consent_removing_nodes_lists_their_volumes_and_changes_nothing(world, run, options):
     for instance in ORIGINAL:
         world.store(instance, "pgdata")
     with pytest.raises(Failed, match="--delete-volumes") as refusal:
@@ -65,7 +65,7 @@ def test_without_consent_every_volume_is_listed_and_nothing_changes(world, run, 
 
 @COMMANDS
 @pytest.mark.parametrize("consent", [(), ("pgdata",)])
-def test_with_consent_each_deleted_volume_is_named(world, run, consent):
+def test_removing_nodes_with_consent_names_each_deleted_volume(world, run, consent):
     for instance in ORIGINAL:
         world.store(instance, "pgdata")
     terminated = run(world, delete_volumes=consent).went
@@ -73,7 +73,7 @@ def test_with_consent_each_deleted_volume_is_named(world, run, consent):
     assert all(f"({instance}) deletes volume pgdata" in " ".join(world.lines) for instance in terminated)
 
 
-def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
+def test_a_node_removal_refused_for_lack_of_capacity_also_lists_the_volumes_at_risk(world):
     add_service(world, 4, Placement={"MaxReplicas": 2})
     world.store("i-w1", "pgdata")
     world.store("i-w2", "pgdata")
@@ -81,7 +81,7 @@ def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
         world.scale(1)
 
 
-def test_scale_prefers_nodes_without_data(world):
+def test_scale_in_prefers_to_remove_nodes_without_data(world):
     world.store("i-w2", "pgdata")
     world.scale(1)
     assert list(world.pool.members) == ["i-w2"]
@@ -104,7 +104,7 @@ def test_a_node_is_kept_if_a_volume_appears_during_its_drain(world, run):
 
 
 @pytest.mark.parametrize("command", ["roll", "scale"])
-def test_nodes_with_replicas_are_removed_one_at_a_time_while_healthy(world, command):
+def test_nodes_with_replicated_data_are_removed_one_at_a_time_while_it_is_healthy(world, command):
     service, running = add_service(world, 4), []
     world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
     end = world.pool.end
@@ -121,7 +121,7 @@ def test_nodes_with_replicas_are_removed_one_at_a_time_while_healthy(world, comm
 
 
 @pytest.mark.parametrize("largest", [4, 9])
-def test_roll_check_names_every_obstacle_and_the_advised_retry_works(world, largest):
+def test_a_roll_dry_run_names_every_obstacle_and_the_suggested_retry_works(world, largest):
     world.pool.largest = largest
     add_service(world, RestartPolicy={"Condition": "none"}).tasks[0].node = "n-w4"
     world.store("i-w3", "pgdata")
@@ -134,7 +134,7 @@ def test_roll_check_names_every_obstacle_and_the_advised_retry_works(world, larg
     assert_rolled(world)
 
 
-def test_roll_check_names_manual_labels_and_the_services_that_need_them(world):
+def test_a_roll_dry_run_names_manually_set_node_labels_and_services_that_need_them(world):
     world.labels = {"n-w1": {"disk": "ssd"}, "n-w2": {"disk": "ssd"}}
     add_service(world, Placement={"Constraints": ["node.labels.disk==ssd"]})
     plan = world.check_roll(interrupt=True)
@@ -144,7 +144,7 @@ def test_roll_check_names_manual_labels_and_the_services_that_need_them(world):
 
 
 @pytest.mark.parametrize(("largest", "code"), [(4, "no-capacity"), (5, "")])
-def test_roll_check_counts_a_new_node_only_if_it_can_be_launched_first(world, largest, code):
+def test_a_roll_dry_run_counts_a_new_nodes_capacity_only_if_it_can_launch_first(world, largest, code):
     world.pool.largest = largest
     service = add_service(
         world, 4, Placement={"MaxReplicas": 1, "Constraints": ["node.labels.tier==general"]}
@@ -154,12 +154,12 @@ def test_roll_check_counts_a_new_node_only_if_it_can_be_launched_first(world, la
     assert world.check_roll().code == code
 
 
-def test_roll_check_refuses_a_service_whose_update_is_paused(world):
+def test_a_roll_dry_run_refuses_a_service_whose_update_is_paused(world):
     add_service(world, 2).halted = True
     assert world.check_roll().code == "update-paused"
 
 
-def test_a_failed_drain_restores_the_pool_and_a_retry_succeeds(world):
+def test_a_failed_drain_restores_the_pool_size_and_a_retry_succeeds(world):
     service = add_service(world, 2)
     service.hangs = True
     with pytest.raises(Failed, match=r"task db\.\d .* is starting.*desired size is 4 again"):
@@ -170,7 +170,7 @@ def test_a_failed_drain_restores_the_pool_and_a_retry_succeeds(world):
     assert_rolled(world)
 
 
-def test_repeated_rolls_to_a_bad_image_cost_a_full_pool_only_one_node(world):
+def test_repeated_rolls_to_a_bad_image_cost_a_pool_at_its_max_only_one_node(world):
     world.pool.largest, world.pool.joins = 4, False
     with pytest.raises(Failed, match="Already terminated: i-w1,"):
         world.roll()
@@ -193,7 +193,7 @@ def interrupt_roll(world, when):
 
 @pytest.mark.parametrize("largest", [4, 9])
 @pytest.mark.parametrize("seconds", range(1, 12, 2))
-def test_a_resumed_roll_respects_the_surge(world, seconds, largest):
+def test_a_resumed_roll_respects_the_limit_on_extra_nodes(world, seconds, largest):
     world.pool.largest = largest
     interrupt_roll(world, lambda: world.now >= seconds)
     world.roll(resume=True)
@@ -201,7 +201,7 @@ def test_a_resumed_roll_respects_the_surge(world, seconds, largest):
     assert_rolled(world)
 
 
-def test_a_refused_resume_restores_the_pool(world):
+def test_a_resumed_roll_that_is_refused_for_local_data_restores_the_pool_size(world):
     interrupt_roll(world, lambda: world.table.drains)
     world.store("i-w4", "pgdata")
     with raises_code("holds-data", "pgdata"):
@@ -209,13 +209,13 @@ def test_a_refused_resume_restores_the_pool(world):
     assert_restored(world)
 
 
-def test_a_node_in_a_removed_zone_is_outdated(world):
+def test_a_roll_treats_a_node_in_a_removed_zone_as_outdated(world):
     first, *others = (replace(instance, launch=NEW) for instance in world.pool.instances())
     world.pool.instances = lambda: (replace(first, zone_removed=True), *others)
     assert [instance.id for instance in outdated(world.pool)] == [first.id]
 
 
-def test_a_refusal_for_a_thousand_nodes_fits_into_a_table_item():
+def test_a_refusal_that_lists_a_thousand_nodes_fits_into_a_table_item():
     volumes = {f"i-{number}": ("v" * 64,) * 20 for number in range(1000)}
     found = DrainForecast(
         "r", f"{volumes}. Move the data", notes=tuple(map(str, volumes.items())), volumes=volumes
@@ -227,13 +227,13 @@ def test_a_refusal_for_a_thousand_nodes_fits_into_a_table_item():
 
 
 @pytest.mark.parametrize(("name", "state"), [("i-w1", "refused"), ("w1", "done"), ("i-w2", "done")])
-def test_an_older_clients_roll_cannot_drain_a_node_with_data(world, name, state):
+def test_a_roll_from_an_older_cli_cannot_drain_a_node_with_data(world, name, state):
     world.store("i-w1", "pgdata")
     world.ask("drain", name, interrupt=True, protocol=1)
     assert run_to_end(world).state == state
 
 
-def test_an_older_client_cannot_scale_in_replicas(world):
+def test_an_older_cli_cannot_scale_in_nodes_that_hold_replicated_data(world):
     add_service(world, 4)
     world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
     check = Request("r", "scale-in", tuple(ORIGINAL), count=2, protocol=1)
@@ -256,14 +256,14 @@ def older(world, monkeypatch):
     return world
 
 
-def test_an_older_leader_rolls_a_stateless_pool_without_any_flag(older):
+def test_a_pool_without_data_rolls_under_an_older_steward_without_extra_options(older):
     older.roll()
     assert_rolled(older)
     assert any("according to service specs" in line for line in older.lines)
 
 
 @COMMANDS
-def test_with_an_older_leader_the_volumes_of_an_idle_service_need_consent(older, run):
+def test_with_an_older_steward_deleting_an_idle_services_volumes_needs_consent(older, run):
     service = add_service(older, ContainerSpec={"Mounts": [VOLUME]})
     service.spec["Mode"], service.tasks = {"Replicated": {"Replicas": 0}}, []
     with raises_code("holds-data", "pgdata"):
@@ -279,13 +279,13 @@ def test_with_an_older_leader_the_volumes_of_an_idle_service_need_consent(older,
         {"labels": {"quorate.volumes.replicated": "true"}, "ContainerSpec": {"Mounts": [VOLUME]}},
     ],
 )
-def test_a_roll_that_an_older_leader_cannot_perform_safely_is_refused(older, service):
+def test_a_roll_that_an_older_steward_cannot_perform_safely_is_refused(older, service):
     add_service(older, **service)
     assert older.check_roll(interrupt=True, delete_volumes=()).code == "old-leader"
 
 
 @COMMANDS
-def test_nothing_changes_if_an_older_leaders_engine_is_unreachable(older, run, monkeypatch):
+def test_a_roll_changes_nothing_if_an_older_release_leaders_engine_is_unreachable(older, run, monkeypatch):
     monkeypatch.setattr(older_leader, "read_swarm", Mock(side_effect=Unknown("no session")))
     with raises_code("data-unknown"):
         run(older)
@@ -306,7 +306,7 @@ def test_launches_are_not_cancelled_while_aws_could_terminate_a_node_with_data(w
     assert_restored(world)
 
 
-def test_a_roll_without_capacity_cancels_its_launch_with_the_same_consent(world):
+def test_a_roll_without_ec2_capacity_cancels_its_launch_using_its_volume_consent(world):
     world.store("i-w1", "pgdata")
     world.pool.launch = lambda: None
     with pytest.raises(Failed, match="desired size is 4 again"):

@@ -59,7 +59,7 @@ class BrokenPool:
         return ""
 
 
-def test_scale_out_stops_after_three_failed_nodes_and_shows_their_reports(
+def test_scale_out_stops_after_three_nodes_fail_to_join_and_shows_their_errors(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(scale_pool, "reported_nodes", lambda *_: {"i-old": True})

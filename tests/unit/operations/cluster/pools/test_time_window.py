@@ -24,7 +24,7 @@ MONDAY = datetime(2026, 12, 21, tzinfo=UTC)
         ("03:00-03:01 UTC", [(day, range(180, 181)) for day in WEEK]),
     ],
 )  # fmt: skip
-def test_a_window_reports_the_next_open_minute_for_every_minute_of_a_week(
+def test_a_maintenance_window_reports_when_it_next_opens_for_every_minute_of_a_week(
     text: str, open_at: list[tuple[str, range]]
 ) -> None:
     window, minutes = read_time_window(text), [MONDAY + timedelta(minutes=n) for n in range(2 * 7 * 1440)]
@@ -46,6 +46,6 @@ def test_a_window_reports_the_next_open_minute_for_every_minute_of_a_week(
     "text",
     ["", "Sat", "Sat 2:00-4:00 UTC", "02:00-04:00", "Caturday 02:00-04:00 UTC", "Sat 24:00-25:00 UTC"],
 )
-def test_an_invalid_time_window_is_refused_with_an_example_or_a_limit(text: str) -> None:
+def test_an_invalid_maintenance_window_is_refused_with_an_example_or_a_limit(text: str) -> None:
     with pytest.raises(UsageError, match=r"such as 'Sat 02:00-04:00 UTC'|between 00:00 and 23:59"):
         read_time_window(text)
