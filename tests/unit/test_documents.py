@@ -129,7 +129,7 @@ def repository() -> frozenset[str]:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
-def test_every_documented_path_exists(page: Path) -> None:
+def test_every_documented_file_path_exists(page: Path) -> None:
     paths = repository()
     tops = "|".join(re.escape(path) for path in paths if "/" not in path and (ROOT / path).is_dir())
     text = re.sub(r"\]\([^)]*\)|https?://\S+", "", page.read_text())
@@ -170,12 +170,12 @@ def test_a_test_executes_each_runbook() -> None:
     assert executed == runbooks - {"Before you begin", "Check cluster health"}
 
 
-def test_the_symptom_table_lists_every_troubleshooting_section() -> None:
+def test_the_symptom_table_in_the_docs_lists_every_troubleshooting_section() -> None:
     text = (ROOT / "docs/operations/troubleshooting.md").read_text()
     assert re.findall(r"\| \[(.+?)\]\(#", text) == re.findall(r"^## (.+)", text, re.MULTILINE)
 
 
-def test_pages_cited_in_the_source_exist() -> None:
+def test_documentation_pages_cited_in_the_source_code_exist() -> None:
     source = "".join(path.read_text() for path in (ROOT / "infra").rglob("*.py"))
     for page, anchor in set(re.findall(r"(?<!/)(docs/[\w/-]+\.md)(?:#([\w-]+))?", source)):
         assert anchor in {"", *anchors(ROOT / page)}, page

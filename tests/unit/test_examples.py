@@ -25,7 +25,7 @@ def test_each_example_has_a_readme_link_and_the_config_files_that_it_names(folde
     assert f"]({folder.name}/README.md)" in (EXAMPLES / "README.md").read_text()
 
 
-def test_the_example_health_service_uses_the_contracts_ports_and_label():
+def test_the_example_health_service_uses_the_ports_and_label_that_quorate_expects():
     health = yaml.safe_load((EXAMPLES / "ingress/compose.yaml").read_text())["services"]["health"]
 
     assert [port["published"] for port in health["ports"]] == [HEALTH_PORT, PROXY_HEALTH_PORT]

@@ -13,7 +13,7 @@ from .. import parts
 TESTS = Path(__file__).parents[1]
 
 
-def test_a_failed_part_fails_the_run_after_the_others_have_run(monkeypatch, capfd):
+def test_the_test_runner_fails_for_a_failed_suite_only_after_running_the_others(monkeypatch, capfd):
     monkeypatch.setattr(parts, "command", lambda name: ["sh", "-c", f"echo ran {name}; [ {name} = boots ]"])
 
     assert parts.main(["kills", "boots"]) == 1
@@ -23,7 +23,7 @@ def test_a_failed_part_fails_the_run_after_the_others_have_run(monkeypatch, capf
     assert errors == "failed: kills\n"
 
 
-def test_an_unknown_part_runs_nothing_and_lists_the_choices(capfd):
+def test_the_test_runner_lists_the_valid_suites_when_given_an_unknown_one(capfd):
     assert parts.main(["kills", "bots"]) == 2
 
     output, errors = capfd.readouterr()
@@ -31,7 +31,7 @@ def test_an_unknown_part_runs_nothing_and_lists_the_choices(capfd):
     assert "'bots'" in errors and "boots" in errors
 
 
-def test_every_image_target_of_the_makefile_is_a_part():
+def test_every_image_test_target_of_the_makefile_is_a_test_runner_suite():
     rules = subprocess.run(
         ["make", "-np", "help"], cwd=TESTS.parent, capture_output=True, text=True, check=True
     )
@@ -40,7 +40,7 @@ def test_every_image_target_of_the_makefile_is_a_part():
     assert set(targets) == {name for name in parts.PARTS if name.startswith("image-")}
 
 
-def test_ctrl_c_lets_a_part_report_and_starts_no_other(tmp_path: Path) -> None:
+def test_ctrl_c_lets_the_current_test_suite_report_and_starts_no_other(tmp_path: Path) -> None:
     loop = "while :; do sleep 0.1; done"
     script = f"trap 'sleep 0.5; echo 1 failed; exit 2' INT; touch {tmp_path}/began; {loop}"
     program = (

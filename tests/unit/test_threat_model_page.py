@@ -29,7 +29,7 @@ def test_every_test_cited_by_the_threat_model_exists() -> None:
     assert missing == []
 
 
-def test_every_steward_case_cited_by_the_threat_model_exists() -> None:
+def test_every_steward_scenario_cited_by_the_threat_model_exists() -> None:
     cases = re.findall(r"\(`([\w-]+)`, `([\w-]+)`\)", PAGE)
     assert cases
     folder = ROOT / "tests/unit/agent/cases"

@@ -24,7 +24,7 @@ HOURLY = BackupConfig(bucket="backups", interval_seconds=3600, retention_days=14
         ),
     ],
 )
-def test_status_describes_the_backups(config, status, expected):
+def test_cluster_status_describes_the_state_of_backups(config, status, expected):
     lines = backup_lines(BackupState(config, status), "", NOW, "{:.0f}s".format)
     for line, text in zip(lines, expected, strict=True):
         assert text in line

@@ -50,7 +50,7 @@ def command(body, redirections="", **settings):
         ("raise KeyboardInterrupt('One instance is left')", 130, "interrupted. One instance is left"),
     ],
 )
-def test_each_outcome_has_its_exit_code_and_at_most_one_line_of_error(body, code, message):
+def test_each_command_outcome_has_its_exit_code_and_at_most_one_line_of_error(body, code, message):
     process = command(body)
     assert (process.returncode, process.stdout) == (code, "")
     assert process.stderr.startswith(f"tool: {message}") if message else process.stderr == ""
@@ -113,7 +113,7 @@ def test_output_lost_to_a_full_disk_gives_exit_code_3(size):
     assert process.stderr == "tool: standard output cannot be written: No space left on device\n"
 
 
-def test_a_reader_that_closes_after_a_short_output_does_not_change_the_exit_code():
+def test_a_pipe_that_closes_after_a_short_output_does_not_change_the_exit_code():
     process = command("import time; time.sleep(0.3)\nprint('no')\nreturn 1", "> >(exit)")
     assert (process.returncode, process.stderr) == (1, "")
 
@@ -166,7 +166,7 @@ def parser():
         (["status", "--zone"], r"--zone: expected one argument\. `tool status --help` shows examples$"),
     ],
 )
-def test_the_parser_suggests_the_closest_command_option_or_choice(arguments, message):
+def test_the_argument_parser_suggests_the_closest_command_option_or_choice(arguments, message):
     with pytest.raises(UsageError, match=message):
         parser().parse_args(arguments)
 

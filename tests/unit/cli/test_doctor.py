@@ -83,7 +83,7 @@ def test_a_new_project_passes_doctor_before_any_image_exists(cloud, problems):
     assert problems(code=0) == "skipped images: not built yet -> Run `quorate image build`"
 
 
-def test_a_low_quota_is_reported_with_the_command_that_raises_it(cloud, problems):
+def test_doctor_reports_a_low_quota_with_the_command_that_raises_it(cloud, problems):
     quota = {"ServiceCode": "ec2", "QuotaCode": "L-1216C47A", "DesiredValue": 5}
     client("service-quotas").request_service_quota_increase(**quota)
     assert "-> Run `aws service-quotas request-service-quota-increase" in problems()
@@ -91,7 +91,7 @@ def test_a_low_quota_is_reported_with_the_command_that_raises_it(cloud, problems
     assert "warning preflight" in problems(code=0)
 
 
-def test_doctor_creates_the_service_linked_role_only_with_fix(cloud, problems):
+def test_doctor_creates_the_service_linked_role_only_with_the_fix_option(cloud, problems):
     client("iam").delete_service_linked_role(RoleName="AWSServiceRoleForAutoScaling")
     assert "quorate doctor --fix" in problems()
     assert not client("iam").list_roles()["Roles"]
@@ -112,7 +112,7 @@ def test_doctor_checks_the_settings_against_the_account(cloud, problems, keys, e
 
 
 @pytest.mark.slow
-def test_an_existing_vpc_needs_nat_gateways_or_endpoints(cloud, problems):
+def test_doctor_requires_nat_gateways_or_endpoints_in_an_existing_vpc(cloud, problems):
     vpc = ForeignVpc(client("ec2"))
     configure(network=vpc.network)
     assert problems().count("failed preflight: quorate:network") == 3
@@ -140,17 +140,17 @@ def test_doctor_never_reports_a_failed_aws_call_as_a_pass(cloud, problems, *, ac
     assert expected in problems("--fix", code=code)
 
 
-def test_a_manager_with_too_little_memory_is_a_warning(cloud, problems):
+def test_doctor_warns_about_a_manager_with_too_little_memory(cloud, problems):
     configure(managerInstanceTypes=["t3.nano"])
     assert "warning preflight: quorate:managerInstanceTypes" in problems(code=0)
 
 
-def test_a_missing_build_subnet_is_reported(cloud, problems):
+def test_doctor_reports_a_missing_subnet_for_image_builds(cloud, problems):
     Path("image.pkrvars.hcl").write_text('subnet_id = "subnet-00000000"')
     assert "failed build network" in problems()
 
 
-def test_all_local_problems_are_reported_in_one_run(problems):
+def test_doctor_reports_all_local_problems_in_one_run(problems):
     install("packer", "echo Packer v1.5.0")
     install("python3", "echo Python 3.9.6")
     install("pulumi", '[ "$1" = version ] && echo v3.274.1')
@@ -170,17 +170,17 @@ def test_doctor_uses_the_aws_profile_of_the_stack(problems):
     assert "(nope) could not be found" in problems()
 
 
-def test_encrypted_values_are_not_reported_as_invalid(problems):
+def test_doctor_does_not_report_encrypted_configuration_values_as_invalid(problems):
     configure(engine={"proxy": {"secure": "v1:abc"}})
     assert "warning configuration: encrypted" in problems()
 
 
-def test_outside_a_project_only_tools_and_credentials_are_checked(cloud, problems, monkeypatch):
+def test_outside_a_project_doctor_checks_only_tools_and_credentials(cloud, problems, monkeypatch):
     monkeypatch.chdir("..")
     assert problems(code=0).startswith("skipped preflight: not in a project -> Run `quorate init")
 
 
-def test_a_lab_project_needs_root_but_no_aws_tools(problems, monkeypatch):
+def test_in_a_lab_project_doctor_requires_root_but_no_aws_tools(problems, monkeypatch):
     init.run(["../local", "--lab"])
     monkeypatch.chdir("../local")
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
@@ -190,7 +190,7 @@ def test_a_lab_project_needs_root_but_no_aws_tools(problems, monkeypatch):
 
 
 @pytest.mark.parametrize("lab", [False, True])
-def test_debian_12s_docker_cli_is_too_old_for_deploy_checks(problems, monkeypatch, lab):
+def test_doctor_reports_that_debian_12s_docker_cli_is_too_old_for_deploy_checks(problems, monkeypatch, lab):
     install("docker", "echo 'Docker version 20.10.24+dfsg1'")
     if lab:
         init.run(["../local", "--lab"])

@@ -15,7 +15,7 @@ def test_a_valid_duration_is_parsed_into_seconds(text, seconds):
 
 
 @pytest.mark.parametrize("text", ["", "0", "-5", "25h", "1h30", "10ms", "1.5", "nan", "inf", "٣", "9" * 400])
-def test_an_invalid_duration_reports_the_limits(text):
+def test_an_invalid_duration_is_rejected_with_the_allowed_range(text):
     with pytest.raises(ValueError, match="from 1s to 1d"):
         parse_duration(text, 1, 86_400, whole=True)
 

@@ -45,14 +45,14 @@ def boots(cluster="shop-trial"):
 
 
 @pytest.mark.parametrize("options", ["", "--cluster shop-trial", "--stack shop-trial", "--stack trial"])
-def test_publish_finds_the_projects_cluster(options, capsys):
+def test_image_publish_defaults_to_the_cluster_of_the_current_project(options, capsys):
     built = register()
     image.run(["publish", *options.split()])
     assert boots() == built
     assert "warning" not in capsys.readouterr().err
 
 
-def test_publishing_for_an_unknown_cluster_warns(capsys):
+def test_publishing_an_image_for_an_unknown_cluster_warns(capsys):
     built = register()
     tags = [{"ResourceType": "instance", "Tags": [{"Key": "quorate:cluster", "Value": "other"}]}]
     boto3.client("ec2", "eu-west-1").run_instances(
@@ -66,14 +66,14 @@ def test_publishing_for_an_unknown_cluster_warns(capsys):
 
 
 @pytest.mark.parametrize("option", ["--check", "--no-cluster"])
-def test_publish_with_check_or_no_cluster_does_not_change_the_clusters_image(option):
+def test_image_publish_as_a_dry_run_or_without_a_cluster_keeps_the_clusters_image(option):
     built = register()
     image.run(["publish", option])
     assert boots() is None
     assert boots("") == (built if option == "--no-cluster" else None)
 
 
-def test_roll_back_uses_the_stacks_region_cluster_and_roles():
+def test_image_rollback_uses_the_pulumi_stacks_region_cluster_and_node_roles():
     first = register()
     image.run(["publish"])
     second = register()
@@ -85,7 +85,7 @@ def test_roll_back_uses_the_stacks_region_cluster_and_roles():
     assert boots() == first
 
 
-def test_publish_waits_for_ssm_to_validate_the_image(monkeypatch):
+def test_image_publish_waits_for_parameter_store_to_validate_the_ami(monkeypatch):
     region = amis.ImageRegion.of("eu-west-1")
     put, pending = region._ssm.put_parameter, []
     monkeypatch.setattr(amis.ImageRegion, "of", lambda _: region)
@@ -96,7 +96,7 @@ def test_publish_waits_for_ssm_to_validate_the_image(monkeypatch):
     assert boots() == built
 
 
-def test_build_check_lists_only_missing_pins_and_writes_nothing(capsys):
+def test_an_image_build_dry_run_lists_only_unpinned_versions_and_writes_nothing(capsys):
     Path("image.pkrvars.hcl").write_text(PINS)
     image.run(["build", "--check", "--json"])
     plan = json.loads(capsys.readouterr().out)
@@ -104,7 +104,7 @@ def test_build_check_lists_only_missing_pins_and_writes_nothing(capsys):
     assert Path("image.pkrvars.hcl").read_text() == PINS and not Path(".images").exists()
 
 
-def test_nothing_is_published_unless_every_role_builds(monkeypatch):
+def test_no_image_is_published_unless_the_manager_and_worker_images_both_build(monkeypatch):
     Path("image.pkrvars.hcl").write_text(PINS)
     register()
     outcomes = [Path(".images/ami-manager.json"), Failed("packer failed")]
@@ -114,13 +114,13 @@ def test_nothing_is_published_unless_every_role_builds(monkeypatch):
     assert boots() is None
 
 
-def test_a_build_for_another_region_than_the_stacks_is_refused():
+def test_an_image_build_for_a_region_other_than_the_pulumi_stacks_is_refused():
     Path("image.pkrvars.hcl").write_text('region = "us-east-1"')
     with pytest.raises(UsageError, match="stack trial is in eu-west-1"):
         image.run(["build", "--check"])
 
 
-def test_a_lab_project_does_not_build_on_aws():
+def test_a_lab_project_does_not_build_images_on_aws():
     Path("Pulumi.trial.yaml").rename("Pulumi.lab.yaml")
     with pytest.raises(UsageError, match="does not need AMIs"):
         image.run(["build", "--check"])

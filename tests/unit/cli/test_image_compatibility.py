@@ -72,7 +72,7 @@ def published(cluster="", role="manager"):
     return ImageRegion.of(REGION).published(f"/quorate/images/{role}", cluster).current
 
 
-def test_a_newer_engine_is_refused_until_every_manager_has_the_new_agent():
+def test_a_newer_engine_image_is_refused_until_every_manager_has_the_new_agent():
     for agents, options in [(("", ""), []), (("1.0", ""), ["--check"])]:
         report_agents(*agents)
         with pytest.raises(Refused, match=r"m1;.*cluster upgrade.*debian_release"):
@@ -84,7 +84,7 @@ def test_a_newer_engine_is_refused_until_every_manager_has_the_new_agent():
     assert publish(NEW) == published("shop")
 
 
-def test_a_newer_engine_is_refused_if_the_cluster_state_is_unknown(running_image):
+def test_an_image_with_a_newer_engine_is_refused_if_the_cluster_state_is_unknown(running_image):
     boto3.client("ec2").deregister_image(ImageId=running_image)
     with pytest.raises(Unknown, match="no status report"):
         publish(NEW)
@@ -123,14 +123,14 @@ def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(runni
     assert publish(OLD, role="worker") == published("shop", "worker")
 
 
-def test_a_same_engine_rollback_works_while_instances_cannot_be_listed():
+def test_rolling_back_to_an_image_with_the_same_engine_needs_no_instance_list():
     previous, _ = publish(OLD), publish(OLD)
     with mock.patch("quorate.operations.image.compatibility._manager_images", side_effect=Unknown("outage")):
         image.run(["roll-back", "manager", "--cluster=shop"])
     assert published("shop") == previous
 
 
-def test_a_build_that_would_downgrade_the_managers_is_refused(monkeypatch):
+def test_an_image_build_that_would_downgrade_the_managers_engine_is_refused(monkeypatch):
     monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
     boto3.resource("ec2").instances.terminate()
     launch_manager(register(NEW))

@@ -11,7 +11,7 @@ from quorate.errors import Failed
 from .test_image_commands import boots, project, register  # noqa: F401
 
 
-def test_unpublish_removes_only_that_clusters_labels(capsys):
+def test_image_unpublish_removes_only_the_given_clusters_parameter_labels(capsys):
     for _ in range(2):
         built = register()
         image.run(["publish", "--cluster=shop-trial", "--cluster=other"])
@@ -22,7 +22,7 @@ def test_unpublish_removes_only_that_clusters_labels(capsys):
         assert (boots(), boots("other")) == (remains, built)
 
 
-def test_unpublish_is_refused_for_a_cluster_that_can_still_launch():
+def test_image_unpublish_is_refused_for_a_cluster_that_can_still_launch_instances():
     built = register()
     image.run(["publish"])
     tags = [{"ResourceType": "launch-template", "Tags": [{"Key": "quorate:cluster", "Value": "shop-trial"}]}]
@@ -34,7 +34,7 @@ def test_unpublish_is_refused_for_a_cluster_that_can_still_launch():
     assert boots() == built
 
 
-def test_unpublish_unblocks_a_parameter_at_its_version_limit(monkeypatch):
+def test_image_unpublish_unblocks_an_ssm_parameter_that_is_at_its_version_limit(monkeypatch):
     monkeypatch.setattr("moto.ssm.models.PARAMETER_VERSION_LIMIT", 3)
     for cluster in ("old", "shop-trial", "shop-trial"):
         register()

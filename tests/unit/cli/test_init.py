@@ -53,7 +53,7 @@ def offer(monkeypatch, zones_by_type):
     monkeypatch.setattr(zones, "offered_zones", offered)
 
 
-def test_a_lab_project_reaches_only_the_lab_and_costs_nothing(generate):
+def test_a_generated_lab_project_contacts_only_the_lab_and_costs_nothing(generate):
     result = generate("--lab")
 
     ours = yaml.safe_load(resource_path("Pulumi.lab.yaml").read_text())["config"]
@@ -63,7 +63,7 @@ def test_a_lab_project_reaches_only_the_lab_and_costs_nothing(generate):
     assert result["cost"] is None and result["next"][:2] == ["cd mine", "quorate lab up"]
 
 
-def test_a_trial_cluster_and_a_replacement_fit_a_new_accounts_quotas(capsys):
+def test_a_generated_trial_cluster_plus_one_replacement_fits_a_new_accounts_quotas(capsys):
     init.run(["mine", *TRIAL])
 
     settings = parse(config("trial"), project="quorate", stack="trial")
@@ -73,25 +73,25 @@ def test_a_trial_cluster_and_a_replacement_fit_a_new_accounts_quotas(capsys):
     assert "does not survive" in output and "58.08 USD" in output and "Not included: data transfer" in output
 
 
-def test_the_cost_includes_workers_disks_gateways_addresses_and_keys(generate):
+def test_the_init_cost_estimate_includes_workers_disks_gateways_addresses_and_keys(generate):
     cost = generate(*PRODUCTION, *THREE_ZONES)["cost"]
     hourly = 5 * 0.0208 + 3 * 0.096 + 3 * (0.045 + 0.005)
     monitoring, logs = 10.08, 8 * 0.53
     assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 4 + monitoring + logs)
 
 
-def test_prices_of_another_region_are_not_presented_as_local(capsys):
+def test_init_notes_that_prices_in_the_chosen_region_may_differ_from_its_estimate(capsys):
     init.run(["mine", "--region", "eu-west-1", "--zones", "euw1-az1"])
     assert "prices in eu-west-1 may be higher" in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.slow
-def test_zones_are_looked_up_in_ec2(generate):
+def test_init_looks_up_the_regions_zones_in_ec2(generate):
     with mock_aws():
         assert generate(*PRODUCTION)["zones"] == ["use1-az1", "use1-az2", "use1-az4"]
 
 
-def test_zones_without_nat_and_types_that_are_not_offered_are_skipped(generate, monkeypatch):
+def test_init_skips_zones_without_nat_gateways_and_unavailable_instance_types(generate, monkeypatch):
     offer(monkeypatch, {"t3.small": "1234", "t3a.small": "", "m6i.large": "12", "m5.large": "1234"})
 
     result = generate("--region", "ap-northeast-1", "--size", "production")
@@ -101,13 +101,13 @@ def test_zones_without_nat_and_types_that_are_not_offered_are_skipped(generate, 
     assert config("prod")["quorate:workers"][0]["instanceTypes"] == ["m5.large"]
 
 
-def test_a_region_with_two_zones_cannot_hold_production(generate, monkeypatch):
+def test_init_refuses_a_production_cluster_in_a_region_with_two_zones(generate, monkeypatch):
     offer(monkeypatch, dict.fromkeys(["t3.small", "t3a.small", "m6i.large", "m5.large"], "12"))
     with pytest.raises(Failed, match="3 or more zones"):
         generate(*PRODUCTION)
 
 
-def test_a_failed_lookup_suggests_working_offline(generate, monkeypatch):
+def test_init_suggests_working_offline_if_an_aws_lookup_fails(generate, monkeypatch):
     def unreachable(*_):
         raise Unknown("timed out")
 
@@ -138,18 +138,18 @@ def test_init_with_invalid_options_writes_nothing(generate, options, message):
     assert not Path("mine").exists()
 
 
-def test_a_name_that_yaml_reads_as_a_boolean_stays_a_string(generate):
+def test_init_keeps_a_name_that_yaml_would_read_as_a_boolean_a_string(generate):
     generate("--lab", "--name", "no")
     assert yaml.safe_load(Path("mine/Pulumi.yaml").read_text())["name"] == "no"
 
 
-def test_init_check_writes_nothing(generate):
+def test_an_init_dry_run_writes_no_files(generate):
     assert "Pulumi.yaml" in generate(*TRIAL, "--check")["created"]
     assert not Path("mine").exists()
 
 
 @pytest.mark.parametrize("create", [Path.write_text, Path.symlink_to])
-def test_one_existing_file_prevents_init_from_writing_any(generate, create):
+def test_init_writes_no_files_if_one_of_them_already_exists(generate, create):
     Path("mine").mkdir()
     create(Path("mine/requirements.txt"), "flask")
     with pytest.raises(Failed, match="never overwrites"):
@@ -187,14 +187,16 @@ GIT = {"vcs_info": {"vcs": "git", "commit_id": "abc123", "requested_revision": "
         ("file:///deleted%20folder/q.whl", {}, "file:///deleted%20folder/q.whl", True),
     ],
 )
-def test_the_requirement_names_the_install_source_without_credentials(url, details, expected, warns):
+def test_the_generated_requirements_name_the_install_source_without_credentials(
+    url, details, expected, warns
+):
     requirement = requirement_from(json.dumps({"url": url, **details}))
     assert requirement.line == f"quorate-swarm @ {expected}"
     assert bool(requirement.warning) is warns and "SECRET" not in requirement.warning
 
 
 @pytest.mark.parametrize("record", ["", "[]", "{}", '{"url": 1}'])
-def test_an_unknown_install_source_never_falls_back_to_pypi(record):
+def test_init_never_falls_back_to_pypi_if_its_own_install_source_is_unknown(record):
     requirement = requirement_from(record)
     assert requirement.line.startswith("#") and requirement.warning
 
@@ -203,10 +205,10 @@ def test_an_unknown_install_source_never_falls_back_to_pypi(record):
     ("region", "zone"),
     [("ap-southeast-2", "apse2-az1"), ("eu-central-1", "euc1-az1"), ("us-gov-west-1", "usgw1-az1")],
 )
-def test_zone_ids_of_the_region_are_accepted(region, zone):
+def test_init_accepts_zone_ids_of_the_chosen_region(region, zone):
     assert init.run(["mine", "--region", region, "--zones", zone, "--check"]) == 0
 
 
-def test_an_empty_directory_name_is_rejected():
+def test_init_rejects_an_empty_directory_name():
     with pytest.raises(UsageError, match="empty string"):
         init.run(["", "--lab", "--check"])

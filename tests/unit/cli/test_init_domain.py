@@ -25,7 +25,7 @@ def generate(tmp_path, monkeypatch, capsys):
 
 
 @pytest.mark.parametrize("options", [TRIAL, PRODUCTION, ["--lab"]])
-def test_the_generated_listener_forwards_to_the_sample_proxy(generate, tmp_path, options):
+def test_the_listener_that_init_generates_forwards_to_the_sample_proxy(generate, tmp_path, options):
     result = generate(*options, "--domain", "*.Example.com.")
     stack, ingress, sample = (
         yaml.safe_load((tmp_path / f"mine/{name}.yaml").read_text())
@@ -43,7 +43,7 @@ def test_the_generated_listener_forwards_to_the_sample_proxy(generate, tmp_path,
     assert generate(*options, "--domain", "*.example.com")["created"] == []
 
 
-def test_init_prints_the_tutorial_and_prices_the_load_balancer(generate):
+def test_init_with_a_domain_prints_the_https_steps_and_prices_the_load_balancer(generate):
     without = generate(*TRIAL, "--check")["cost"]["monthly"]
     result = generate(*TRIAL, "--domain", "app.example.com")
 
@@ -54,7 +54,7 @@ def test_init_prints_the_tutorial_and_prices_the_load_balancer(generate):
 
 
 @pytest.mark.parametrize("domain", ["", "https://example.com", "a" * 53 + ".example.com", "example.org"])
-def test_an_unusable_domain_writes_nothing(generate, tmp_path, domain):
+def test_init_with_an_invalid_domain_writes_no_files(generate, tmp_path, domain):
     with pytest.raises(UsageError, match="invalid --domain"):
         generate("--lab", "--domain", domain)
     assert not (tmp_path / "mine").exists()

@@ -41,13 +41,13 @@ def printed(capsys):
     return run
 
 
-def test_every_command_has_a_version_and_an_example(commands, printed):
+def test_every_command_has_a_version_option_and_an_example_in_its_help(commands, printed):
     for path in (candidate for candidate in commands if len(candidate) <= 2):
         assert printed(*path, "--version") == f"quorate {__version__}\n", path
         assert "quor" in printed(*path, "--help").partition("examples:")[2], path
 
 
-def test_the_examples_of_cluster_commands_are_valid(commands):
+def test_the_help_examples_of_cluster_commands_are_valid(commands):
     lines = [line for command in commands.values() for line in (command.epilog or "").splitlines()]
     examples = [shlex.split(line.split(" -- ")[0]) for line in lines if line.startswith("  quorate cluster ")]
     assert len(examples) > 30
@@ -97,7 +97,7 @@ def test_a_usage_error_names_the_mistake_or_suggests_a_correction(line, message)
 
 
 @pytest.mark.parametrize("script", ["quorate", "cluster", "stack", "build-image", "lab", "quorum-layout"])
-def test_scripts_run_from_any_directory(script, tmp_path):
+def test_the_wrapper_scripts_run_from_any_directory(script, tmp_path):
     command = [source_checkout() / "scripts" / script, "--version"]
     assert subprocess.check_output(command, cwd=tmp_path, text=True) == f"quorate {__version__}\n"
 
@@ -149,7 +149,7 @@ def test_without_the_lab_extra_only_lab_commands_fail(monkeypatch, printed):
         ("cluster status --cluster abc", {}, "no AWS region is set"),
     ],
 )
-def test_aws_setup_errors_name_the_fix(line, variables, message, tmp_path):
+def test_an_aws_credential_or_region_error_says_how_to_fix_it(line, variables, message, tmp_path):
     isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": "http://127.0.0.1:9"}
     env = {"PATH": os.defpath, "HOME": str(tmp_path), **isolated, **variables}
     command = [sys.executable, "-m", "quorate", *line.split()]
@@ -161,7 +161,7 @@ def test_aws_setup_errors_name_the_fix(line, variables, message, tmp_path):
 @pytest.mark.parametrize(
     ("term", "no_color", "color"), [("xterm", "", True), ("dumb", "", False), ("xterm", "1", False)]
 )
-def test_color_requires_a_capable_terminal(term, no_color, color, monkeypatch):
+def test_output_is_colored_only_on_a_terminal_that_supports_it(term, no_color, color, monkeypatch):
     monkeypatch.setenv("TERM", term)
     monkeypatch.setenv("NO_COLOR", no_color)
     controller, device = os.openpty()

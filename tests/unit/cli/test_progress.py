@@ -10,7 +10,7 @@ import pytest
 from quorate.cli.progress import Steps
 
 
-def test_steps_outside_a_terminal_are_plain_lines_with_durations():
+def test_progress_steps_outside_a_terminal_are_plain_lines_with_durations():
     stream = io.StringIO()
     with Steps(stream) as steps:
         steps.begin("local cloud")
@@ -34,7 +34,7 @@ def test_a_failed_progress_step_is_marked():
     assert re.fullmatch(r"x joined +\d+\.\d s  7 of 8\n", stream.getvalue())
 
 
-def test_steps_on_a_terminal_show_marks_and_times():
+def test_progress_steps_on_a_terminal_show_status_marks_and_durations():
     class Terminal(io.StringIO):
         def isatty(self) -> bool:
             return True

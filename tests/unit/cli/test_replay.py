@@ -61,7 +61,7 @@ def changes(document: Any) -> list[tuple[float, int]]:
     return [(change["at"] - BEGIN, change["replicas"]) for change in document["services"][0]["changes"]]
 
 
-def test_a_recording_is_replayed_with_its_own_labels_or_with_overrides(replay: Replay) -> None:
+def test_scaling_replay_uses_the_recorded_scale_labels_or_the_given_overrides(replay: Replay) -> None:
     own = replay(RECORD, "--json")
     assert changes(own) == [(300, 4), (315, 6), (1185, 1)]
     assert [(at - BEGIN, nodes) for at, nodes in own["nodes"]] == [(0, 2), (300, 2), (315, 3), (1185, 2)]
@@ -72,24 +72,26 @@ def test_a_recording_is_replayed_with_its_own_labels_or_with_overrides(replay: R
     assert other["services"][0]["replica_hours"] < web["replica_hours"]
 
 
-def test_replay_text_output_explains_each_change_with_its_numbers(replay: Replay) -> None:
+def test_scaling_replay_explains_each_replica_change_with_the_figures_behind_it(replay: Replay) -> None:
     output = replay(f"{RECORD}\n{report(BEGIN)[:30]}", "--service", "web")
     assert "2027-01-15T08:05:15Z  4 -> 6 replicas: cpu is 75% (target 50%) on 4 tasks: needs 6" in output
     assert "1 to 6 replicas, 3 changes, 1.80 replica hours (recorded: 1.00), 30 s above the target" in output
     assert "invalid lines skipped" in output
 
 
-def test_the_series_of_a_range_query_are_summed_by_service(replay: Replay) -> None:
+def test_scaling_replay_sums_the_series_of_a_prometheus_range_query_by_service(replay: Replay) -> None:
     found = replay(QUERY, "--json", "--label", "cpu=50%", "--label", "max=20", "--per-task", "0.5")
     assert changes(found) == [(300, 2), (315, 4), (330, 6), (1185, 1)]
 
 
-def test_a_gap_in_the_recording_does_not_count_toward_the_scale_in_window(replay: Replay) -> None:
+def test_a_gap_in_a_load_recording_does_not_count_toward_the_scale_in_window(replay: Replay) -> None:
     lines = [report(at) for at in TIMES if not 800 < at - BEGIN < 1400]
     assert changes(replay("\n".join(reversed(lines)), "--json"))[-1] == (1710, 1)
 
 
-def test_the_replay_chart_plots_load_replicas_and_nodes_to_scale(replay: Replay, tmp_path: Path) -> None:
+def test_the_scaling_replay_chart_plots_load_replicas_and_nodes_to_scale(
+    replay: Replay, tmp_path: Path
+) -> None:
     replay(RECORD.replace('"web"', '"<web>"'), "--svg", str(tmp_path / "load.svg"))
     svg = ElementTree.parse(tmp_path / "load.svg").getroot()
 
@@ -133,7 +135,7 @@ def test_the_replay_chart_plots_load_replicas_and_nodes_to_scale(replay: Replay,
     ],
     ids=lambda value: value[:20] if isinstance(value, str) else " ".join(value),
 )
-def test_invalid_replay_input_gets_a_one_line_error(
+def test_invalid_scaling_replay_input_gets_a_one_line_error(
     replay: Replay, content: str, options: list[str], message: str
 ) -> None:
     with pytest.raises(UsageError, match=re.escape(message)) as error:
@@ -141,23 +143,29 @@ def test_invalid_replay_input_gets_a_one_line_error(
     assert "\n" not in str(error.value)
 
 
-def test_the_replay_chart_never_overwrites_the_recording(replay: Replay, tmp_path: Path) -> None:
+def test_the_scaling_replay_chart_never_overwrites_the_input_recording(
+    replay: Replay, tmp_path: Path
+) -> None:
     with pytest.raises(UsageError, match="the same file"):
         replay(RECORD, "--svg", str(tmp_path / "load"))
 
 
-def test_the_documented_chart_matches_the_documented_recording(replay: Replay, tmp_path: Path) -> None:
+def test_the_scaling_chart_in_the_docs_matches_the_load_recording_in_the_docs(
+    replay: Replay, tmp_path: Path
+) -> None:
     examples = Path(__file__).parents[3] / "docs/examples"
     replay((examples / "ab-load.jsonl").read_text(), "--svg", str(tmp_path / "load.svg"))
     assert (tmp_path / "load.svg").read_text() == (examples / "ab-load.svg").read_text()
 
 
-def test_key_order_and_leading_blank_lines_do_not_affect_a_replay(replay: Replay) -> None:
+def test_key_order_and_leading_blank_lines_do_not_affect_a_scaling_replay(replay: Replay) -> None:
     lines = [json.dumps(json.loads(line), sort_keys=True) for line in RECORD.splitlines()]
     assert replay("\n".join(["", *lines])) == replay(RECORD)
 
 
-def test_a_time_span_over_the_limit_is_refused_before_any_replay(replay: Replay, monkeypatch) -> None:
+def test_scaling_replay_refuses_a_time_span_over_the_limit_before_it_starts(
+    replay: Replay, monkeypatch
+) -> None:
     monkeypatch.setattr("quorate.scaling.replay.decide_replicas", lambda *_, **__: pytest.fail("replayed"))
     result = [
         {"metric": {"service": name}, "values": [[start, "1"], [BEGIN, "1"]]}
@@ -169,12 +177,14 @@ def test_a_time_span_over_the_limit_is_refused_before_any_replay(replay: Replay,
 
 
 @pytest.mark.parametrize("value", ["web", "cpu", "50%"])
-def test_spaces_around_a_recorded_value_do_not_change_the_result(replay: Replay, value: str) -> None:
+def test_spaces_around_a_recorded_load_value_do_not_change_a_scaling_replay(
+    replay: Replay, value: str
+) -> None:
     lines = RECORD.splitlines()
     lines[10:] = [line.replace(f'"{value}"', f'" {value} "') for line in lines[10:]]
     assert replay("\n".join(lines), "--json") == replay(RECORD, "--json")
 
 
-def test_spaces_around_a_service_label_do_not_split_its_series(replay: Replay) -> None:
+def test_spaces_around_a_service_label_do_not_split_its_series_in_a_scaling_replay(replay: Replay) -> None:
     options = ("--json", "--label", "cpu=50%", "--label", "max=9")
     assert replay(QUERY.replace('"web"', '" web "', 1), *options) == replay(QUERY, *options)

@@ -25,7 +25,7 @@ def grants(stack):
     }
 
 
-def test_a_stack_without_the_key_has_no_groups_or_permissions(deploy):
+def test_a_stack_without_the_logs_setting_has_no_log_groups_or_log_permissions(deploy):
     stack = deploy()
     assert not stack.of(GROUP) and not grants(stack)
 
@@ -47,7 +47,7 @@ def test_nodes_may_only_append_logs_and_workers_not_to_the_manager_log_group(dep
         ("true", "logs.containers"),
     ],
 )
-def test_an_invalid_value_or_a_second_log_driver_is_rejected(value, key):
+def test_an_invalid_logs_setting_or_a_second_log_driver_is_rejected(value, key):
     config = BASE | {"quorate:logs": value, "quorate:engine": '{"logDriver": "local"}'}
     with pytest.raises(SettingsRefused) as refusal:
         parse(config, project="shop", stack="prod")

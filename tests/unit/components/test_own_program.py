@@ -33,7 +33,7 @@ def urns(stack):
     return {resource.urn for resource in stack.resources}
 
 
-def test_every_configuration_key_has_a_typed_argument():
+def test_every_configuration_key_is_a_typed_argument_of_the_cluster_component():
     def key_sets(model):
         yield set(model.model_fields) - {"cluster"}
         for field in model.model_fields.values():
@@ -108,13 +108,13 @@ def test_two_clusters_with_every_feature_share_no_pulumi_name():
     ],
     ids=["keywords", "opts fourth", "opts fifth", "inherited", "run_program"],
 )
-def test_every_lookup_and_resource_uses_the_explicit_provider(declare):
+def test_every_lookup_and_resource_uses_the_provider_given_to_the_cluster_component(declare):
     stack = deployed(lambda: declare(aws.Provider("mine")), config=changed(image="resolve:ssm:/image"))
     (provider,) = stack.providers
     assert "::mine::" in provider
 
 
-def test_the_change_guard_ignores_the_user_programs_own_exports():
+def test_the_unsafe_change_check_ignores_a_custom_pulumi_programs_own_exports():
     outputs = deployed(lambda: Cluster("blue", **TRIAL)).outputs | {"cluster": "eks", "efs": 1}
     with pytest.raises(pulumi.RunError, match=r"must stay 10\.20\.0\.0/16"):
         deployed(lambda: Cluster("blue", **TRIAL, vpc_cidr="10.30.0.0/16"), outputs)
@@ -122,14 +122,14 @@ def test_the_change_guard_ignores_the_user_programs_own_exports():
         deployed(lambda: Cluster("green", **TRIAL), outputs)
 
 
-def test_a_stack_from_an_older_release_keeps_its_urns_in_a_user_program():
+def test_a_stack_from_an_older_release_keeps_its_urns_in_a_custom_pulumi_program():
     before = deployed(lambda: pulumi.export("all", Cluster("blue", Settings(**TRIAL), REGION).exports))
     after = deployed(lambda: [Cluster(name, **TRIAL) for name in ("green", "blue")], before.outputs["all"])
     assert before.one("aws:ec2/vpc:Vpc", "network-vpc").urn in urns(before) < urns(after)
 
 
 @pytest.mark.parametrize("namespace", ["quorate", "shop"])
-def test_the_program_can_have_its_own_configuration_keys(namespace):
+def test_a_custom_pulumi_program_can_have_its_own_configuration_keys(namespace):
     config = {key.replace("quorate:", f"{namespace}:"): value for key, value in changed().items()}
     stack = deployed(
         lambda: pulumi.export("name", load_settings()[0].cluster), config=config | {"shop:domain": "a"}
@@ -140,7 +140,7 @@ def test_the_program_can_have_its_own_configuration_keys(namespace):
 
 
 @pytest.mark.parametrize(("workers", "warned"), [(100, False), (1000, True)])
-def test_preflight_warns_about_small_managers(monkeypatch, workers, warned):
+def test_preflight_warns_about_managers_with_a_small_instance_type(monkeypatch, workers, warned):
     warnings = []
     monkeypatch.setattr(pulumi.log, "warn", warnings.append)
     pool = {"name": "web", "min": 0, "max": workers, "instanceTypes": ["t3.small"]}

@@ -15,7 +15,7 @@ def templates_of(stack):
     }
 
 
-def test_pin_volumes_changes_the_plan_and_replaces_no_node(deploy):
+def test_enabling_volume_pinning_changes_the_plan_and_replaces_no_node(deploy):
     without = deploy()
     plan, templates = plan_of(without), templates_of(without)
     pinned = deploy(pinVolumes=True)

@@ -74,14 +74,16 @@ def test_a_stack_name_that_is_invalid_in_aws_names_is_refused(refusal: Any) -> N
     assert "quorate-dev.eu" in message and recorded.resources == []
 
 
-def test_configuration_keys_of_other_namespaces_are_ignored(refusal: Any, deploy: Any) -> None:
+def test_configuration_keys_of_other_pulumi_namespaces_are_ignored(refusal: Any, deploy: Any) -> None:
     message, _ = refusal(extra={"quorate:managers": "2", "others:managers": "2"})
 
     assert message.startswith("quorate:managers = 2:") and "others" not in message
 
 
 @pytest.mark.parametrize("silent", ["getAvailabilityZones", "getCallerIdentity", "getPartition"])
-def test_a_failed_aws_lookup_is_a_one_line_error_and_declares_nothing(refusal: Any, silent: str) -> None:
+def test_a_failed_aws_lookup_is_a_one_line_error_and_declares_no_pulumi_resource(
+    refusal: Any, silent: str
+) -> None:
     class Unreachable(grpc.RpcError):
         """The error that the engine raises when a provider call fails."""
 
@@ -138,7 +140,7 @@ def test_stack_outputs_name_the_created_groups_table_and_vpc(deploy: Any) -> Non
     assert (stack.outputs["cluster"], stack.outputs["region"]) == ("quorate-lab", "us-east-1")
 
 
-def test_every_resource_belongs_to_a_component_of_the_cluster(deploy: Any) -> None:
+def test_every_pulumi_resource_belongs_to_a_component_of_the_cluster(deploy: Any) -> None:
     stack = deploy()
 
     by_urn = {item.urn: item for item in stack.resources}
@@ -162,7 +164,7 @@ def test_every_taggable_resource_has_the_user_tags_and_the_cluster_tags(deploy: 
         assert tags["Name"], item.name
 
 
-def test_named_resources_are_unique_and_deleted_before_replacement(deploy: Any) -> None:
+def test_explicitly_named_resources_are_unique_and_deleted_before_replacement(deploy: Any) -> None:
     stack = deploy()
 
     named = [item for item in stack.custom if "name" in item.inputs]
@@ -248,7 +250,7 @@ def test_the_example_stack_for_aws_can_be_deployed(example: Any) -> None:
     assert set(example.outputs["groups"]["workers"]) == {"general", "batch"}
 
 
-def test_protect_covers_unrecoverable_resources_but_no_auto_scaling_group(deploy: Any) -> None:
+def test_the_protect_setting_covers_unrecoverable_resources_but_no_scaling_group(deploy: Any) -> None:
     stack, open_ = deploy(protect=True), deploy()
 
     assert {item.name for item in stack.resources if item.protected} == {
@@ -266,7 +268,7 @@ def test_protect_covers_unrecoverable_resources_but_no_auto_scaling_group(deploy
     assert {key.inputs[days] for key in open_.of("aws:kms/key:Key")} == {7}
 
 
-def test_outputs_list_subnets_route_tables_security_groups_and_roles(deploy: Any) -> None:
+def test_stack_outputs_list_subnets_route_tables_security_groups_and_roles(deploy: Any) -> None:
     outputs = deploy().outputs
 
     zones = {"use1-az1", "use1-az2", "use1-az4"}

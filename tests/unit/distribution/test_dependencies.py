@@ -33,21 +33,21 @@ RUN_AS_PROGRAMS = {"ansible-runner", "pip"}
 ON_NODES = ("agent", "contract", "layout", "placement", "scaling", "swarm")
 
 
-def test_the_product_declares_exactly_what_it_imports():
+def test_the_package_declares_exactly_the_dependencies_that_it_imports():
     assert imported("infra", "ansible") | RUN_AS_PROGRAMS == names(RUNTIME)
 
 
-def test_the_lab_extra_adds_exactly_what_the_lab_imports():
+def test_the_lab_extra_adds_exactly_the_dependencies_that_the_lab_imports():
     assert imported("lab") - names(RUNTIME) == names(EXTRAS["lab"])
 
 
-def test_nodes_get_exactly_what_the_agent_imports():
+def test_nodes_get_exactly_the_python_packages_that_the_agent_imports():
     assert imported(*(f"infra/quorate/{package}" for package in ON_NODES)) == names(GROUPS["agent"])
     assert "pydantic" not in locked("agent")
 
 
 @pytest.mark.parametrize("lock", LOCKS)
-def test_each_lock_satisfies_its_requirements(lock):
+def test_each_dependency_lock_file_satisfies_its_requirements(lock):
     versions = locked(lock)
     for requirement in map(Requirement, LOCKS[lock]):
         version = versions.get(canonicalize_name(requirement.name))
@@ -55,7 +55,7 @@ def test_each_lock_satisfies_its_requirements(lock):
 
 
 @pytest.mark.parametrize("lock", ["agent", "pip", "program"])
-def test_user_locks_have_the_same_versions_as_the_tested_dev_lock(lock):
+def test_lock_files_for_users_have_the_same_versions_as_the_tested_dev_lock_file(lock):
     assert locked(lock).items() <= locked("dev").items()
 
 

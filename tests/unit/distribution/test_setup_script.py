@@ -31,7 +31,7 @@ def setup(tmp_path):
 
 
 @pytest.mark.parametrize("command", ["venv", "ansible"])
-def test_packages_are_installed_once_and_again_when_the_lock_changes(setup, tmp_path, command):
+def test_the_setup_script_installs_packages_once_and_again_if_the_lock_file_changes(setup, tmp_path, command):
     def installs_so_far():
         assert setup(command).returncode == 0
         return (tmp_path / "calls").read_text().count("--editable")
@@ -42,14 +42,14 @@ def test_packages_are_installed_once_and_again_when_the_lock_changes(setup, tmp_
     assert installs_so_far() == 2
 
 
-def test_a_failed_install_is_not_recorded_as_done(setup, tmp_path):
+def test_the_setup_script_does_not_record_a_failed_install_as_done(setup, tmp_path):
     (tmp_path / "offline").touch()
 
     assert [setup("venv").returncode for _ in range(2)] == [1, 1]
 
 
 @pytest.mark.parametrize("arguments", [["--help"], ["venv", "-h"]])
-def test_setup_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
+def test_the_setup_scripts_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
     done = setup(*arguments)
 
     assert done.returncode == 0
@@ -57,7 +57,7 @@ def test_setup_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
     assert not (tmp_path / "calls").exists()
 
 
-def test_an_unknown_setup_command_is_a_usage_error(setup):
+def test_an_unknown_setup_script_command_is_a_usage_error(setup):
     done = setup("vnev")
 
     assert done.returncode == 2

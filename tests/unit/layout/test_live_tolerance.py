@@ -22,7 +22,7 @@ def has_quorum(members, zones_lost=(), names_lost=()):
 
 
 @given(members=MEMBERS)
-def test_live_fault_tolerance_matches_enumeration(members):
+def test_the_fault_tolerance_of_a_live_swarm_matches_brute_force_enumeration(members):
     live = live_tolerance(members)
     zones = sorted({m.zone for m in members})
     assert live.has_quorum == has_quorum(members)
@@ -38,7 +38,7 @@ def test_live_fault_tolerance_matches_enumeration(members):
 
 
 @given(members=MEMBERS)
-def test_a_failure_is_fatal_exactly_if_it_breaks_the_quorum(members):
+def test_the_planner_calls_a_failure_fatal_exactly_if_it_breaks_the_quorum(members):
     for failure in live_tolerance(members).failures:
         if failure.kind == "zone":
             assert (failure.slack >= 0) == has_quorum(members, zones_lost=failure.name)
@@ -57,7 +57,7 @@ def healthy(**zones):
     return [Member(f"{zone}{n}", zone, True) for zone, count in zones.items() for n in range(count)]
 
 
-def test_the_most_dangerous_failure_is_listed_first():
+def test_the_planner_lists_the_most_dangerous_failure_of_a_live_swarm_first():
     live = live_tolerance(healthy(a=2, b=2, c=1))
     assert (live.failures[0].kind, live.failures[0].slack) == ("zone", 0)
     assert not live.fatal
@@ -86,6 +86,6 @@ def test_a_member_without_a_zone_label_is_assumed_to_be_in_the_lost_zone():
         (healthy(a=3), ["x"], "zone 'x' is unknown: this swarm has a"),
     ],
 )
-def test_no_members_or_an_unknown_zone_gives_a_clear_error(members, lost, message):
+def test_evaluating_a_swarm_with_no_members_or_an_unknown_zone_gives_a_clear_error(members, lost, message):
     with pytest.raises(LayoutError, match=message):
         live_tolerance(members, zones_lost=lost)

@@ -31,21 +31,21 @@ def every_case():
                 yield members, reachable, target
 
 
-def test_without_zones_removal_follows_swarmkits_rule_given_a_quorum():
+def test_without_a_zone_goal_the_gate_follows_swarmkits_rule_for_removing_a_manager():
     for members, reachable, target in every_case():
         found = may_remove(members, reachable, target)
         expected = can_commit(members, reachable) and swarmkit_allows_removal(members, reachable, target)
         assert found.allowed == expected
 
 
-def test_without_a_quorum_removal_is_refused_with_recovery_advice():
+def test_without_a_quorum_removing_a_manager_is_refused_with_recovery_advice():
     found = may_remove(4, 2, False)
     assert (found.allowed, found.slack) == (False, -1)
     assert "no quorum now: 2 of 4 members are reachable and any change requires 3" in found.reason
     assert "Restore an unreachable manager" in found.reason
 
 
-def test_slack_is_the_number_of_failures_tolerated_after_the_removal():
+def test_the_gate_reports_how_many_failures_are_tolerated_after_removing_a_manager():
     for members, reachable, target in every_case():
         if members == 1 or not can_commit(members, reachable):
             continue
@@ -56,7 +56,7 @@ def test_slack_is_the_number_of_failures_tolerated_after_the_removal():
         assert found.allowed == (found.slack >= 0)
 
 
-def test_a_promotion_is_allowed_only_if_the_quorum_survives_its_failure():
+def test_a_promotion_is_allowed_only_if_the_quorum_survives_the_new_managers_failure():
     for members in range(2, 12):
         for reachable in range(members + 1):
             assert may_promote(members, reachable).allowed == (2 * reachable > members + 1)
@@ -78,7 +78,7 @@ VIEWS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, ma
 
 
 @given(view=VIEWS, target=st.booleans(), data=st.data())
-def test_a_removal_must_preserve_a_zone_goal_that_currently_holds(view, target, data):
+def test_removing_a_manager_must_preserve_a_zone_survival_goal_that_currently_holds(view, target, data):
     members, reachable = view
     candidates = [
         z for z in range(len(members)) if (reachable[z] if target else members[z] - reachable[z]) > 0
@@ -100,14 +100,14 @@ def test_a_removal_must_preserve_a_zone_goal_that_currently_holds(view, target, 
         assert found.keeps_goal == after_holds
 
 
-def test_a_removal_refused_by_the_zone_rule_says_what_to_do_first():
+def test_a_manager_removal_that_would_break_the_zone_goal_says_what_to_do_first():
     found = may_remove(5, 5, True, ZoneView((2, 2, 1), (2, 2, 1), 2, Goal.ZONE))
     assert not found.allowed
     assert "with 2,2,0 reachable of 4, the quorum would no longer survive" in found.reason
     assert "Add a manager elsewhere first" in found.reason
 
 
-def test_a_promotion_reports_whether_the_goal_holds_but_does_not_require_it():
+def test_a_promotion_reports_whether_the_survival_goal_holds_but_does_not_require_it():
     found = may_promote(3, 3, ZoneView((1, 1, 1), (1, 1, 1), 0, Goal.ZONE))
     assert found.allowed
     assert found.keeps_goal is False
@@ -127,12 +127,12 @@ def test_a_promotion_reports_whether_the_goal_holds_but_does_not_require_it():
         ((3, 2, True, ZoneView((1, 1, 1), (1, 1, 0), 2, Goal.ZONE)), "has no member that is up"),
     ],
 )
-def test_contradictory_member_counts_give_a_clear_error(question, message):
+def test_contradictory_member_counts_passed_to_the_gate_give_a_clear_error(question, message):
     with pytest.raises(LayoutError, match=message):
         may_remove(*question)
 
 
-def test_every_removal_verdict_has_a_one_line_reason():
+def test_every_verdict_on_removing_a_manager_has_a_one_line_reason():
     for (members, reachable, target), view in product(every_case(), [None]):
         reason = may_remove(members, reachable, target, view).reason
         assert reason

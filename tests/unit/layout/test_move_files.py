@@ -22,11 +22,11 @@ def renewal():
 
 
 @pytest.mark.parametrize("plan", [growth(), renewal()])
-def test_a_move_plan_round_trips_through_json(plan):
+def test_a_layout_move_plan_round_trips_through_json(plan):
     assert read_move(json.loads(json.dumps(plan.to_json()))) == plan
 
 
-def test_each_move_step_names_its_slot_and_its_layout_setting():
+def test_each_step_of_a_layout_move_names_its_slot_and_its_layout_setting():
     steps = growth().to_json()["steps"]
     assert [step["slot"] for step in steps] == [
         "manager-spare-1",
@@ -37,7 +37,7 @@ def test_each_move_step_names_its_slot_and_its_layout_setting():
     assert steps[-1]["config_layout"] == [2, 2, 1, 0]
 
 
-def test_a_move_plan_is_verified_step_by_step_to_its_end():
+def test_a_layout_move_plan_is_verified_step_by_step_to_its_end():
     plan = growth()
     members = plan.move.start
     for number, step in enumerate(plan.move.steps):
@@ -51,19 +51,19 @@ def test_a_move_plan_is_verified_step_by_step_to_its_end():
     assert "the move is complete" in last.reason
 
 
-def test_verification_fails_if_the_swarm_matches_no_step_of_the_plan():
+def test_verifying_a_layout_move_fails_if_the_swarm_matches_none_of_its_steps():
     found = verify(growth(), (3, 1, 1, 0), (3, 1, 1, 0))
     assert not found.allowed
     assert "not in the plan" in found.reason
 
 
-def test_an_unreachable_member_blocks_the_next_move_step():
+def test_an_unreachable_member_blocks_the_next_step_of_a_layout_move():
     found = verify(growth(), (2, 1, 1, 1), (2, 1, 0, 1))
     assert not found.allowed
     assert "1 of 5 managers are unreachable" in found.reason
 
 
-def test_a_layout_that_occurs_twice_in_a_plan_needs_an_explicit_step_number():
+def test_a_layout_that_occurs_twice_in_a_move_needs_an_explicit_step_number():
     plan = renewal()
     passed = [plan.move.start, *(step.layout for step in plan.move.steps)]
     twice = next(layout for layout in passed if passed.count(layout) > 1)
@@ -72,13 +72,13 @@ def test_a_layout_that_occurs_twice_in_a_plan_needs_an_explicit_step_number():
     assert verify(plan, twice, twice, at).done == at - 1
 
 
-def test_a_step_number_that_does_not_match_the_swarm_is_refused():
+def test_a_layout_move_step_number_that_does_not_match_the_swarm_is_refused():
     found = verify(growth(), (1, 1, 1, 0), (1, 1, 1, 0), 3)
     assert not found.allowed
     assert found.reason == "before step 3 the plan has 2,1,1,1, the swarm has 1,1,1,0"
 
 
-def test_steps_that_the_plan_marks_unsafe_pass_verification():
+def test_layout_move_steps_that_are_marked_as_unsafe_still_pass_verification():
     plan = MovePlan(plan_move((2, 2, 1), (2, 1, 0)), ZONES[:3])
     layout = plan.move.start
     for step in plan.move.steps:
@@ -106,7 +106,7 @@ def altered(document, path):
 
 
 @pytest.mark.parametrize("plan", [growth(), renewal()])
-def test_a_move_plan_that_was_altered_anywhere_is_refused(plan):
+def test_a_layout_move_plan_that_was_altered_anywhere_is_refused(plan):
     document = plan.to_json()
     for path in leaves(document):
         with pytest.raises(LayoutError):
@@ -116,7 +116,7 @@ def test_a_move_plan_that_was_altered_anywhere_is_refused(plan):
             read_move({other: value for other, value in document.items() if other != key})
 
 
-def test_a_move_plan_with_a_consistently_renamed_zone_is_refused():
+def test_a_layout_move_plan_with_a_consistently_renamed_zone_is_refused():
     renamed = json.loads(json.dumps(growth().to_json()).replace("az2", "az3"))
     with pytest.raises(LayoutError, match="changed after it was written"):
         read_move(renamed)
@@ -151,7 +151,7 @@ def with_step(number, **changes):
         (with_step(1, slot="manager"), "the slot of step 2 is 'manager'"),
     ],
 )
-def test_a_tampered_move_plan_gets_a_one_line_error(document, message):
+def test_a_tampered_layout_move_plan_gets_a_one_line_error(document, message):
     with pytest.raises(LayoutError) as caught:
         read_move(document)
     assert message in str(caught.value)

@@ -108,7 +108,7 @@ SPREADS = st.lists(st.integers(0, 3), min_size=3, max_size=3).filter(lambda s: 1
 @given(start=SPREADS, end=SPREADS, room=st.integers(0, 2), spare=st.booleans())
 @example(start=[1, 1, 1], end=[2, 2, 1], room=2, spare=True)
 @example(start=[1, 1, 1], end=[2, 2, 1], room=2, spare=False)
-def test_a_planned_move_is_as_safe_and_short_as_exhaustive_search_finds(start, end, room, spare):
+def test_a_planned_layout_move_is_as_safe_and_short_as_exhaustive_search_finds(start, end, room, spare):
     limit = max(sum(start), sum(end)) + room
     padding = (0,) if spare else ()
     least = least_cost((*start, *padding), (*end, *padding), limit)
@@ -128,7 +128,7 @@ def test_a_planned_move_is_as_safe_and_short_as_exhaustive_search_finds(start, e
     room=st.integers(0, 2),
 )
 @example(start=[2, 2, 1], data=None, room=1)
-def test_replacing_whole_zones_is_as_good_as_exhaustive_search_finds(start, data, room):
+def test_a_plan_to_replace_whole_zones_is_as_good_as_exhaustive_search_finds(start, data, room):
     if data is None:
         end, replaced = start, frozenset({0, 1, 2})
     else:
@@ -149,7 +149,7 @@ def test_replacing_whole_zones_is_as_good_as_exhaustive_search_finds(start, data
     data=st.data(),
     room=st.integers(0, 2),
 )
-def test_replacing_single_members_is_as_good_as_exhaustive_search_finds(start, data, room):
+def test_a_plan_to_replace_single_managers_is_as_good_as_exhaustive_search_finds(start, data, room):
     every = [(zone, slot) for zone, count in enumerate(start) for slot in range(1, count + 1)]
     chosen = data.draw(st.sets(st.sampled_from(every), min_size=1))
     first = tuple(tuple((zone, slot) in chosen for slot in range(1, c + 1)) for zone, c in enumerate(start))
@@ -166,7 +166,7 @@ def test_replacing_single_members_is_as_good_as_exhaustive_search_finds(start, d
     start=st.lists(st.integers(0, 3), min_size=2, max_size=4).filter(lambda s: 1 <= sum(s) <= 6),
     data=st.data(),
 )
-def test_after_a_replacement_every_slot_holds_a_new_member(start, data):
+def test_after_a_planned_replacement_of_all_managers_every_slot_holds_a_new_one(start, data):
     replaced = data.draw(st.frozensets(st.integers(0, len(start) - 1), min_size=1))
     move = plan_move(tuple(start), tuple(start), replaced=replaced)
     slots = [dict.fromkeys(range(1, count + 1), "old") for count in start]
@@ -218,15 +218,15 @@ def test_a_move_to_a_layout_that_cannot_survive_a_zone_gets_a_warning():
     assert any("the target layout does not survive" in line for line in advice)
 
 
-def test_a_safe_move_needs_no_advice():
+def test_the_planner_gives_no_advice_for_a_safe_layout_move():
     assert advise_move(plan_move((3, 3, 3), (3, 3, 3))) == ()
 
 
-def test_move_planning_is_deterministic():
+def test_layout_move_planning_is_deterministic():
     assert plan_move((3, 3, 1), (1, 3, 3)) == plan_move((3, 3, 1), (1, 3, 3))
 
 
-def test_a_move_preserves_the_node_goal_at_every_step():
+def test_a_layout_move_preserves_the_goal_of_surviving_a_node_loss_at_every_step():
     for goal, (start, end) in product(["node", "zone+node"], [((3, 3, 3), (2, 2, 2, 2, 1)[:3])]):
         move = plan_move(start, end, goal)
         assert all(step.meets_goal or goal == "zone+node" for step in move.steps)
@@ -243,13 +243,13 @@ def test_a_move_preserves_the_node_goal_at_every_step():
         (((1,) * 16, (1,) * 16), {"spare_zone": True}, "the count of zones is 17"),
     ],
 )
-def test_an_invalid_move_gets_a_one_line_error(arguments, options, message):
+def test_an_invalid_layout_move_gets_a_one_line_error(arguments, options, message):
     with pytest.raises(LayoutError, match=message):
         plan_move(*arguments, **options)
 
 
 @pytest.mark.parametrize("effort", [8_000, pytest.param(moves.EFFORT, marks=pytest.mark.part("properties"))])
-def test_a_move_too_large_to_search_is_refused_with_a_next_step(effort, monkeypatch):
+def test_a_layout_move_too_large_to_search_is_refused_with_a_next_step(effort, monkeypatch):
     monkeypatch.setattr(moves, "EFFORT", effort)
     with pytest.raises(LayoutError, match=r"is too large to search\. Allow fewer managers"):
         plan_move((50, 49, *[0] * 10), (*[0] * 10, 50, 49))

@@ -41,7 +41,7 @@ def figures(layout, gateway, round_trips):
     st.integers(0, 5),
     st.none() | st.lists(ROW, min_size=4, max_size=4),
 )
-def test_the_frontier_has_exactly_the_non_dominated_layouts(counts, fewest, gateway, round_trips):
+def test_the_pareto_frontier_has_exactly_the_non_dominated_layouts(counts, fewest, gateway, round_trips):
     every = {
         figures(layout, gateway, round_trips)
         for layout in product(range(8), repeat=4)

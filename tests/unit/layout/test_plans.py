@@ -50,7 +50,7 @@ def too_many_lost(spread, goal):
     outages=st.lists(st.floats(1e-6, 0.9), min_size=1, max_size=4, unique=True),
     goal=st.sampled_from(list(Goal)),
 )
-def test_a_plan_lists_the_best_layouts_by_goal_and_then_by_unavailability(managers, outages, goal):
+def test_the_planner_ranks_layouts_by_survival_goal_and_then_by_unavailability(managers, outages, goal):
     ranked = sorted(
         (too_many_lost(s, goal), float(f"{unavailability(s, outages, NODE_OUTAGE):.9g}"), s)
         for s in every_layout(managers, len(outages))
@@ -80,14 +80,14 @@ def test_five_managers_over_three_zones_are_planned_as_2_2_1():
     assert plan(5, 3).layouts[0].layout == (2, 2, 1)
 
 
-def test_the_even_spread_is_not_best_when_zones_differ():
+def test_an_even_layout_is_not_the_best_when_zone_failure_rates_differ():
     zones = [Zone("good", 0.0001), Zone("bad", 0.2), Zone("also-good", 0.0001)]
     assert plan(3, zones, "none").layouts[0].layout != (1, 1, 1)
     # The goal is met if possible, and the unreliable zone gets the fewest managers.
     assert plan(5, zones, "zone").layouts[0].layout == (2, 1, 2)
 
 
-def test_a_range_of_manager_counts_is_planned_together():
+def test_planning_a_range_of_manager_counts_includes_layouts_of_every_count():
     counts = {c.managers for c in plan(range(3, 8), 3, "zone", top=100).layouts}
     assert counts == {3, 4, 5, 6, 7}
 
@@ -100,7 +100,7 @@ def test_no_layout_tolerates_more_zone_losses_than_the_even_spread():
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_best_spread_fails_exactly_if_no_layout_meets_the_goal(goal):
+def test_choosing_the_best_layout_fails_exactly_if_none_meets_the_survival_goal(goal):
     for managers in range(1, 8):
         for zones in range(1, 6):
             possible = any(meets(s, goal) for s in every_layout(managers, zones))
@@ -112,7 +112,7 @@ def test_best_spread_fails_exactly_if_no_layout_meets_the_goal(goal):
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_alternative_layouts_meet_the_goal_are_odd_and_are_the_closest(goal):
+def test_suggested_layouts_meet_the_goal_have_an_odd_size_and_are_the_closest(goal):
     for managers in range(1, 9):
         for zones in range(1, 6):
             found = alternatives(managers, zones, goal)
@@ -137,7 +137,7 @@ def test_advice_for_four_managers_in_three_zones_is_to_use_three():
     assert "4 managers tolerate no more failures than 3" in advice
 
 
-def test_advice_for_seven_managers_in_five_zones_is_that_five_survive_more():
+def test_the_planner_advises_five_managers_instead_of_seven_in_five_zones():
     assert any(
         "5 over 5 (1,1,1,1,1) survives the loss of 2 zones" in a for a in check((2, 2, 1, 1, 1)).advice
     )
@@ -160,7 +160,7 @@ def test_advice_for_two_zones_is_that_no_layout_survives_a_zone_outage():
         ((5, 3, "planet"), "goal 'planet' is unknown"),
     ],
 )
-def test_invalid_plan_arguments_get_a_one_line_error(arguments, message):
+def test_invalid_layout_plan_arguments_get_a_one_line_error(arguments, message):
     with pytest.raises(LayoutError, match=message):
         plan(*arguments)
 
@@ -177,7 +177,7 @@ def exchanged(spread, outages):
     goal=st.sampled_from(list(Goal)),
     top=st.integers(1, 40),
 )
-def test_a_plan_lists_the_best_layouts_when_some_zones_are_identical(managers, outages, goal, top):
+def test_the_planner_lists_the_best_layouts_when_some_zones_are_identical(managers, outages, goal, top):
     expected = {}
     for spread in every_layout(managers, len(outages)):
         chance = float(f"{unavailability(spread, outages, NODE_OUTAGE):.9g}")
@@ -195,7 +195,7 @@ def test_a_plan_lists_the_best_layouts_when_some_zones_are_identical(managers, o
     outages=st.lists(st.floats(0.001, 0.9), min_size=4, max_size=4, unique=True),
     effort=st.integers(0, 1500),
 )
-def test_a_truncated_search_reports_a_valid_lower_bound_on_unavailability(managers, outages, effort):
+def test_a_truncated_layout_search_reports_a_valid_lower_bound_on_unavailability(managers, outages, effort):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(ranking, "EFFORT", effort)
         made = plan(managers, [Zone(f"z{i}", outage) for i, outage in enumerate(outages)], "none", top=1)
@@ -206,7 +206,7 @@ def test_a_truncated_search_reports_a_valid_lower_bound_on_unavailability(manage
         assert min(made.floor, made.layouts[0].unavailability) <= least * (1 + 1e-9)
 
 
-def test_an_interrupted_search_returns_the_best_layouts_so_far():
+def test_an_interrupted_layout_search_returns_the_best_layouts_so_far():
     def interrupt(_share, best):
         if best:
             raise KeyboardInterrupt
@@ -220,7 +220,7 @@ def test_an_interrupted_search_returns_the_best_layouts_so_far():
     assert 0 < made.floor <= made.layouts[0].unavailability
 
 
-def test_a_range_lists_each_count_once_from_the_smallest_that_meets_the_goal():
+def test_planning_a_range_lists_each_manager_count_once_from_the_smallest_viable_one():
     zones = as_zones(3)
     found = [
         checked.layout for checked in plan_each(range(1, 100), zones, Goal.ZONE, NODE_OUTAGE, top=5).layouts

@@ -33,7 +33,9 @@ def summed_over_all_outages(spread, zone_outages, node_outage):
 
 
 @given(spread=SPREADS, chances=st.lists(CHANCES, min_size=4, max_size=4), node_outage=CHANCES)
-def test_exact_unavailability_equals_the_sum_over_every_outage(spread, chances, node_outage):
+def test_a_layouts_exact_unavailability_equals_the_sum_over_every_possible_outage(
+    spread, chances, node_outage
+):
     outages = chances[: len(spread)]
     exact = unavailability(tuple(spread), outages, node_outage)
     assert exact == summed_over_all_outages(spread, outages, node_outage)
@@ -51,7 +53,7 @@ def test_floating_point_unavailability_is_accurate_to_twelve_digits(spread, outa
     assert isclose(found, exact, rel_tol=1e-12)
 
 
-def test_float_inputs_give_a_float_even_after_equal_fraction_inputs():
+def test_unavailability_is_a_float_for_float_inputs_even_after_equal_fraction_inputs():
     exact = unavailability((1, 1, 1), [Fraction(1, 2)] * 3, Fraction(1, 2))
     assert isinstance(exact, Fraction)
     assert isinstance(unavailability((1, 1, 1), [0.5] * 3, 0.5), float)
@@ -72,6 +74,6 @@ def test_unavailability_is_one_if_all_zones_fail_and_zero_if_nothing_fails():
         ([0.1, 0.1, "x"], 0.1, "the outage of zone 2 is 'x': expected a probability"),
     ],
 )
-def test_an_invalid_probability_gets_a_one_line_error(outages, node, message):
+def test_an_invalid_outage_probability_gets_a_one_line_error(outages, node, message):
     with pytest.raises(LayoutError, match=message):
         unavailability((2, 2, 1), outages, node)

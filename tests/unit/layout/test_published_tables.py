@@ -17,7 +17,9 @@ DOCKER_OVER_THREE_ZONES = [(3, (1, 1, 1)), (5, (2, 2, 1)), (7, (3, 2, 2)), (9, (
 
 
 @pytest.mark.parametrize(("managers", "majority", "tolerated"), sorted({*DOCKER, *ETCD}))
-def test_majority_and_fault_tolerance_are_those_of_docker_and_etcd(managers, majority, tolerated):
+def test_majority_and_fault_tolerance_match_the_tables_in_the_docker_and_etcd_docs(
+    managers, majority, tolerated
+):
     assert (quorum(managers), tolerated_nodes(managers)) == (majority, tolerated)
 
 

@@ -32,12 +32,12 @@ def resilience_to_zones(spread):
     "spread",
     [(1, 1, 1), (2, 2, 1), (3, 1, 1), (2, 1, 1), (3, 2, 2), (2, 2, 2, 1), (1, 1, 1, 1, 1), (2, 2, 1, 1, 1)],
 )
-def test_tolerated_zone_losses_match_quoracles_resilience(spread):
+def test_tolerated_zone_losses_match_the_results_of_the_quoracle_library(spread):
     assert tolerance(spread).zones == resilience_to_zones(spread)
 
 
 @pytest.mark.parametrize("managers", range(1, 10))
-def test_tolerated_node_losses_match_quoracles_majority_resilience(managers):
+def test_tolerated_node_losses_match_the_results_of_the_quoracle_library(managers):
     from quoracle import Node, QuorumSystem, choose
 
     nodes = [Node(f"manager{m}") for m in range(managers)]

@@ -96,7 +96,7 @@ def chance_of_loss(peers, rule, model):
 
 @MORE
 @given(systems(), GOALS)
-def test_tolerance_goal_and_failing_zones_match_enumeration(system, goal):
+def test_tolerance_and_fatal_zones_of_any_quorum_system_match_brute_force(system, goal):
     peers, rule = system.peers, system.rule
 
     def tolerated(items, *beside):
@@ -112,7 +112,7 @@ def test_tolerance_goal_and_failing_zones_match_enumeration(system, goal):
 
 @MORE
 @given(systems(), GOALS, st.data())
-def test_a_member_may_be_removed_if_the_quorum_and_the_goal_still_hold(system, goal, data):
+def test_a_member_may_be_removed_if_the_quorum_and_the_survival_goal_still_hold(system, goal, data):
     peers, rule = system.peers, system.rule
     leaving = data.draw(st.sampled_from(peers))
     rest = [peer for peer in peers if peer is not leaving]
@@ -128,7 +128,7 @@ def test_unavailability_of_any_quorum_system_equals_the_sum_over_outages(system,
 
 @settings(max_examples=settings().max_examples // 3)
 @given(st.sampled_from([3, 4, 2]), MODELS, GOALS)
-def test_the_common_cause_search_finds_the_best_layout_that_meets_the_goal(managers, model, goal):
+def test_with_correlated_zone_failures_the_search_finds_the_best_layout_for_the_goal(managers, model, goal):
     chances = {}
     for layout in product(range(managers + 1), repeat=len(ZONES)):
         peers = [Peer(f"{z}{n}", z) for z, count in zip(ZONES, layout, strict=True) for n in range(count)]
@@ -143,7 +143,7 @@ def test_the_common_cause_search_finds_the_best_layout_that_meets_the_goal(manag
         assert float(chances[best.layout]) == pytest.approx(float(min(chances.values())), rel=1e-10, abs=0)
 
 
-def test_a_search_that_hits_its_effort_limit_says_so_and_still_meets_the_goal():
+def test_a_layout_search_that_hits_its_limit_says_so_and_still_meets_the_goal():
     model = FailureModel([Zone(name) for name in ZONES], 0.01)
     model.effort = 1000
     search = CommonCauseSearch(9, model, "region")

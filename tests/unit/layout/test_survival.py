@@ -43,7 +43,7 @@ def largest(holds_for, limit):
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_survived_zone_outages_match_enumeration(zones):
+def test_the_zone_outages_that_a_layout_survives_match_brute_force_enumeration(zones):
     for spread in layouts(9, zones):
         counted = [
             (lost, [has_majority(spread, chosen) for chosen in combinations(range(zones), lost)])
@@ -55,7 +55,7 @@ def test_survived_zone_outages_match_enumeration(zones):
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_failing_zone_sets_are_exactly_the_minimal_ones_that_break_the_quorum(zones):
+def test_the_reported_fatal_zone_sets_are_the_minimal_ones_that_break_the_quorum(zones):
     for spread in layouts(9, zones):
         every = chain.from_iterable(combinations(range(zones), size) for size in range(zones + 1))
         failing = [set(chosen) for chosen in every if not has_majority(spread, chosen)]
@@ -64,7 +64,7 @@ def test_failing_zone_sets_are_exactly_the_minimal_ones_that_break_the_quorum(zo
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_tolerance_is_the_largest_loss_that_every_combination_survives(zones):
+def test_fault_tolerance_is_the_largest_number_of_losses_that_is_always_survived(zones):
     for spread in layouts(9, zones):
         if list(spread) != sorted(spread, reverse=True):
             continue  # the order of zones is tested below
@@ -84,7 +84,7 @@ def test_tolerance_is_the_largest_loss_that_every_combination_survives(zones):
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_a_goal_is_met_exactly_if_every_matching_loss_leaves_a_majority(zones):
+def test_a_survival_goal_is_met_exactly_if_every_such_failure_leaves_a_majority(zones):
     losses = {
         Goal.NONE: (0, 0),
         Goal.NODE: (0, 1),
@@ -103,12 +103,12 @@ def test_a_goal_is_met_exactly_if_every_matching_loss_leaves_a_majority(zones):
             assert meets(spread, goal) == survived, (spread, goal)
 
 
-def test_the_order_of_zones_does_not_affect_tolerance():
+def test_the_order_of_zones_does_not_affect_a_layouts_fault_tolerance():
     for spread in layouts(6, 4):
         assert tolerance(spread) == tolerance(tuple(sorted(spread)))
 
 
-def test_a_lost_zone_and_lost_nodes_elsewhere_add_up():
+def test_a_zone_outage_and_node_failures_elsewhere_both_count_against_the_quorum():
     assert survives((3, 3, 3), zones_lost=(0,), nodes_lost=1)
     assert not survives((3, 3, 3), zones_lost=(0,), nodes_lost=2)
     assert not survives((2, 2, 1), zones_lost=(0, 1))
@@ -127,14 +127,14 @@ def test_a_lost_zone_and_lost_nodes_elsewhere_add_up():
         ((1,) * 17, "the count of zones is 17"),
     ],
 )
-def test_an_invalid_spread_gets_a_one_line_error(spread, message):
+def test_an_invalid_layout_gets_a_one_line_error(spread, message):
     with pytest.raises(LayoutError, match=message.replace("^", r"\^").replace(".", r"\.")) as caught:
         tolerance(spread)
     assert "\n" not in str(caught.value)
     assert len(str(caught.value)) < 200
 
 
-def test_an_unknown_goal_is_refused_with_the_list_of_valid_goals():
+def test_an_unknown_survival_goal_is_refused_with_the_list_of_valid_goals():
     with pytest.raises(
         LayoutError, match=r"goal 'region' is unknown: use one of none, node, zone, zone\+node"
     ):

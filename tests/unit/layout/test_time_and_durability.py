@@ -71,11 +71,11 @@ def test_a_very_long_mean_time_to_quorum_loss_stays_accurate():
     assert isclose(mean_time_to_quorum_loss((1, 1, 1), rates), passage_time((1, 1, 1), rates), rel_tol=1e-9)
 
 
-def test_one_node_in_one_zone_fails_at_the_sum_of_both_rates():
+def test_a_single_manager_fails_at_the_sum_of_the_node_and_zone_failure_rates():
     assert isclose(mean_time_to_quorum_loss((1,), Rates(1000, 1, 1000, 1)), 500)
 
 
-def test_mean_time_to_quorum_loss_grows_with_the_common_layouts():
+def test_mean_time_to_quorum_loss_grows_with_more_managers_and_zones():
     rates = Rates(2000, 1, 8760, 2)
     times = [
         mean_time_to_quorum_loss(s, rates) for s in [(1, 1, 1), (2, 2, 1), (3, 3, 3), (2, 2, 2, 1, 1, 1)]
@@ -84,12 +84,12 @@ def test_mean_time_to_quorum_loss_grows_with_the_common_layouts():
 
 
 @pytest.mark.parametrize("bad", [0, -1, float("nan"), float("inf"), True, "1"])
-def test_failure_rates_must_be_positive_hours(bad):
+def test_mean_times_to_failure_and_repair_must_be_positive_numbers_of_hours(bad):
     with pytest.raises(LayoutError, match="expected hours above 0"):
         Rates(1000, bad, 1000, 1)
 
 
-def test_a_markov_chain_with_too_many_states_is_refused():
+def test_a_time_to_quorum_loss_calculation_with_too_many_markov_states_is_refused():
     with pytest.raises(LayoutError, match="states, more than 20000"):
         mean_time_to_quorum_loss((9, 8, 7, 6), Rates(2000, 1, 8760, 2))
 
@@ -139,7 +139,7 @@ def test_round_trip_times_must_be_a_square_matrix_of_valid_numbers(matrix):
 @pytest.mark.parametrize(
     "spread", [(1, 1, 1), (2, 2, 1), (2, 1, 1), (3, 2, 2), (1,), (2, 2), (4, 1, 0), (1,) * 6]
 )
-def test_a_write_is_lost_exactly_if_all_of_its_copies_can_be_destroyed(spread):
+def test_a_committed_raft_write_is_lost_exactly_if_all_its_copies_can_be_destroyed(spread):
     everyone = [zone for zone, count in enumerate(spread) for _ in range(count)]
     majority = len(everyone) // 2 + 1
     holders = [set(chosen) for chosen in combinations(range(len(everyone)), majority)]
@@ -172,7 +172,7 @@ def test_four_managers_keep_writes_through_more_node_losses_than_three():
 
 
 @given(zone=st.fractions(0, 1, max_denominator=20), node=st.fractions(0, 1, max_denominator=20))
-def test_write_loss_probability_equals_the_sum_over_every_destruction(zone, node):
+def test_write_loss_probability_equals_the_sum_over_every_combination_of_lost_disks(zone, node):
     spread = (2, 1, 1)
     zone_of = [0, 0, 1, 2]
     total = Fraction(0)
@@ -202,12 +202,12 @@ def test_monthly_cost_covers_managers_disks_and_a_nat_gateway_per_zone():
     )
 
 
-def test_the_price_table_is_dated():
+def test_the_planners_price_table_states_its_date():
     assert LIST_PRICES.date.count("-") == 2
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_the_cheapest_layout_for_a_goal_has_no_cheaper_alternative(goal):
+def test_the_cheapest_layout_for_a_survival_goal_has_no_cheaper_alternative(goal):
     found = cheapest(goal)
     assert meets(found, goal)
     others = [s for n in range(1, 6) for s in product(range(4), repeat=n) if sum(s) % 2 and meets(s, goal)]

@@ -195,7 +195,7 @@ each_parser = pytest.mark.parametrize("parser", PARSERS.values(), ids=PARSERS)
 
 
 @each_parser
-def test_every_single_fault_gives_a_value_or_a_clean_error(parser):
+def test_every_parser_returns_a_value_or_a_clean_error_if_one_input_field_is_invalid(parser):
     parser.parse(parser.valid)
     for text in single_faults(parser.valid):
         try:
@@ -209,12 +209,12 @@ def test_every_single_fault_gives_a_value_or_a_clean_error(parser):
 @each_parser
 @settings(max_examples=settings.default.max_examples // 2)
 @given(data=st.data())
-def test_any_string_gives_a_value_or_a_clean_error(parser, data):
+def test_every_parser_returns_a_value_or_a_clean_error_for_any_string(parser, data):
     text = data.draw(st.text() | random_edits(parser.valid))
     with suppress(*parser.errors):
         parser.parse(text)
 
 
-def test_every_record_in_the_contract_is_covered():
+def test_every_stored_record_type_is_covered_by_the_invalid_input_tests():
     sources = "".join(file.read_text() for file in Path(contract.__path__[0]).rglob("*.py"))
     assert set(re.findall(r"(?m)^class ([A-Z]\w+)\(\w*Record\)", sources)) <= PARSERS.keys()

@@ -25,14 +25,14 @@ def service(virtual_ips=(), **spec):
     return {"ID": "s", "Spec": {"Name": "api", "TaskTemplate": template, **spec}, "Endpoint": endpoint}
 
 
-def test_tasks_virtual_ips_and_nodes_with_tasks_take_addresses():
+def test_tasks_virtual_ips_and_nodes_with_tasks_each_use_an_overlay_address():
     tasks = [task("running"), task("ready"), task("pending", ""), task("failed", "b"), task("new", "")]
     (back,) = count_addresses([network()], [{"ID": "a"}, {"ID": "b"}], [service(["back"])], tasks)
     assert (back.free, back.waiting) == (0, {"api": 1})
     assert back.summary == "3 tasks, 1 virtual IP and 1 node need 5 of its 5 addresses"
 
 
-def test_every_node_takes_an_ingress_address():
+def test_every_node_uses_an_address_of_the_ingress_network():
     nodes = [{"ID": "new", "CreatedAt": "2026-02"}, {"ID": "old", "CreatedAt": "2026-01"}]
     host_port = service(EndpointSpec={"Ports": [{"PublishMode": "host"}]})
     (ingress,) = count_addresses([network("ingress", Ingress=True)], nodes, [host_port], [task("new")])
@@ -54,7 +54,7 @@ def test_every_node_takes_an_ingress_address():
         (network(IPAM={"Driver": "plugin"}), None),
     ],
 )
-def test_only_ipv4_overlays_that_swarm_allocates_have_a_size(raw, size):
+def test_address_limits_are_computed_only_for_ipv4_overlays_that_swarm_allocates(raw, size):
     assert getattr(read_network(raw), "size", None) == size
 
 
@@ -62,11 +62,13 @@ def test_only_ipv4_overlays_that_swarm_allocates_have_a_size(raw, size):
     ("service_id", "destinations", "needed"),
     [("s", "b", 1), ("s", "bc", 1), ("s", "bd", 2), ("other", "d", 0)],
 )
-def test_a_move_needs_a_second_address_if_its_node_is_not_on_the_network(service_id, destinations, needed):
+def test_moving_a_task_needs_a_second_address_if_the_new_node_is_not_on_its_network(
+    service_id, destinations, needed
+):
     back = NetworkUse("back", "back", "", 9, tasks=(("s", "a"), ("s", "b"), ("t", "c")))
     assert back.needed_to_move(service_id, frozenset(destinations)) == needed
 
 
 @pytest.mark.parametrize(("pool", "prefix"), [(8, 16), (12, 16), (16, 18), (20, 22)])
-def test_the_ingress_subnet_leaves_most_of_the_pool_to_other_networks(pool, prefix):
+def test_the_ingress_subnet_leaves_most_of_the_address_pool_to_other_networks(pool, prefix):
     assert ingress_subnet(IPv4Network(f"10.0.0.0/{pool}")) == IPv4Network(f"10.0.0.0/{prefix}")

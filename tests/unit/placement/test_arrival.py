@@ -26,7 +26,7 @@ def nodes_of(after: Occupancy, name: str) -> str:
     return "".join(sorted(task.node for task in after.tasks if task.service == name))
 
 
-def test_a_new_service_gets_only_the_capacity_that_other_services_leave() -> None:
+def test_the_placement_simulation_gives_a_new_service_only_the_unused_capacity() -> None:
     after, (outcome,) = with_services(swarm((service("db", 2, 60), "ab")), [service("web", 3, 50)])
     assert (nodes_of(after, "db"), nodes_of(after, "web"), outcome.fits) == ("ab", "cc", False)
     assert [nodes for _, nodes in outcome.reasons] == [3]
@@ -38,13 +38,13 @@ def test_updated_and_removed_services_release_their_old_reservations() -> None:
     assert with_services(now, [service("web", 3, 90)], {"old"})[1][0].placed == 3
 
 
-def test_tasks_stay_on_their_nodes_when_only_the_replica_count_changes() -> None:
+def test_simulated_placement_keeps_tasks_in_place_if_only_the_replica_count_changes() -> None:
     now = swarm((service("web", 4), "aaab"))
     assert nodes_of(with_services(now, [service("web", 5)])[0], "web") == "aaabc"
     assert nodes_of(with_services(now, [service("web", 2)])[0], "web") == "ab"
 
 
-def test_a_global_service_needs_every_eligible_node_and_at_least_one() -> None:
+def test_a_global_service_must_fit_on_every_eligible_node_and_on_at_least_one() -> None:
     now = swarm((service("db", 1, 60), "a"))
     arriving = [
         service("full", None, 50),
@@ -59,7 +59,7 @@ def test_a_global_service_needs_every_eligible_node_and_at_least_one() -> None:
 
 
 @given(st.lists(st.tuples(st.none() | st.integers(0, 6), st.integers(0, 120)), max_size=5))
-def test_no_node_is_overcommitted_and_a_task_is_pending_only_without_capacity(demands: list) -> None:
+def test_simulated_placement_overcommits_no_node_and_places_every_task_that_fits(demands: list) -> None:
     arriving = [service(f"s{number}", *demand) for number, demand in enumerate(demands)]
     memory = {spec.id: spec.memory for spec in arriving}
     after, outcomes = with_services(swarm(), arriving)

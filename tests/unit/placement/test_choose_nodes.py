@@ -41,26 +41,26 @@ def test_scale_in_picks_the_emptiest_node_of_the_zone_with_most_nodes() -> None:
     assert choose(swarm("aaabb", [2, 1, 2, 0, 0]), 1).nodes == ("n1",)
 
 
-def test_zones_are_recounted_after_each_chosen_node() -> None:
+def test_scale_in_recounts_the_nodes_per_zone_after_choosing_each_node() -> None:
     now = swarm("aaabbb", [1, 1, 1, 1, 1, 1])
     zones = Counter(info.zone for info in now.nodes if info.id not in choose(now, 4).nodes)
     assert zones == {"a": 1, "b": 1}
 
 
-def test_a_node_that_accepts_no_tasks_is_removed_first() -> None:
+def test_scale_in_first_removes_a_node_that_accepts_no_tasks() -> None:
     now = swarm("aab", [1, 1, 0])
     drained = Occupancy((*now.nodes[:2], node(2, "b", active=False)), now.services, now.tasks)
     assert choose(drained, 1).nodes == ("n2",)
 
 
-def test_a_node_whose_tasks_fit_nowhere_else_is_kept() -> None:
+def test_scale_in_keeps_a_node_whose_tasks_fit_nowhere_else() -> None:
     bound = swarm("aab", [1, 0, 0], constraints=("node.id == n0",))
     assert set(choose(bound, 2).nodes) == {"n1", "n2"}
     chosen = choose(bound, 3)
     assert (set(chosen.nodes), chosen.shortage) == ({"n1", "n2"}, Shortage(("web",)))
 
 
-def test_a_protected_node_is_never_chosen_for_removal() -> None:
+def test_scale_in_never_chooses_a_protected_node() -> None:
     assert choose(swarm("aab", [0, 1, 1]), 1, protected=frozenset({"n0"})).nodes == ("n1",)
 
 
@@ -77,7 +77,7 @@ def test_scale_in_preserves_capacity_for_a_zone_outage_unless_overridden() -> No
     assert len(choose(now, 4).nodes) == 4
 
 
-def test_an_already_pending_service_does_not_disable_the_zone_outage_check() -> None:
+def test_an_already_pending_service_does_not_disable_scale_ins_zone_outage_check() -> None:
     now = swarm("aabbcc", [2, 1, 2, 1, 1, 1])
     waiting = Service("w", "huge", 1, memory=SLOTS + 1)
     refused = choose(replace(now, services=(*now.services, waiting)), 4, keep_zones=True)
@@ -118,7 +118,7 @@ def test_scale_in_removes_as_many_nodes_as_capacity_allows(
     assert len(set(chosen.nodes)) == len(chosen.nodes)
 
 
-def test_a_pinned_service_does_not_exempt_its_zone_from_the_outage_check() -> None:
+def test_a_pinned_service_does_not_exempt_its_zone_from_scale_ins_zone_outage_check() -> None:
     now = swarm("abb", [4, 2, 2])
     pinned = Service("p", "db", 1, constraints=("node.id==n0",))
     now = replace(now, services=(*now.services, pinned), tasks=(*now.tasks, Task("p", "n0")))

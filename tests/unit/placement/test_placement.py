@@ -49,20 +49,20 @@ def test_a_constraint_to_the_lost_zone_leaves_tasks_pending():
     assert outcome.reasons == (("constraint node.labels.quorate.zone == a", 2),)
 
 
-def test_a_host_port_can_be_used_once_per_node():
+def test_simulated_placement_uses_a_host_port_once_per_node():
     edge = Service("s", "edge", 3, host_ports=frozenset({("tcp", 443)}))
     (outcome,) = without_zone(NODES, [edge], spread_out("s", 3), "a")
     assert outcome.placed == 2
     assert outcome.reasons == (("host port 443/tcp is in use", 2),)
 
 
-def test_max_replicas_per_node_is_respected():
+def test_simulated_placement_respects_max_replicas_per_node():
     bounded = Service("s", "bounded", 3, max_per_node=1)
     (outcome,) = without_zone(NODES, [bounded], spread_out("s", 3), "a")
     assert outcome.reasons == (("already 1 of at most 1 per node", 2),)
 
 
-def test_drained_and_down_nodes_accept_no_tasks():
+def test_simulated_placement_puts_no_tasks_on_drained_and_down_nodes():
     nodes = [node("a1", "a"), node("b1", "b", active=False), node("c1", "c", ready=False)]
     (outcome,) = without_zone(nodes, [Service("s", "web", 1)], [Task("s", "a1")], "a")
     assert outcome.reasons == (("not active", 2),)
@@ -74,13 +74,13 @@ def test_a_global_service_needs_no_tasks_on_lost_nodes():
     assert outcome.wanted == 2
 
 
-def test_surviving_tasks_stay_and_the_emptiest_node_takes_the_next():
+def test_after_an_outage_surviving_tasks_stay_and_new_ones_go_to_the_emptiest_node():
     first, second = Service("1", "one", 2), Service("2", "two", 2)
     tasks = [Task("1", "a1"), Task("1", "b1"), Task("2", "b1"), Task("2", "a1")]
     assert all(outcome.fits for outcome in without_zone(NODES, [first, second], tasks, "a"))
 
 
-def test_two_services_share_the_remaining_capacity():
+def test_after_an_outage_two_services_compete_for_the_remaining_capacity():
     services = [Service("1", "one", 2, cpus=CPU), Service("2", "two", 4, cpus=CPU)]
     tasks = [
         Task("1", "a1"),
@@ -113,12 +113,12 @@ def test_two_services_share_the_remaining_capacity():
         ("nonsense", False),
     ],
 )
-def test_constraints_are_evaluated_as_swarm_evaluates_them(constraint, met):
+def test_placement_constraints_are_evaluated_as_swarm_evaluates_them(constraint, met):
     here = node("a1", "a", address="10.0.0.5", engine_labels={"gpu": "yes"})
     assert satisfies(here, constraint) is met
 
 
-def test_a_node_must_match_one_of_the_services_platforms():
+def test_simulated_placement_uses_only_nodes_that_match_a_services_platforms():
     arm = Service("s", "arm", 1, platforms=(("linux", "arm64"),))
     both = Service("s", "both", 1, platforms=(("linux", "arm64"), ("linux", "amd64")))
     assert refusal(NodeLoad(NODES[0]), arm) == "platform linux/x86_64"

@@ -52,12 +52,12 @@ def can_get_stuck(services, count):
 
 @settings(max_examples=3 * settings().max_examples)
 @given(st.lists(SERVICES, min_size=2, max_size=3))
-def test_the_computed_node_count_fits_all_tasks_in_any_placement_order(services):
+def test_the_planners_worker_count_fits_all_tasks_in_any_placement_order(services):
     assert not can_get_stuck(services, max(nodes_needed(service, services, NODE) for service in services))
 
 
 @given(SERVICES, st.integers(1, 9))
-def test_the_computed_node_count_is_minimal_for_a_single_service(service, replicas):
+def test_the_planners_worker_count_is_minimal_for_a_single_service(service, replicas):
     services = [replace(service, replicas=replicas)]
     count = nodes_needed(services[0], services, NODE)
     assert (can_get_stuck(services, count - 1), can_get_stuck(services, count)) == (True, False)

@@ -62,7 +62,7 @@ def test_the_recommended_replica_count_follows_the_load(
     assert recommend(read_rule(CPU), replicas, tasks).replicas == wanted
 
 
-def test_the_largest_signal_wins_and_a_signal_without_samples_blocks_scale_in() -> None:
+def test_the_highest_scaling_metric_wins_and_one_without_samples_blocks_scale_in() -> None:
     rule = read_rule({**CPU, "memory": "80%", "metric": METRIC})
     found = recommend(rule, 4, [TaskLoad({"cpu": 0.1, "memory": 0.4, "metric": 75})] * 4)
     assert found.replicas == 6
@@ -78,7 +78,7 @@ def test_scale_out_is_immediate_but_at_most_doubles_every_fifteen_seconds() -> N
     assert web.reason.endswith("needs 40; the count can at most double every 15 s")
 
 
-def test_scale_in_uses_the_highest_recommendation_of_the_window() -> None:
+def test_service_scale_in_uses_the_highest_replica_count_recommended_in_its_window() -> None:
     web = Counter(CPU, 10)
     load = {0: 50, 100: 30, 200: 10}
     counts = {
@@ -94,13 +94,13 @@ def test_a_recent_scale_in_does_not_delay_a_scale_out() -> None:
     assert web.decide(31, at(100, 2)) == 4
 
 
-def test_time_without_samples_does_not_count_toward_the_scale_in_window() -> None:
+def test_time_without_load_samples_does_not_count_toward_the_scale_in_window() -> None:
     web = Counter(CPU, 8)
     assert {web.decide(now, [SILENT] * 8) for now in range(0, 900, 15)} == {8}
     assert web.decide(900, at(1, 8)) == 8
 
 
-def test_a_schedule_scales_only_an_idle_service_to_zero_and_back() -> None:
+def test_a_scaling_schedule_scales_only_an_idle_service_to_zero_and_back() -> None:
     labels = {**CPU, "min": "2", "schedule": "0 0 * * * UTC min=0; 0 7 * * * UTC min=5"}
     idle, serving = Counter(labels, 2), Counter(labels, 2)
     for now in range(0, HOUR, 15):
@@ -111,7 +111,7 @@ def test_a_schedule_scales_only_an_idle_service_to_zero_and_back() -> None:
     assert idle.reason.endswith("min is 5 (schedule entry '0 7 * * * UTC min=5')")
 
 
-def test_without_a_signal_a_schedule_sets_the_count_and_limits_only_clamp_it() -> None:
+def test_without_a_scaling_metric_a_schedule_sets_replicas_and_limits_clamp_them() -> None:
     web = Counter({"max": "9", "schedule": "0 7 * * * UTC min=5 for=1h"}, 3)
     assert [web.decide(hour * HOUR, []) for hour in (6, 7, 8)] == [1, 5, 1]
     assert [Counter({"min": "2", "max": "9"}, count).decide(0, []) for count in (0, 4, 12)] == [2, 4, 9]
@@ -139,7 +139,7 @@ SIGNALS = st.fixed_dictionaries(
     begins=st.integers(0, 80),
     polls=st.lists(st.tuples(st.integers(0, 60), TASKS), min_size=1, max_size=25),
 )
-def test_the_count_respects_its_limits_and_windows_for_any_labels_and_samples(
+def test_the_replica_count_respects_its_limits_and_delays_for_any_labels_and_samples(
     *,
     signals: dict[str, str],
     usual: tuple[int, int],

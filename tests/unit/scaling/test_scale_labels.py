@@ -22,7 +22,7 @@ def bounds(schedule: str, local: str, **labels: str) -> tuple[int, int]:
     return found.minimum, found.maximum
 
 
-def test_every_scale_label_is_parsed_and_other_labels_are_ignored() -> None:
+def test_every_autoscaling_label_of_a_service_is_parsed_and_other_labels_are_ignored() -> None:
     written = {
         "quorate.scale.min": "2",
         "quorate.scale.max": "20",
@@ -39,7 +39,7 @@ def test_every_scale_label_is_parsed_and_other_labels_are_ignored() -> None:
     assert rule.metric == MetricSignal(9100, "/metrics", "requests_total", "rate", 50)
 
 
-def test_the_defaults_are_one_replica_and_a_five_minute_scale_in_window() -> None:
+def test_autoscaling_defaults_to_a_minimum_of_one_replica_and_a_five_minute_window() -> None:
     rule = read_rule({"max": "3"})
     assert (rule.minimum, rule.down_window, rule.targets) == (1, 300, {})
 
@@ -85,7 +85,7 @@ def test_an_invalid_scale_label_is_reported_with_its_value_and_limit(
     assert bound in str(wrong.value)
 
 
-def test_autoscaling_requires_the_max_label() -> None:
+def test_autoscaling_a_service_requires_the_max_replicas_label() -> None:
     with pytest.raises(InvalidLabel, match=r"quorate\.scale\.max is missing"):
         read_rule({"cpu": "70%"})
 
@@ -97,7 +97,7 @@ FRAGMENTS = st.sampled_from(
 
 @settings(max_examples=4 * settings().max_examples)
 @given(st.sampled_from(KEYS) | st.text(), st.text() | st.lists(FRAGMENTS).map("".join))
-def test_any_label_value_parses_or_gives_a_one_line_error(key: str, value: str) -> None:
+def test_any_scale_label_value_parses_or_gives_a_one_line_error(key: str, value: str) -> None:
     try:
         read_rule({"max": "9", key: value}).bounds_at(2e9)
     except InvalidLabel as wrong:
@@ -127,7 +127,7 @@ def test_any_label_value_parses_or_gives_a_one_line_error(key: str, value: str) 
         ("30 2 * * * Europe/Berlin min=9", "2027-03-28 03:30", (9, 20)),
     ],
 )
-def test_a_schedule_sets_the_replica_limits_at_its_times(
+def test_a_scaling_schedule_sets_the_replica_limits_at_its_times(
     schedule: str, local: str, expected: tuple[int, int]
 ) -> None:
     assert bounds(schedule, local) == expected
@@ -139,7 +139,7 @@ def test_a_schedule_sets_the_replica_limits_at_its_times(
     st.sets(st.integers(0, 6), min_size=1),
     st.integers(0, 365 * 24 * 60),
 )
-def test_the_last_cron_match_agrees_with_a_minute_by_minute_search(
+def test_the_latest_time_matching_a_cron_schedule_agrees_with_a_brute_force_search(
     minutes: set[int], step: int, weekdays: set[int], passed: int
 ) -> None:
     text = f"{','.join(map(str, minutes))} */{step} * * {','.join(map(str, weekdays))} Asia/Kolkata min=2"

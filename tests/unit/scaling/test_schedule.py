@@ -21,7 +21,7 @@ from quorate.scaling.schedule import read_schedule
         ("0 7 * * FRI-SUN", "2027-03-10T12:00+01:00", "2027-03-07T07:00+01:00"),
     ],
 )
-def test_the_last_cron_match_handles_daylight_saving_and_day_fields(cron, now, last):
+def test_cron_schedules_handle_daylight_saving_time_and_both_day_fields(cron, now, last):
     (entry,) = read_schedule(f"{cron} Europe/Berlin min=2")
     assert (
         entry.times.last(datetime.fromisoformat(now).timestamp()) == datetime.fromisoformat(last).timestamp()

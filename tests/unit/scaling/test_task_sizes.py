@@ -29,7 +29,7 @@ def history(*steps: tuple[float, float], resource: str = "cpu", **same: Any) -> 
     ]
 
 
-def test_throttled_tasks_get_a_50_percent_higher_limit_and_a_larger_reservation() -> None:
+def test_advise_gives_throttled_tasks_a_50_percent_higher_limit_and_more_reservation() -> None:
     periods = history((2, 0.5), (2, 0.5), cpu_limit=0.5, throttled=0.8)
 
     advice = advise_size("cpu", periods, ResourceSize(0.25, 0.5), None, 2)
@@ -41,13 +41,13 @@ def test_throttled_tasks_get_a_50_percent_higher_limit_and_a_larger_reservation(
 
 
 @pytest.mark.parametrize(("replicas", "share"), [(10, 0.2), (0.1, 0.9)], ids=["bursts", "a start"])
-def test_brief_cpu_throttling_produces_no_advice(replicas: float, share: float) -> None:
+def test_brief_cpu_throttling_produces_no_sizing_advice(replicas: float, share: float) -> None:
     periods = history((replicas, 0.3), cpu_limit=0.5, throttled=share)
 
     assert advise_size("cpu", periods, ResourceSize(0, 0.5), None, 2) is None
 
 
-def test_an_oom_kill_raises_the_limit_even_if_no_sample_came_near_it() -> None:
+def test_advise_raises_the_memory_limit_after_an_oom_kill_even_if_samples_were_low() -> None:
     periods = history((1, 20 * MIB), resource="memory", memory_limit=64 * MIB, oom_kills=1)
 
     advice = advise_size("memory", periods, ResourceSize(0, 64 * MIB), None, 2048 * MIB)
@@ -63,7 +63,7 @@ def test_a_memory_limit_that_already_caused_oom_kills_is_not_suggested_again() -
     assert advice and advice.suggested.limit == 144 * MIB
 
 
-def test_an_oom_killed_task_without_a_limit_gets_only_a_reservation() -> None:
+def test_advise_suggests_only_a_reservation_for_an_oom_killed_task_without_a_limit() -> None:
     periods = history((1, 800 * MIB), resource="memory", oom_kills=2)
 
     advice = advise_size("memory", periods, ResourceSize(), None, 2048 * MIB)
@@ -72,7 +72,7 @@ def test_an_oom_killed_task_without_a_limit_gets_only_a_reservation() -> None:
     assert "the node ran out of memory" in advice.reasons[0]
 
 
-def test_a_suggested_size_is_capped_at_the_largest_node_with_a_note() -> None:
+def test_a_suggested_task_size_is_capped_at_the_largest_node_with_a_note() -> None:
     periods = history((1, 1.8), cpu_limit=1.8, throttled=1)
 
     advice = advise_size("cpu", periods, ResourceSize(0, 1.8), None, 2)
@@ -81,7 +81,7 @@ def test_a_suggested_size_is_capped_at_the_largest_node_with_a_note() -> None:
     assert advice.reasons[-1] == "it needs more than the largest node's 2 cores"
 
 
-def test_a_higher_limit_is_suggested_if_more_replicas_did_not_lower_the_load() -> None:
+def test_advise_suggests_a_higher_limit_if_more_replicas_did_not_lower_the_load() -> None:
     steps = [(replicas, 420 * MIB) for replicas in (2, 2, 4, 8, 8)]
     periods = history(*steps, resource="memory", memory_limit=512 * MIB)
 
@@ -103,13 +103,13 @@ def test_a_higher_limit_is_suggested_if_more_replicas_did_not_lower_the_load() -
         pytest.param([(4, 0.9)] * 5, id="none were added"),
     ],
 )
-def test_there_is_no_size_advice_if_replicas_helped_or_were_not_added(
+def test_advise_suggests_no_larger_tasks_if_more_replicas_helped_or_were_not_tried(
     steps: list[tuple[float, float]],
 ) -> None:
     assert advise_size("cpu", history(*steps), ResourceSize(1, 0), 0.7, 8) is None
 
 
-def test_merging_periods_sums_the_tasks_and_takes_the_higher_percentile() -> None:
+def test_merging_usage_periods_sums_the_tasks_and_takes_the_higher_percentile() -> None:
     (first,), (second,) = history((1, 0.2), oom_kills=1), history((3, 0.6), oom_kills=2)
 
     both = add_periods(first, second)
@@ -126,7 +126,7 @@ CORES = st.integers(0, 40).map(lambda steps: steps / 20)
     st.tuples(CORES, CORES),
     st.none() | st.sampled_from([0.3, 0.7, 1.5]),
 )
-def test_sizes_only_grow_and_applied_advice_is_not_repeated(
+def test_suggested_task_sizes_only_grow_and_applied_advice_is_not_repeated(
     steps: list[tuple[int, float, float]], sizes: tuple[float, float], target: float | None
 ) -> None:
     current = ResourceSize(min(sizes) if sizes[1] else sizes[0], sizes[1])

@@ -8,7 +8,7 @@ from botocore.session import Session
 from quorate.swarm.cloud.aws import Aws
 
 
-def test_preloading_reads_the_models_but_no_credentials():
+def test_preloading_botocore_reads_service_models_but_no_credentials():
     aws = Aws("us-east-1")
     with mock.patch.object(Session, "get_credentials", return_value=None) as credentials:
         aws.preload("dynamodb")

@@ -22,7 +22,7 @@ class Clock:
 
 
 @given(first=st.floats(0.05, 1), limit=st.floats(1, 10), factor=st.floats(1, 3), share=st.floats(0, 1))
-def test_backoff_pauses_grow_to_their_limit_with_up_to_half_jitter(
+def test_retry_delays_grow_to_their_limit_with_up_to_50_percent_jitter(
     first: float, limit: float, factor: float, share: float
 ) -> None:
     backoff = Backoff(first, limit, factor, draw=lambda low, high: low + share * (high - low))
@@ -33,7 +33,7 @@ def test_backoff_pauses_grow_to_their_limit_with_up_to_half_jitter(
 
 
 @given(seconds=st.floats(0, 30))
-def test_retry_rounds_start_immediately_and_stop_at_the_deadline(seconds: float) -> None:
+def test_retries_start_immediately_and_stop_at_their_deadline(seconds: float) -> None:
     clock = Clock()
     backoff = Backoff(0.5, 4.0, sleep=clock.sleep)
     rounds = list(backoff.rounds(Deadline(seconds, clock)))
@@ -42,6 +42,6 @@ def test_retry_rounds_start_immediately_and_stop_at_the_deadline(seconds: float)
     assert len(rounds) >= 2 or seconds == 0
 
 
-def test_retry_rounds_never_end_without_a_deadline() -> None:
+def test_retries_without_a_deadline_never_end() -> None:
     clock = Clock()
     assert list(islice(Backoff(sleep=clock.sleep).rounds(), 100)) == list(range(100))

@@ -16,7 +16,7 @@ def members(*zones):
 
 
 @pytest.mark.parametrize("layout", ["2-2-1", "[2,2,1]"])
-def test_layout_notations_are_equivalent(planner, layout):
+def test_all_ways_of_writing_a_layout_give_the_same_planner_result(planner, layout):
     found = planner(f"check {layout}")
     assert found == planner("check 2,2,1")
     assert found["monthly_cost"]["amount"] == 197.42
@@ -48,7 +48,7 @@ MISTAKES = [
 
 
 @pytest.mark.parametrize(("command", "content", "cause"), MISTAKES, ids=[row[2] for row in MISTAKES])
-def test_a_common_input_mistake_is_refused_with_its_cause(planner, command, content, cause):
+def test_the_planner_rejects_a_common_input_mistake_and_names_its_cause(planner, command, content, cause):
     with pytest.raises(UsageError, match=cause) as error:
         planner(command, f=content, abc=members(*"abc"))
     assert str(error.value).isprintable()
@@ -63,16 +63,18 @@ def test_a_common_input_mistake_is_refused_with_its_cause(planner, command, cont
         (PRICES, YEN | {"currency": "USD"}, "using us-east-1 prices for t3.small"),
     ],
 )
-def test_unused_entries_and_default_prices_are_reported(planner, command, content, warning):
+def test_the_planner_reports_unused_input_entries_and_the_use_of_default_prices(
+    planner, command, content, warning
+):
     assert warning in planner(command, f=content, abc=members(*"abc"))["stderr"]
 
 
-def test_another_currency_needs_prices_only_for_the_items_in_use(planner):
+def test_a_price_table_in_another_currency_needs_only_the_items_in_use(planner):
     found = planner("pool --zones 2 --compose c --prices f", c="services: {a: {}}", f=YEN | {"disk_gib": 10})
     assert [offer["monthly_cost"] for offer in found["workers"]] == [pytest.approx(2 * (8.2 * 730 + 300))]
 
 
-def test_a_move_from_the_first_release_is_verified_in_any_key_order(planner):
+def test_a_layout_move_file_from_the_first_release_is_verified_in_any_key_order(planner):
     move = json.loads((Path(__file__).parents[3] / "compat/move_files/87ab50c-grow.json").read_text())
     zones = [zone for zone, count in zip(move["zones"], move["from"], strict=True) for _ in range(count)]
     found = planner(

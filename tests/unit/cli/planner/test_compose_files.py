@@ -47,7 +47,9 @@ def test_a_compose_file_is_read_from_stdin_with_default_variable_values():
         ("node.platform.arch==x86_64", "--instance-type r7g.large --instance-type r7i.large", "r7i.large"),
     ],
 )
-def test_an_8_gib_task_gets_a_16_gib_instance_of_an_eligible_architecture(planner, constraint, options, best):
+def test_the_planner_picks_a_compatible_16_gib_instance_type_for_an_8_gib_task(
+    planner, constraint, options, best
+):
     base = web("resources: {reservations: {memory: 8G}}", f"placement: {{constraints: [{constraint}]}}")
     offer = planner(f"{POOL} {options}", base=base)["workers"][0]
     assert (offer["instance_type"], offer["memory_gib"]) == (best, 16)
@@ -62,7 +64,7 @@ def test_every_example_compose_file_works_alone_and_as_an_override(planner, file
     assert planner(f"{POOL} --compose more", base=base, more=file.read_text())["code"] == 0
 
 
-def test_unmatched_labels_and_global_services_are_reported(planner):
+def test_the_planner_reports_unmatched_constraint_labels_and_global_services(planner):
     base = web("mode: global", "placement: {constraints: [node.labels.disk==ssd]}") + "  db: {image: db}"
     advice = planner(f"{POOL} --label disc=ssd", base=base)["advice"]
     assert "matching no worker, and not counted (see --label): web" in advice

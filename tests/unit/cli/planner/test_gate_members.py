@@ -17,7 +17,7 @@ MEMBERS = [
 
 
 @pytest.mark.parametrize("name", ["ip-10-0-0-4", "k3abc", "k3a", "manager-az1-1"])
-def test_a_manager_is_found_by_host_name_id_and_slot(name):
+def test_the_planner_finds_a_manager_by_host_name_id_or_slot(name):
     assert chosen_member(MEMBERS, name) is MEMBERS[0]
 
 

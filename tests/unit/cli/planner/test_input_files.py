@@ -51,7 +51,7 @@ def test_member_lists_are_parsed_from_etcd_consul_nomad_and_vault_output(run_pla
     assert {member["name"]: member["weight"] for member in found["members"]} == weights
 
 
-def test_a_non_voter_has_no_vote(run_planner):
+def test_the_planner_does_not_count_a_non_voting_member_toward_quorum(run_planner):
     table = (EXAMPLES / "consul.txt").read_text().replace("follower  true", "follower  false")
     assert run_planner(f"check {MEMBERS}", table)[1]["layout"] == [1, 0]
 
@@ -62,11 +62,11 @@ def test_an_etcd_member_without_a_leader_counts_as_down(run_planner):
     assert not found["has_quorum"]
 
 
-def test_a_zone_outage_adds_to_the_members_that_are_already_down(run_planner):
+def test_the_planner_adds_an_assumed_zone_outage_to_the_members_already_down(run_planner):
     assert [run_planner(f"live {MEMBERS} --zone-lost {zone}", ETCD)[0] for zone in "abc"] == [1, 1, 0]
 
 
-def test_a_move_starts_from_the_current_voters_and_waits_for_a_down_member(run_planner, tmp_path):
+def test_a_layout_move_starts_from_the_current_voters_and_waits_for_a_down_member(run_planner, tmp_path):
     _, plan = run_planner(f"move 2,2,1 --spare-zone {MEMBERS} --out {tmp_path}/plan", ETCD)
     assert plan["from"] == [1, 1, 1, 0]
     verify = f"move --verify {tmp_path}/plan {MEMBERS}"
@@ -79,7 +79,7 @@ def test_arbiters_alone_do_not_form_a_quorum(run_planner):
     assert run_planner("check 1,1,1 --arbiter b --arbiter c")[1]["failing_zones"] == [["a"], ["b", "c"]]
 
 
-def test_frontier_mentions_a_more_available_layout_that_misses_the_goal(run_planner):
+def test_the_frontier_command_notes_a_more_available_layout_that_misses_the_goal(run_planner):
     _, found = run_planner("frontier --managers 3,5 --zones 1-3 --zone-outage 1e-9")
     assert found["advice"] == ["5,0,0 misses the goal, but has higher availability than 1,1,1"]
 
@@ -94,7 +94,9 @@ def test_frontier_mentions_a_more_available_layout_that_misses_the_goal(run_plan
         ("node.labels.gpu==yes", []),
     ],
 )
-def test_workers_are_counted_only_in_zones_that_meet_the_constraints(run_planner, constraint, per_zone):
+def test_the_planner_counts_workers_only_in_zones_that_meet_the_constraints(
+    run_planner, constraint, per_zone
+):
     content = compose(replicas=6, placement={"max_replicas_per_node": 1, "constraints": [constraint]})
     code, found = run_planner(f"{WORKERS} --top 1 --label disk=ssd", content)
     assert (code, [offer["per_zone"] for offer in found["workers"]]) == (int(not per_zone), per_zone)
@@ -108,7 +110,7 @@ def test_compose_reservations_are_parsed_with_dockers_units():
     assert found == [(12, 250_000_000, 536870912), (2, 500_000_000, 1610612736), (None, 0, 134217728)]
 
 
-def test_the_planner_and_deploy_read_the_same_requirements(tmp_path):
+def test_the_planner_and_deploy_read_the_same_requirements_from_a_compose_file(tmp_path):
     service = {
         "ports": [{"published": 53, "protocol": "udp", "mode": "host"}, {"published": 80}],
         "deploy": {

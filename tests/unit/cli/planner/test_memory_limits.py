@@ -18,12 +18,12 @@ def analyzer(resources):
         ("{limits: {memory: '${UNSET}'}}", False),
     ],
 )
-def test_a_limit_above_the_recommended_nodes_memory_is_named(planner, resources, exceeds):
+def test_the_planner_names_a_memory_limit_that_exceeds_the_recommended_node_size(planner, resources, exceeds):
     result = planner(POOL, base=analyzer(resources))
     assert result["code"] == 0
     assert any("limit exceeds" in line and "analyzer (4 GiB)" in line for line in result["advice"]) == exceeds
 
 
-def test_an_override_replaces_the_limit(planner):
+def test_the_planner_takes_a_memory_limit_from_the_compose_override_file(planner):
     files = {"base": analyzer("{limits: {memory: 512M}}"), "prod": analyzer("{limits: {memory: 4G}}")}
     assert "analyzer (4 GiB)" in planner(f"{POOL} --compose prod", **files)["advice"][-1]

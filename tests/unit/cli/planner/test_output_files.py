@@ -13,7 +13,7 @@ from quorate.cli.planner.files import refuse_clashes, write_atomically
 from quorate.errors import Unknown, UsageError
 
 
-def test_a_new_output_file_respects_the_umask(tmp_path):
+def test_a_new_planner_output_file_respects_the_umask(tmp_path):
     before = os.umask(0o027)
     try:
         write_atomically(str(tmp_path / "page"), "é")
@@ -23,7 +23,7 @@ def test_a_new_output_file_respects_the_umask(tmp_path):
     assert stat.S_IMODE((tmp_path / "page").stat().st_mode) == 0o640
 
 
-def test_an_overwritten_file_keeps_its_mode_and_symlinks(tmp_path):
+def test_an_overwritten_planner_output_file_keeps_its_mode_and_symlinks(tmp_path):
     file, link = tmp_path / "file", tmp_path / "link"
     file.write_text("old")
     file.chmod(0o604)
@@ -35,14 +35,14 @@ def test_an_overwritten_file_keeps_its_mode_and_symlinks(tmp_path):
     assert sorted(path.name for path in tmp_path.iterdir()) == ["file", "link"]
 
 
-def test_writing_to_a_dangling_symlink_creates_its_target(tmp_path):
+def test_writing_planner_output_to_a_dangling_symlink_creates_its_target(tmp_path):
     (tmp_path / "link").symlink_to("file")
     write_atomically(str(tmp_path / "link"), "new")
     assert (tmp_path / "link").is_symlink()
     assert (tmp_path / "file").read_text() == "new"
 
 
-def test_writing_to_a_named_pipe_does_not_replace_it(tmp_path):
+def test_writing_planner_output_to_a_named_pipe_does_not_replace_it(tmp_path):
     pipe, found = tmp_path / "pipe", []
     os.mkfifo(pipe)
     reader = threading.Thread(target=lambda: found.append(pipe.read_text()))
@@ -53,7 +53,7 @@ def test_writing_to_a_named_pipe_does_not_replace_it(tmp_path):
     assert pipe.is_fifo()
 
 
-def test_writing_to_a_device_does_not_replace_it():
+def test_writing_planner_output_to_a_device_does_not_replace_it():
     write_atomically("/dev/null", "page")
     assert Path("/dev/null").is_char_device()
 
@@ -67,12 +67,12 @@ def test_an_invalid_output_path_is_a_usage_error_but_a_full_disk_is_not(tmp_path
     assert list(tmp_path.iterdir()) == []
 
 
-def test_an_output_file_name_of_the_maximum_length_is_written(tmp_path):
+def test_a_planner_output_file_name_of_the_maximum_length_is_written(tmp_path):
     write_atomically(str(tmp_path / ("x" * 255)), "page")
     assert len(list(tmp_path.iterdir())) == 1
 
 
-def test_the_same_file_for_two_options_is_refused(tmp_path):
+def test_the_planner_refuses_the_same_output_file_for_two_options(tmp_path):
     (tmp_path / "link").symlink_to("file")
     file, link = str(tmp_path / "file"), str(tmp_path / "link")
     for written, read in (

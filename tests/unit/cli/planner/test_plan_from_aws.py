@@ -28,7 +28,7 @@ def plan(options: str, capsys: pytest.CaptureFixture[str]) -> Any:
     return json.loads(capsys.readouterr().out)
 
 
-def test_a_zone_without_the_instance_type_is_excluded_and_named(
+def test_the_planner_excludes_and_names_a_zone_without_the_instance_type(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     found = plan("--managers 5 --region us-east-1", capsys)
@@ -37,21 +37,21 @@ def test_a_zone_without_the_instance_type_is_excluded_and_named(
     assert "excluded because t3.small is not offered there: use1-az3" in found["advice"]
 
 
-def test_a_plan_uses_no_more_zones_than_managers_or_than_requested(
+def test_the_planner_uses_no_more_zones_than_there_are_managers_or_than_requested(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     assert plan("--managers 3 --region us-east-1", capsys)["layouts"][0]["layout"] == [1, 1, 1]
     assert plan("--managers 5 --zones 3 --region us-east-1", capsys)["layouts"][0]["layout"] == [2, 2, 1]
 
 
-def test_a_plan_for_another_region_notes_that_prices_are_for_us_east_1(
+def test_the_planner_notes_in_other_regions_that_prices_are_for_us_east_1(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     advice = plan("--managers 3 --region eu-central-1", capsys)["advice"]
     assert "prices are for us-east-1: pass --prices FILE for eu-central-1" in advice
 
 
-def test_with_an_rtt_file_the_plan_uses_the_measured_zones(
+def test_given_a_round_trip_time_file_the_planner_uses_the_measured_zones(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     zones = ["use1-az2", "use1-az4", "use1-az6"]
@@ -76,7 +76,7 @@ def test_with_an_rtt_file_the_plan_uses_the_measured_zones(
         ("--from-aws", Unknown, "no AWS region is set"),
     ],
 )
-def test_a_plan_from_aws_that_cannot_be_made_is_a_one_line_error(
+def test_a_failed_attempt_to_plan_a_layout_from_aws_data_is_a_one_line_error(
     options: str, error: type[Exception], message: str
 ) -> None:
     with pytest.raises(error, match=message):

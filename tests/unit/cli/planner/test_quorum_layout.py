@@ -55,14 +55,14 @@ def refusal(monkeypatch, capfd):
     return refused
 
 
-def test_invalid_arguments_end_the_process_with_exit_code_2_and_one_line():
+def test_invalid_arguments_end_the_planner_with_exit_code_2_and_one_line():
     process = call("check", "2,2,x")
     assert (process.returncode, process.stdout) == (2, "")
     assert process.stderr.startswith("quorum-layout: invalid layout '2,2,x': expected the number of managers")
     assert len(process.stderr.splitlines()) == 1
 
 
-def test_check_json_has_the_keys_that_scripts_rely_on():
+def test_layout_check_json_has_the_keys_that_scripts_rely_on():
     process = call("check", "2,2,1", "--json")
     found = json.loads(process.stdout)
     assert process.returncode == 0
@@ -74,20 +74,20 @@ def test_check_json_has_the_keys_that_scripts_rely_on():
     assert 0 < found["unavailability"] < 1e-4
 
 
-def test_check_exits_1_with_the_failing_zones_named():
+def test_layout_check_exits_1_with_the_failing_zones_named():
     process = call("check", "3,1,1", "--zone", "az1", "--zone", "az2", "--zone", "az4", "--json")
     assert process.returncode == 1
     assert json.loads(process.stdout)["failing_zones"] == [["az1"]]
     assert "losing az1 breaks the quorum" in process.stderr
 
 
-def test_plan_lists_the_best_layout_first():
+def test_layout_plan_lists_the_best_layout_first():
     found = json.loads(call("plan", "--managers", "5", "--zones", "3", "--json").stdout)
     assert found["schema"] == 1
     assert found["layouts"][0]["layout"] == [2, 2, 1]
 
 
-def test_plan_suggests_the_cheapest_alternative_if_no_layout_meets_the_goal():
+def test_layout_plan_suggests_the_cheapest_alternative_if_none_meets_the_goal():
     process = call("plan", "--managers", "5", "--zones", "2")
     assert process.returncode == 1
     assert "no spread of 5 managers over 2 zones survives the loss of any one zone" in process.stderr
@@ -97,7 +97,7 @@ def test_plan_suggests_the_cheapest_alternative_if_no_layout_meets_the_goal():
     )
 
 
-def test_move_json_has_the_keys_that_scripts_rely_on():
+def test_layout_move_json_has_the_keys_that_scripts_rely_on():
     process = call("move", "1,1,1", "2,2,1", "--max-managers", "7", "--spare-zone", "--json")
     found = json.loads(process.stdout)
     assert process.returncode == 0
@@ -108,7 +108,7 @@ def test_move_json_has_the_keys_that_scripts_rely_on():
     assert first["catch_up_safe"] is False
 
 
-def test_an_unsafe_move_exits_1_and_marks_its_unsafe_steps():
+def test_an_unsafe_layout_move_exits_1_and_marks_its_unsafe_steps():
     process = call("move", "1,1,1", "2,2,1", "--max-managers", "7")
     assert process.returncode == 1
     assert "UNSAFE" in process.stdout
@@ -138,7 +138,9 @@ def test_an_unsafe_move_exits_1_and_marks_its_unsafe_steps():
         ),
     ],
 )
-def test_gate_json_has_the_verdict_slack_and_reason(arguments, code, allowed, slack):
+def test_layout_gate_json_has_the_verdict_the_remaining_tolerance_and_the_reason(
+    arguments, code, allowed, slack
+):
     process = call("gate", *arguments, "--json")
     found = json.loads(process.stdout)
     assert process.returncode == code
@@ -237,7 +239,7 @@ BAD = [
 @pytest.mark.parametrize(
     ("arguments", "message"), BAD, ids=[" ".join(arguments)[:40] for arguments, _ in BAD]
 )
-def test_each_invalid_argument_gets_a_one_line_error_and_exit_code_2(refusal, arguments, message):
+def test_each_invalid_planner_argument_gets_a_one_line_error_and_exit_code_2(refusal, arguments, message):
     stderr = refusal(*arguments)
     assert message in stderr
     assert len(stderr) < 400
@@ -250,7 +252,7 @@ def examples():
 
 
 @pytest.mark.parametrize(("line", "shown"), list(examples()), ids=lambda text: text.splitlines()[0][:50])
-def test_the_examples_in_the_help_match_the_real_output(line, shown):
+def test_the_examples_in_the_planner_help_match_the_real_output(line, shown):
     program, *arguments = line.split()
     assert program == "quorum-layout"
     assert call(*arguments, cwd=ROOT).stdout == shown
@@ -258,7 +260,7 @@ def test_the_examples_in_the_help_match_the_real_output(line, shown):
 
 
 @pytest.mark.parametrize("subcommand", VERBS)
-def test_help_fits_80_columns(subcommand):
+def test_the_planner_help_fits_80_columns(subcommand):
     process = call(subcommand, "--help")
     assert process.returncode == 0
     long = [line for line in process.stdout.splitlines() if len(line) > 80 and "$ quorum-layout" not in line]
@@ -277,7 +279,7 @@ def test_help_fits_80_columns(subcommand):
         ["gate", "--layout", "2,2,1", "--leaves", "c", "--target", "up"],
     ],
 )
-def test_output_fits_80_columns_and_has_no_colour_in_a_pipe(arguments):
+def test_planner_output_fits_80_columns_and_has_no_colour_in_a_pipe(arguments):
     shown = call(*arguments).stdout
     assert max(len(line) for line in shown.splitlines()) <= 80
     assert "\033" not in shown
@@ -297,7 +299,7 @@ def test_the_planner_script_works_through_a_symlink_and_from_any_directory(tmp_p
     assert call("check", "2,2,1", script="./ql", cwd=tmp_path).returncode == 0
 
 
-def test_a_module_in_the_working_directory_is_never_imported(tmp_path):
+def test_the_planner_never_imports_a_module_from_the_working_directory(tmp_path):
     (tmp_path / "enum.py").write_text("raise SystemExit('the wrong module')")
     assert call("check", "2,2,1", cwd=tmp_path).returncode == 0
 
@@ -341,7 +343,7 @@ def test_a_closed_output_pipe_ends_the_planner_quietly():
     assert process.stderr == ""
 
 
-def test_user_supplied_price_and_rtt_tables_are_used(tmp_path):
+def test_the_planner_uses_user_supplied_price_and_round_trip_time_tables(tmp_path):
     rtt, prices = tmp_path / "rtt.json", tmp_path / "prices.json"
     # The order of zones in the table does not matter.
     rtt.write_text(json.dumps({"zones": ["b", "a"], "rtt_ms": [[0.1, 2], [2, 0.3]]}))
@@ -381,7 +383,9 @@ def test_user_supplied_price_and_rtt_tables_are_used(tmp_path):
         ("--prices", '{"date": "2030", "instances": []}', "instances must map"),
     ],
 )
-def test_an_invalid_price_or_rtt_table_gets_a_one_line_error(refusal, tmp_path, option, content, message):
+def test_an_invalid_price_or_round_trip_time_table_gets_a_one_line_error(
+    refusal, tmp_path, option, content, message
+):
     table = tmp_path / "table.json"
     table.write_text(content)
     assert message in refusal("check", "1,1,1", option, str(table))
@@ -404,14 +408,14 @@ def test_extreme_failure_rates_are_refused_instead_of_giving_nan():
     assert "cannot be computed from these rates" in process.stderr
 
 
-def test_an_uncomputable_mean_time_is_omitted_from_an_otherwise_full_result():
+def test_the_planner_omits_only_the_mean_time_to_quorum_loss_if_it_cannot_compute_it():
     rates = ["--node-mtbf", "199", "--node-mttr", "1", "--zone-mtbf", "9999", "--zone-mttr", "1"]
     found = json.loads(call("check", "9,8,7,5", *rates, "--json").stdout)
     assert found["meets_goal"]
     assert found["mean_hours_to_quorum_loss"] is None
 
 
-def test_a_manager_range_lists_the_smallest_layout_first_and_what_more_adds():
+def test_planning_a_range_of_manager_counts_shows_what_each_larger_layout_adds():
     process = call("plan", "--managers", "1-99", "--zones", "3", "--strict", "--top", "3", "--json")
     layouts = json.loads(process.stdout)["layouts"]
     assert [layout["layout"] for layout in layouts] == [[1, 1, 1], [2, 2, 1], [3, 2, 2]]
@@ -420,7 +424,7 @@ def test_a_manager_range_lists_the_smallest_layout_first_and_what_more_adds():
     assert adds["monthly_cost"] == 35.17
 
 
-def test_the_plan_cost_includes_the_ingress_load_balancer():
+def test_the_planners_cost_estimate_includes_the_ingress_load_balancer():
     def best(*more):
         found = json.loads(call("plan", "--managers", "3", "--zones", "3", "--json", *more).stdout)
         return found["layouts"][0]["monthly_cost"]
@@ -430,7 +434,7 @@ def test_the_plan_cost_includes_the_ingress_load_balancer():
     assert (without["ingress"], with_ingress["ingress"]) == ("none", "internet")
 
 
-def test_an_ascii_terminal_gets_the_full_output_with_escapes():
+def test_the_planner_escapes_non_ascii_output_on_an_ascii_terminal():
     process = call("check", "2,1", *("--zone", "é", "--zone", "b"), env={"PYTHONIOENCODING": "ascii"})
     assert process.returncode == 1
     assert "fails with  \\xe9" in process.stdout
@@ -444,7 +448,7 @@ def test_zone_loss_probabilities_give_the_probability_of_losing_a_write():
     assert "loss_probability" not in json.loads(call("check", "1,1,1", "--json").stdout)["durability"]
 
 
-def test_a_move_plan_file_is_written_atomically(tmp_path):
+def test_a_layout_move_file_is_written_atomically(tmp_path):
     out = tmp_path / "move.json"
     assert call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out)).returncode == 0
     assert json.loads(out.read_text())["kind"] == "quorate-move"
@@ -454,7 +458,7 @@ def test_a_move_plan_file_is_written_atomically(tmp_path):
     assert "cannot be written" in process.stderr
 
 
-def test_verifying_a_move_without_a_reachable_engine_exits_3(tmp_path):
+def test_verifying_a_layout_move_without_a_reachable_engine_exits_3(tmp_path):
     out = tmp_path / "move.json"
     call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out))
     process = call("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
@@ -517,7 +521,7 @@ def test_the_layout_svg_marks_a_zone_whose_loss_breaks_the_quorum(tmp_path):
     assert [box.get("class") for box in boxes] == ["zone", "zone weak", "zone"]
 
 
-def test_json_output_includes_the_input_parameters():
+def test_the_planners_json_output_includes_the_input_parameters():
     found = json.loads(call("check", "2,1", "--survive", "node", "--node-outage", "0.01", "--json").stdout)
     question = found["question"]
     assert (question["layout"], question["survive"], question["node_outage"]) == ([2, 1], "node", 0.01)

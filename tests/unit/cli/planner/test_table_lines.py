@@ -45,7 +45,9 @@ RTT = """{"note": {"zones": [[], {}]},
         ("rtt", '"rtt_ms":', '"rtt_ms": 1, "other":', 4),
     ],
 )
-def test_an_invalid_value_is_reported_with_its_line(planner, option, old, new, line):
+def test_an_invalid_value_in_a_planner_input_table_is_reported_with_its_line_number(
+    planner, option, old, new, line
+):
     content = {"prices": PRICES, "rtt": RTT}[option].replace(old, new)
     with pytest.raises(UsageError, match=f"'f', line {line}: "):
         planner(f"check 2,1 --{option} f", f=content)

@@ -48,7 +48,7 @@ def plan(stack: Any) -> dict[str, Any]:
     return dict(json.loads(raw["document"]["S"]))
 
 
-def test_each_manager_slot_is_a_group_of_one_in_its_zones_private_subnet(deploy: Any) -> None:
+def test_each_manager_slot_is_a_one_instance_group_in_its_zones_private_subnet(deploy: Any) -> None:
     stack = deploy()
 
     for group in of_role(stack, "manager"):
@@ -104,7 +104,7 @@ def test_an_explicit_layout_decides_the_zones_of_the_manager_slots(deploy: Any) 
     assert plan(stack)["layout"] == stack.outputs["layout"] == [1, 2, 2]
 
 
-def test_groups_are_created_with_both_hooks_and_a_longer_delete_timeout(deploy: Any) -> None:
+def test_auto_scaling_groups_get_both_lifecycle_hooks_and_a_longer_delete_timeout(deploy: Any) -> None:
     for group in deploy().of(GROUP):
         hooks = {hook["lifecycleTransition"]: hook for hook in group.inputs["initialLifecycleHooks"]}
         launch = hooks["autoscaling:EC2_INSTANCE_LAUNCHING"]
@@ -156,7 +156,7 @@ def test_instances_use_imdsv2_encrypted_gp3_and_no_public_address(deploy: Any) -
         assert "keyName" not in inputs and "vpcSecurityGroupIds" not in inputs
 
 
-def test_instances_volumes_and_interfaces_carry_the_groups_tags(deploy: Any) -> None:
+def test_instances_volumes_and_network_interfaces_get_their_auto_scaling_groups_tags(deploy: Any) -> None:
     stack = deploy(tags={"owner": "platform"})
 
     for group in stack.of(GROUP):
@@ -167,7 +167,7 @@ def test_instances_volumes_and_interfaces_carry_the_groups_tags(deploy: Any) -> 
         assert all(carried == tags(group) for carried in kinds.values())
 
 
-def test_a_group_uses_an_explicit_version_of_its_own_launch_template(deploy: Any) -> None:
+def test_an_auto_scaling_group_uses_an_explicit_version_of_its_own_launch_template(deploy: Any) -> None:
     for group in deploy().of(GROUP):
         inputs = group.inputs
         named = (
@@ -221,7 +221,7 @@ def test_a_pool_without_a_desired_size_starts_at_its_minimum(deploy: Any) -> Non
 
 
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
-def test_groups_are_destroyed_before_the_network_and_roles_that_they_need(deploy: Any, egress: str) -> None:
+def test_auto_scaling_groups_are_destroyed_before_their_network_and_roles(deploy: Any, egress: str) -> None:
     stack = deploy(egress=egress)
     needed = {item.urn for item in stack.custom if item.type not in (GROUP, TEMPLATE, HOOK)}
 
@@ -265,7 +265,7 @@ def test_user_data_parses_and_identifies_the_nodes_role_group_and_cluster(deploy
         assert document.token_key == ("arn:of:key/identity-token" if document.manages else None)
 
 
-def test_user_data_and_plan_use_the_same_hook_names_as_the_groups(deploy: Any) -> None:
+def test_user_data_and_the_plan_name_the_same_lifecycle_hooks_as_the_groups(deploy: Any) -> None:
     stack = deploy()
     known = read_plan(json.dumps(plan(stack)))
 
@@ -300,7 +300,7 @@ def test_the_overlay_range_is_the_same_on_every_node_and_in_the_plan(deploy: Any
     assert ranges == {plan(stack)["overlay_cidr"]} == {"10.64.0.0/12"}
 
 
-def test_the_table_uses_on_demand_billing_and_point_in_time_recovery(deploy: Any) -> None:
+def test_the_coordination_table_has_on_demand_billing_and_point_in_time_recovery(deploy: Any) -> None:
     (table,) = deploy().of("aws:dynamodb/table:Table")
 
     assert table.inputs["billingMode"] == "PAY_PER_REQUEST"
@@ -308,7 +308,7 @@ def test_the_table_uses_on_demand_billing_and_point_in_time_recovery(deploy: Any
     assert table.inputs["pointInTimeRecovery"] == {"enabled": True}
 
 
-def test_the_worker_token_is_a_write_only_secure_string_with_its_own_key(
+def test_the_worker_join_token_is_a_write_only_secure_string_with_its_own_kms_key(
     deploy: Any,
 ) -> None:
     (parameter,) = deploy().of("aws:ssm/parameter:Parameter")

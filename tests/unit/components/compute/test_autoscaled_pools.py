@@ -39,7 +39,7 @@ def test_the_plan_lists_a_pools_limits_zones_headroom_and_instance_types(deploy:
     assert read_plan(document).autoscaled[0].smallest == NodeType("t3.small", 2, 2 * 2**30, 0.0208)
 
 
-def test_enabling_autoscale_changes_only_the_plan_and_a_tag(
+def test_enabling_autoscaling_for_a_pool_changes_only_the_plan_and_a_tag(
     deploy: Any,
 ) -> None:
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, SCALED])
@@ -58,7 +58,7 @@ def test_enabling_autoscale_changes_only_the_plan_and_a_tag(
     assert "autoscaled" not in plan_of(before)
 
 
-def test_managers_may_resize_every_pool_but_no_manager_slot(deploy: Any) -> None:
+def test_iam_lets_managers_resize_every_pool_but_no_manager_slot(deploy: Any) -> None:
     policy = deploy(workers=[FIXED, SCALED]).one("aws:iam/rolePolicy:RolePolicy", "identity-manager")
     statements = json.loads(policy.inputs["policy"])["Statement"]
     (sizing,) = [
@@ -82,7 +82,7 @@ def test_az_rebalance_is_suspended_for_every_pool(deploy: Any) -> None:
     assert suspended == {"worker-fixed", "worker-web"}
 
 
-def test_volume_patterns_change_only_the_plan_and_older_agents_accept_them(deploy: Any) -> None:
+def test_a_pools_volume_patterns_change_only_the_plan_and_older_agents_accept_them(deploy: Any) -> None:
     volumes = {"disposable": ["*_cache"], "replicated": ["/srv/galera"]}
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, {**WEB, "volumes": volumes}])
     previous = {resource.urn: resource.inputs for resource in before.custom}

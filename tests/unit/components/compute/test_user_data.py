@@ -15,7 +15,7 @@ POOLS = [
 ]
 
 
-def test_user_data_and_plan_match_the_first_released_format_byte_for_byte(deploy: Any) -> None:
+def test_user_data_and_plan_match_the_first_released_format_exactly(deploy: Any) -> None:
     """Those images reject user data with an unknown key."""
     stack = deploy(managersSchedulable=True, workers=POOLS)
 
@@ -39,7 +39,7 @@ def test_spot_pools_and_the_drain_timeout_change_only_the_plan(deploy: Any) -> N
     assert plan == {**before, "spot_pools": ["batch"], "drain_seconds": 1800}
 
 
-def test_engine_settings_are_written_in_user_data_format_2(deploy: Any) -> None:
+def test_engine_settings_are_written_in_version_2_of_the_user_data_format(deploy: Any) -> None:
     engine = {
         "logDriver": "journald",
         "logOptions": {"tag": "{{.Name}}", "labels": "tier"},

@@ -34,7 +34,7 @@ def added(stack: Any, before: Any) -> tuple[Permissions, Permissions]:
     )
 
 
-def test_every_role_gets_the_five_ssm_agent_actions_unless_access_is_none(deploy: Any) -> None:
+def test_every_role_gets_the_five_ssm_agent_actions_unless_access_is_set_to_none(deploy: Any) -> None:
     closed = deploy(access="none")
     nodes, operator = added(deploy(), closed)
     channels = [f"{verb}{kind}Channel" for verb in ("Create", "Open") for kind in ("Control", "Data")]
@@ -49,7 +49,7 @@ def test_every_role_gets_the_five_ssm_agent_actions_unless_access_is_none(deploy
     }
 
 
-def test_operators_resume_and_terminate_only_their_own_sessions(deploy):
+def test_operators_may_resume_and_terminate_only_their_own_ssm_sessions(deploy):
     statements = json.loads(deploy().outputs["operatorPolicy"])["Statement"]
 
     (own,) = [
@@ -64,7 +64,7 @@ def test_operators_resume_and_terminate_only_their_own_sessions(deploy):
     }
 
 
-def test_a_session_log_and_key_are_granted_by_their_arns(deploy: Any) -> None:
+def test_access_to_the_ssm_session_log_and_its_kms_key_is_granted_by_arn(deploy: Any) -> None:
     nodes, operator = added(deploy(sessionLog=GROUP, sessionKey=KEY), deploy())
     writing = {
         (f"logs:{action}", f"{GROUP}:*")

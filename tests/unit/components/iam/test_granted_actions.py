@@ -78,7 +78,7 @@ def granted(deploy: Any, role: str) -> set[str]:
     return {action for statement in statements(deploy, role) for action in statement["Action"]}
 
 
-def test_managers_are_granted_every_call_of_the_agent_and_no_other(deploy: Any) -> None:
+def test_managers_are_granted_exactly_the_aws_calls_that_the_agent_makes(deploy: Any) -> None:
     assert len(called()) > 10
     assert (
         granted(deploy, "manager")
@@ -86,17 +86,17 @@ def test_managers_are_granted_every_call_of_the_agent_and_no_other(deploy: Any) 
     )
 
 
-def test_node_code_deletes_no_table_item() -> None:
+def test_the_agent_never_deletes_a_coordination_table_item() -> None:
     files = {*(PACKAGE / "agent").rglob("*.py"), *(PACKAGE / "swarm").rglob("*.py")} - {TABLE_CLIENT}
     deletion = re.compile(r"\.(delete_item|swap)\(|\.delete\(.*(_ITEM|when\()")
     assert [file for file in files if deletion.search(file.read_text())] == []
 
 
-def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
+def test_workers_are_granted_only_aws_calls_that_the_agent_makes(deploy: Any) -> None:
     assert granted(deploy, "worker-general") < called()
 
 
-def test_operators_are_granted_exactly_the_calls_of_commands_and_playbooks(deploy: Any) -> None:
+def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(deploy: Any) -> None:
     files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
     files.remove(INGRESS_CHECK)
     assert not any("set_attributes" in file.read_text() for file in files)
@@ -127,7 +127,7 @@ def test_ingress_adds_permissions_to_managers_and_operators_but_not_workers(depl
     assert called() > OF_TARGETS
 
 
-def test_an_operator_reads_the_image_parameters_and_no_other(deploy: Any) -> None:
+def test_an_operator_may_read_the_ami_parameters_but_no_other_ssm_parameter(deploy: Any) -> None:
     policy = deploy(image="resolve:ssm:/manager", workerImage="resolve:ssm:/worker:3").outputs[
         "operatorPolicy"
     ]
@@ -141,7 +141,7 @@ def test_an_operator_reads_the_image_parameters_and_no_other(deploy: Any) -> Non
     assert "ssm:GetParameter" not in policy
 
 
-def test_dynamodb_permissions_cover_exactly_the_items_that_the_contract_defines(deploy: Any) -> None:
+def test_dynamodb_permissions_cover_exactly_the_table_items_that_quorate_uses(deploy: Any) -> None:
     defined = {value for name, value in vars(items).items() if name.endswith("_ITEM")}
     named = [
         set(statement["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"])
@@ -159,7 +159,7 @@ def test_dynamodb_permissions_cover_exactly_the_items_that_the_contract_defines(
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
 
 
-def test_node_code_calls_aws_only_through_the_gateway_modules() -> None:
+def test_the_agent_calls_aws_only_through_the_designated_client_modules() -> None:
     files = [
         path
         for path in PACKAGE.rglob("*.py")
@@ -176,7 +176,7 @@ def test_node_code_calls_aws_only_through_the_gateway_modules() -> None:
     assert using == {GATEWAY, PACKAGE / "swarm/backup/store.py"}
 
 
-def test_with_ecr_only_managers_may_pull_and_the_plan_names_the_registry(
+def test_with_ecr_only_managers_get_pull_permissions_and_the_plan_names_the_registry(
     deploy: Any,
 ) -> None:
     stack = deploy(ecr=True)

@@ -59,7 +59,7 @@ def passes(endpoint: Any, action: str, resource: str, caller: str, owner: str | 
     return False
 
 
-def test_the_endpoints_key_adds_optional_vpc_endpoints(deploy: Any) -> None:
+def test_the_endpoints_setting_adds_optional_vpc_endpoints(deploy: Any) -> None:
     added = endpoints(deploy(**EXTRA_KEYS)).keys() - endpoints(deploy(egress="endpoints")).keys()
 
     assert added == {"ecr.api", "ecr.dkr", "logs"}
@@ -76,7 +76,7 @@ def test_the_endpoints_key_adds_optional_vpc_endpoints(deploy: Any) -> None:
         ({"engine": {"logDriver": "awslogs", "logOptions": {"awslogs-group": "swarm"}}}, {"logs"}),
     ],
 )
-def test_a_feature_that_makes_nodes_call_a_service_adds_its_endpoint(
+def test_a_feature_that_makes_nodes_call_an_aws_service_adds_its_vpc_endpoint(
     keys: dict[str, Any], differing: set[str]
 ) -> None:
     def services(**more: Any) -> set[str]:
@@ -87,12 +87,12 @@ def test_a_feature_that_makes_nodes_call_a_service_adds_its_endpoint(
     assert services(**keys) ^ services() == differing
 
 
-def test_the_iam_tables_are_up_to_date() -> None:
+def test_the_iam_permission_tables_in_the_docs_are_up_to_date() -> None:
     page = (ROOT / "docs/reference/iam.md").read_text()
     assert page == with_tables(page), "run: make reference"
 
 
-def test_the_iam_page_lists_exactly_the_actions_that_a_boundary_must_allow(deploy: Any) -> None:
+def test_the_docs_list_exactly_the_actions_that_a_permissions_boundary_must_allow(deploy: Any) -> None:
     stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
     documents = [json.loads(policy.inputs["policy"]) for policy in stack.of("aws:iam/rolePolicy:RolePolicy")]
     table = (
@@ -110,7 +110,7 @@ def test_the_iam_page_lists_exactly_the_actions_that_a_boundary_must_allow(deplo
     }
 
 
-def test_the_cost_model_counts_the_endpoints_that_the_program_declares(deploy: Any) -> None:
+def test_the_cost_estimate_counts_the_vpc_endpoints_that_the_pulumi_program_declares(deploy: Any) -> None:
     interfaces = [e for e in endpoints(deploy(egress="endpoints")).values() if "subnetIds" in e]
     hourly = sum(len(e["subnetIds"]) for e in interfaces) * LIST_PRICES.interface_endpoint
     cost = monthly((2, 2, 1), Bill(egress="endpoints"))
@@ -119,7 +119,7 @@ def test_the_cost_model_counts_the_endpoints_that_the_program_declares(deploy: A
     assert cost < monthly((2, 2, 1), Bill(egress="per-zone"))
 
 
-def test_every_endpoint_policy_allows_only_this_account(deploy: Any) -> None:
+def test_every_vpc_endpoint_policy_allows_only_this_account(deploy: Any) -> None:
     for service, endpoint in endpoints(deploy(**EXTRA_KEYS)).items():
         callers = [(OURS, OURS), (OURS, None), (OURS, THEIRS), (THEIRS, THEIRS), (THEIRS, None)]
         decided = [passes(endpoint, f"{service}:Put", "arn:aws:any", *accounts) for accounts in callers]
@@ -136,7 +136,7 @@ def test_every_endpoint_policy_allows_only_this_account(deploy: Any) -> None:
         ("ecr:BatchGetImage", REPOSITORY, {"ecr.api", "ecr.dkr"}),
     ],
 )
-def test_endpoints_allow_only_image_layers_and_listed_resources_of_other_accounts(
+def test_vpc_endpoints_reach_other_accounts_only_for_image_layers_and_listed_arns(
     deploy: Any, action: str, resource: str, through: set[str]
 ) -> None:
     found = endpoints(deploy(**EXTRA_KEYS))
@@ -144,7 +144,7 @@ def test_endpoints_allow_only_image_layers_and_listed_resources_of_other_account
     assert {name for name in found if passes(found[name], action, resource, THEIRS, THEIRS)} == through
 
 
-def test_behind_nat_gateway_endpoints_do_not_restrict_requests(deploy: Any) -> None:
+def test_with_nat_egress_the_gateway_endpoints_do_not_restrict_requests(deploy: Any) -> None:
     found = endpoints(deploy())
 
     assert [
@@ -155,7 +155,7 @@ def test_behind_nat_gateway_endpoints_do_not_restrict_requests(deploy: Any) -> N
     ]
 
 
-def test_roles_are_restricted_to_the_vpc_only_after_all_endpoints_exist(deploy: Any) -> None:
+def test_node_roles_are_restricted_to_the_vpc_only_after_all_vpc_endpoints_exist(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
     denying = [
         policy for policy in stack.of("aws:iam/rolePolicy:RolePolicy") if "Deny" in policy.inputs["policy"]
@@ -195,7 +195,7 @@ def test_reordering_egress_rules_changes_no_resource(deploy: Any) -> None:
     }
 
 
-def test_a_policy_of_another_account_is_refused_before_any_resource_is_declared(refusal: Any) -> None:
+def test_an_iam_policy_of_another_account_is_refused_before_any_resource_is_declared(refusal: Any) -> None:
     theirs, of_aws = f"arn:aws:iam::{THEIRS}:policy/a", "arn:aws:iam::aws:policy/ReadOnlyAccess"
 
     message, recorded = refusal(managerPolicies=[of_aws, theirs])

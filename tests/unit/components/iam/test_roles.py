@@ -171,7 +171,7 @@ DECISIONS = [
         for d in DECISIONS
     ],
 )
-def test_each_role_allows_exactly_the_calls_that_its_nodes_need(
+def test_each_iam_role_allows_exactly_the_aws_calls_that_its_nodes_need(
     deploy: Any, action: str, resource: str, context: dict[str, list[str]], allowed: tuple[str, ...]
 ) -> None:
     stack = deploy()
@@ -207,7 +207,7 @@ def test_without_pools_every_policy_statement_still_has_a_resource(deploy: Any) 
     assert all(statement["Resource"] for document in documents for statement in document["Statement"])
 
 
-def test_the_largest_policies_fit_the_iam_size_limit_for_a_role(deploy: Any) -> None:
+def test_the_largest_inline_policies_fit_the_iam_size_limit_for_a_role(deploy: Any) -> None:
     pools = [
         {"name": f"pool-with-a-name-that-is-long-{n:02}", "min": 0, "max": 1, "instanceTypes": ["t3.small"]}
         for n in range(20)
@@ -228,7 +228,7 @@ def test_the_largest_policies_fit_the_iam_size_limit_for_a_role(deploy: Any) -> 
         assert len(re.sub(r"\s", "", item_.inputs["policy"])) <= 10_240
 
 
-def test_only_auto_scaling_and_no_node_may_use_the_volume_key(deploy: Any) -> None:
+def test_only_auto_scaling_and_no_node_may_use_the_kms_key_of_root_volumes(deploy: Any) -> None:
     stack = deploy()
 
     (grant,) = stack.of("aws:kms/grant:Grant")

@@ -71,7 +71,7 @@ def test_a_stack_without_ingress_has_no_load_balancer_resources_or_outputs(deplo
     assert plain.calls.count("aws:index/getAvailabilityZones:getAvailabilityZones") == 1
 
 
-def test_each_scheme_gets_a_load_balancer_in_every_zone_with_a_security_group(
+def test_public_and_internal_listeners_each_get_a_load_balancer_in_every_zone(
     stack: Any,
 ) -> None:
     output = stack.outputs["ingress"]
@@ -88,7 +88,9 @@ def test_each_scheme_gets_a_load_balancer_in_every_zone_with_a_security_group(
     assert balancer_by_port == {80: public, 443: public, 53: internal, 81: internal}
 
 
-def test_only_listed_ports_are_open_and_nodes_accept_only_the_load_balancers(stack: Any, deploy: Any) -> None:
+def test_only_listener_ports_are_open_and_nodes_accept_only_load_balancer_traffic(
+    stack: Any, deploy: Any
+) -> None:
     names = {
         stack.outputs["ingress"]["securityGroup"]: "balancers",
         stack.outputs["securityGroups"]["nodes"]: "nodes",
@@ -119,7 +121,7 @@ def test_only_listed_ports_are_open_and_nodes_accept_only_the_load_balancers(sta
     }
 
 
-def test_target_groups_follow_the_listeners_client_address_and_health_check(stack: Any) -> None:
+def test_target_groups_use_their_listeners_client_ip_and_health_check_settings(stack: Any) -> None:
     def summary(name: str) -> tuple[Any, ...]:
         given = stack.one(TARGETS, f"ingress-{name}").inputs
         check = "{protocol}:{port}{path}".format(**given["healthCheck"])
@@ -142,13 +144,13 @@ def test_a_failed_health_check_closes_no_connection_and_terminates_no_instance(s
     assert {group.inputs["healthCheckType"] for group in stack.of(GROUP)} == {"EC2"}
 
 
-def test_managers_are_targets_only_if_they_run_tasks(stack: Any, other: Any) -> None:
+def test_managers_are_load_balancer_targets_only_if_they_run_tasks(stack: Any, other: Any) -> None:
     assert attached(stack, "web") == {"worker-front"}
     assert attached(stack, "dns") == {"worker-front", "worker-back"}
     assert attached(other, "web") == {"worker-general", *other.outputs["groups"]["managers"]}
 
 
-def test_protection_cross_zone_and_deregistration_delay_follow_their_keys(
+def test_deletion_protection_cross_zone_and_deregistration_delay_match_the_settings(
     stack: Any, other: Any, deploy: Any
 ) -> None:
     def delete_seconds(of: Any) -> set[int]:
@@ -175,7 +177,7 @@ def test_the_plan_lists_each_listeners_target_group_and_attached_groups(stack: A
     assert listeners["dns"]["sources"] == ["10.20.0.0/16"] and "requires" not in plan
 
 
-def test_a_listener_is_created_after_its_rules_and_target_attachments(stack: Any) -> None:
+def test_a_listener_is_created_after_its_security_group_rules_and_target_attachments(stack: Any) -> None:
     listener = stack.one(LISTENER, "ingress-internet-facing-80")
     waits_for = {resource.name for resource in stack.resources if resource.urn in listener.dependencies}
     assert waits_for >= {"ingress-web/worker-front", "ingress-tcp-8080-in", "ingress-tcp-8404-out"}
@@ -186,7 +188,7 @@ def test_without_nat_the_steward_gets_an_elastic_load_balancing_endpoint(other: 
     assert "com.amazonaws.us-east-1.elasticloadbalancing" in services
 
 
-def test_a_constrained_zone_and_a_certificate_in_another_region_are_refused(
+def test_ingress_refuses_an_unsupported_zone_and_a_certificate_in_another_region(
     refusal: Any,
 ) -> None:
     far = WEB | {"protocol": "tls", "certificate": CERTIFICATE.replace("us-east-1", "eu-west-1")}

@@ -55,7 +55,7 @@ def deployed(deploy: Any, answers: Any) -> Any:
         ({"acceptExposure": True}, "pulumi config rm quorate:acceptExposure"),
     ],
 )
-def test_an_unsafe_change_to_a_deployed_stack_is_refused_before_any_resource(
+def test_an_unsafe_change_to_a_deployed_stack_is_refused_before_declaring_resources(
     refusal: Any, deployed: Any, keys: dict[str, Any], expected: str
 ) -> None:
     message, recorded = refusal(answers=deployed, **keys)
@@ -70,7 +70,7 @@ def test_a_renamed_stack_is_refused_with_the_command_that_keeps_its_cluster(
     assert recorded.resources == []
 
 
-def test_a_renamed_stack_keeps_its_cluster_if_the_cluster_key_is_set(deploy: Any) -> None:
+def test_a_renamed_stack_keeps_its_cluster_if_the_cluster_name_is_configured(deploy: Any) -> None:
     renamed, before = deploy(stack="renamed", cluster="quorate-lab"), deploy()
     assert renamed.outputs == before.outputs
 
@@ -83,7 +83,7 @@ def test_a_missing_plan_item_is_rebuilt_from_the_stack_outputs(
     assert "no recent report" in message
 
 
-def test_an_unreadable_table_stops_the_program_before_any_change(refusal: Any, deployed: Any) -> None:
+def test_an_unreadable_table_stops_pulumi_up_before_any_change(refusal: Any, deployed: Any) -> None:
     class Silent(type(deployed)):  # type: ignore[misc]
         def call(self, args: MockCallArgs) -> Any:
             if "getTableItem" in args.token:
@@ -95,7 +95,7 @@ def test_an_unreadable_table_stops_the_program_before_any_change(refusal: Any, d
     assert "nothing was changed" in message and recorded.resources == []
 
 
-def test_the_slot_guard_uses_managers_schedulable_from_the_deployed_plan(deploy, refusal, answers):
+def test_a_protected_stack_refuses_to_remove_a_manager_deployed_to_run_tasks(deploy, refusal, answers):
     stack = deploy(managersSchedulable=True)
     plan = plan_in(stack)
     deployed = answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})

@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[4]
 URN = "urn:pulumi:prod::quorate::quorate:components:Cluster$aws:ec2/vpc:Vpc::vpc"
 
 
-def test_every_resource_that_the_program_creates_is_found_by_its_inputs(
+def test_every_pulumi_resource_is_found_by_its_inputs_after_an_interrupted_create(
     tmp_path: Path, cloud: Any, boto: Callable[[str], Any]
 ) -> None:
     stack = Stack(ROOT, tmp_path / "state.json", cloud)
@@ -52,7 +52,7 @@ def state(*resources: dict[str, Any], pending: str = "creating") -> dict[str, An
     return {"version": 3, "deployment": {"resources": list(resources), "pending_operations": [operation]}}
 
 
-def test_a_pending_create_that_succeeded_on_aws_is_added_to_the_state() -> None:
+def test_a_pending_create_that_succeeded_on_aws_is_added_to_the_pulumi_state() -> None:
     repaired = repair(state(), lambda type_, inputs: ["vpc-1"])
     (made,) = repaired.state["deployment"]["resources"]
     assert (made["urn"], made["id"], made["outputs"]["cidr"]) == (URN, "vpc-1", "10.0.0.0/16")
@@ -60,31 +60,31 @@ def test_a_pending_create_that_succeeded_on_aws_is_added_to_the_state() -> None:
     assert repaired.found == {URN: "vpc-1"} and not repaired.absent
 
 
-def test_an_adopted_parameter_stays_write_only():
+def test_an_ssm_parameter_adopted_after_an_interrupted_create_stays_write_only():
     given = state()
     given["deployment"]["pending_operations"][0]["resource"]["inputs"] = {"valueWoVersion": 1}
     (made,) = repair(given, lambda type_, inputs: ["/token"]).state["deployment"]["resources"]
     assert made["outputs"]["hasValueWo"] is True
 
 
-def test_a_pending_create_that_never_reached_aws_is_dropped() -> None:
+def test_a_pending_pulumi_create_that_never_reached_aws_is_dropped_from_the_state() -> None:
     repaired = repair(state(), lambda type_, inputs: [])
     assert repaired.state["deployment"] == {"resources": [], "pending_operations": []}
     assert repaired.absent == (URN,)
 
 
-def test_adopting_a_replacement_marks_the_old_resource_for_deletion() -> None:
+def test_adopting_an_interrupted_replacement_marks_the_old_resource_for_deletion() -> None:
     old = {"urn": URN, "type": "vpc", "id": "vpc-0"}
     repaired = repair(state(old), lambda type_, inputs: ["vpc-0", "vpc-1"])
     before, after = repaired.state["deployment"]["resources"]
     assert before == {**old, "delete": True} and after["id"] == "vpc-1"
 
 
-def test_adoption_fails_if_several_resources_match() -> None:
+def test_adopting_an_interrupted_create_fails_if_several_resources_match() -> None:
     with pytest.raises(Failed, match="vpc-1, vpc-2"):
         repair(state(), lambda type_, inputs: ["vpc-1", "vpc-2"])
 
 
-def test_pending_updates_and_deletes_are_left_to_a_refresh() -> None:
+def test_adopting_resources_leaves_pending_updates_and_deletes_to_pulumi_refresh() -> None:
     given = state(pending="updating")
     assert repair(given, lambda type_, inputs: ["vpc-1"]).state == given

@@ -94,7 +94,7 @@ def failing(cloud, kind, action, **details):
         cloud.faults.clear()
 
 
-def test_the_bucket_is_versioned_encrypted_and_private(shop, boto):
+def test_the_backup_bucket_is_versioned_encrypted_and_private(shop, boto):
     found = settings_of(boto("s3"), shop.bucket)
     assert found["versioning"] == "Enabled"
     assert list(found["public"].values()) == [True] * 4
@@ -105,7 +105,9 @@ def test_the_bucket_is_versioned_encrypted_and_private(shop, boto):
 @pytest.mark.parametrize(
     "attached", [("ec2:DescribeVpcs",), ("s3:*", "kms:*")], ids=["default", "full access"]
 )
-def test_managers_cannot_delete_or_overwrite_and_workers_cannot_read(shop, cloud, boto, attached):
+def test_managers_cannot_delete_or_overwrite_backups_and_workers_cannot_read_them(
+    shop, cloud, boto, attached
+):
     policy = managed_policy(boto, f"attached{len(attached)}", *attached)
     roles = ("Shop_1-manager", "Shop_1-worker-web")
     worker, manager = s3_of_node(cloud, "Shop_1-worker-web"), shop.manager
@@ -141,7 +143,7 @@ def test_operators_list_backups_but_only_the_recovery_policy_reads_them(shop, cl
 
 
 @pytest.mark.parametrize("kind", ["error", "empty", "cut"])
-def test_an_interrupted_upload_is_not_listed_and_can_be_completed(shop, cloud, kind):
+def test_an_interrupted_backup_upload_is_not_listed_and_can_be_completed(shop, cloud, kind):
     manifest = replace(shop.manifest, id=backup_id(0, kind))
     with failing(cloud, kind, "s3:PutObject", containing="engine_version"), pytest.raises(Unknown):
         shop.store.upload(manifest, shop.archive)
@@ -151,12 +153,12 @@ def test_an_interrupted_upload_is_not_listed_and_can_be_completed(shop, cloud, k
     assert manifest.id in shop.store.ids()
 
 
-def test_an_empty_response_is_not_an_empty_bucket(shop, cloud):
+def test_an_empty_s3_response_is_not_mistaken_for_an_empty_backup_bucket(shop, cloud):
     with failing(cloud, "empty", "s3:List*"), pytest.raises(Unknown):
         shop.store.ids()
 
 
-def test_a_wrong_checksum_is_rejected_in_both_directions(shop, tmp_path):
+def test_a_backup_with_a_wrong_checksum_is_rejected_on_upload_and_on_download(shop, tmp_path):
     wrong = replace(shop.manifest, sha256=hashlib.sha256(b"other").hexdigest())
     with pytest.raises(Unknown, match="BadDigest"):
         shop.store.upload(replace(wrong, id=backup_id(0, "wrong")), shop.archive)
@@ -165,12 +167,12 @@ def test_a_wrong_checksum_is_rejected_in_both_directions(shop, tmp_path):
     assert refusal.value.reason == "damaged"
 
 
-def test_another_backup_with_the_same_id_does_not_count_as_stored(shop):
+def test_a_backup_upload_fails_if_a_different_backup_has_the_same_id(shop):
     with pytest.raises(Unknown, match="PreconditionFailed"):
         shop.store.upload(replace(shop.manifest, instance="i-other"), shop.archive)
 
 
-def test_retention_never_expires_the_last_good_backups(shop, boto):
+def test_the_s3_lifecycle_rule_never_expires_the_last_good_backups(shop, boto):
     s3, ids = boto("s3"), [backup_id(hour * 3600, "aged") for hour in range(9)]
     good = [*ids[:5], ids[-1]]
     for backup in ids:

@@ -55,7 +55,7 @@ def doctor(account, listener):
     return [finding.line("quorate") for finding in domain_findings(aws, settings)]
 
 
-def test_listeners_share_a_domain_in_the_closest_public_zone(account):
+def test_listeners_share_a_domain_in_the_most_specific_public_route_53_zone(account):
     create_zone(account.aws, "app.example.com", private=True)
     zone = create_zone(account.aws, "app.example.com")
 
@@ -74,7 +74,7 @@ def test_listeners_share_a_domain_in_the_closest_public_zone(account):
 
 @LONG
 @pytest.mark.parametrize("account", ["in process", "by the CLI"], indirect=True)
-def test_changes_and_destroy_keep_another_certificates_validation_record(account):
+def test_updates_and_destroy_keep_another_certificates_dns_validation_record(account):
     other = issued_certificate(account.aws, "app.example.com")
     shared = set(records(account.aws))
     up(account, HTTPS)
@@ -154,7 +154,7 @@ def test_invalid_domain_settings_are_refused(listeners, key):
     assert [problem.key for problem in refused.value.problems] == [key]
 
 
-def test_a_certificate_is_issued_only_with_its_public_validation_record(account, monkeypatch):
+def test_acm_issues_a_certificate_only_with_its_public_validation_record(account, monkeypatch):
     monkeypatch.setattr("moto.settings.ACM_VALIDATION_WAIT", -1)
     arn, name, value = request_certificate(account.aws, "app.example.com")
     change_record(
@@ -167,7 +167,7 @@ def test_a_certificate_is_issued_only_with_its_public_validation_record(account,
     assert certificates(account)[arn]["Status"] == "ISSUED"
 
 
-def test_route_53_rejects_conflicts_and_inexact_deletions(account):
+def test_the_simulated_route_53_rejects_conflicting_records_and_inexact_deletions(account):
     change_record(account.aws, "www.example.com", "A", "192.0.2.1")
     before = records(account.aws)
     for action, *record in [

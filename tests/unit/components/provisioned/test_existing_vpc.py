@@ -108,7 +108,7 @@ def test_a_missing_vpc_or_a_subnet_in_the_wrong_zone_or_vpc_is_refused(
     assert f"is in use1-az4 of {other.id}" in foreign
 
 
-def test_every_cidr_block_of_an_existing_vpc_is_validated_like_vpc_cidr(
+def test_every_cidr_block_of_an_existing_vpc_is_validated_like_the_vpc_cidr_setting(
     account: Account, vpc: ForeignVpc
 ) -> None:
     vpc.with_nat_gateways()
@@ -149,7 +149,9 @@ def test_a_subnet_without_egress_is_refused_and_its_route_is_named(account: Acco
     assert f"routes to {deleted}, which is deleted" in deleted_gateway
 
 
-def test_a_shared_nat_gateway_is_refused_unless_egress_is_single(account: Account, vpc: ForeignVpc) -> None:
+def test_a_nat_gateway_shared_by_zones_is_refused_unless_egress_is_set_to_single(
+    account: Account, vpc: ForeignVpc
+) -> None:
     """The subnets use the main route table, and `network` does not list the gateway's subnet."""
     main = [{"Name": "vpc-id", "Values": [vpc.id]}, {"Name": "association.main", "Values": ["true"]}]
     (table,) = vpc.ec2.describe_route_tables(Filters=main)["RouteTables"]
@@ -171,7 +173,7 @@ def test_a_transit_gateway_is_accepted_for_egress(account: Account, vpc: Foreign
     assert account.warned(**ONE_ZONE, network=vpc.network) == []
 
 
-def test_endpoints_need_private_dns_and_routes_from_every_node_subnet(
+def test_vpc_endpoints_need_private_dns_and_routes_from_every_node_subnet(
     account: Account, vpc: ForeignVpc
 ) -> None:
     keys = {"network": vpc.network, "egress": "endpoints"}

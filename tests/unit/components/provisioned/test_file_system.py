@@ -54,7 +54,7 @@ def rules_about(account: Account, group: str) -> set[tuple[str, str, str, int, i
     }
 
 
-def test_the_efs_key_creates_moves_and_deletes_an_encrypted_file_system(
+def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_changes(
     account: Account,
 ) -> None:
     # given a stack without the key
@@ -105,7 +105,7 @@ def test_the_efs_key_creates_moves_and_deletes_an_encrypted_file_system(
     assert groups(account).keys() == before.keys()
 
 
-def test_removing_the_efs_key_from_a_protected_stack_is_refused(account: Account) -> None:
+def test_removing_the_efs_setting_from_a_protected_stack_is_refused(account: Account) -> None:
     account.warned("up", **TWO_ZONES, efs=True, protect=True)
     (files,) = file_systems(account)
 

@@ -112,7 +112,9 @@ def test_adding_changing_and_removing_listeners_replaces_no_node(account: Accoun
 
 @pytest.mark.part("ingress")
 @pytest.mark.timeout(900)
-def test_each_listener_key_can_be_changed_and_the_next_up_changes_nothing(account: Account) -> None:
+def test_each_listener_setting_can_be_changed_and_a_second_pulumi_up_changes_nothing(
+    account: Account,
+) -> None:
     certificate = issued_certificate(account.aws, "shop.example.com")
     listener: dict[str, Any] = dict(WEB)
     keys: dict[str, Any] = {}
@@ -146,7 +148,7 @@ def test_each_listener_key_can_be_changed_and_the_next_up_changes_nothing(accoun
 
 
 @pytest.mark.parametrize("account", [pytest.param("in process", marks=LONG), BY_CLI], indirect=True)
-def test_adding_a_zone_keeps_the_dns_name_and_removing_one_warns_of_its_loss(account: Account) -> None:
+def test_adding_a_zone_keeps_the_load_balancers_dns_name_and_removing_one_warns(account: Account) -> None:
     pools = [pool | {"zones": ["use1-az1"]} for pool in POOLS]
     keys = {**SMALL, "workers": pools, "ingress": [WEB]}
     two = keys | {"zones": ["use1-az1", "use1-az2"]}

@@ -94,7 +94,7 @@ def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
     assert account.ec2.describe_placement_groups()["PlacementGroups"] == []
 
 
-def test_instance_and_disk_keys_can_be_set_and_removed_without_replacements(
+def test_instance_and_disk_settings_can_be_set_and_removed_without_replacements(
     small: Stack, account: Account
 ) -> None:
     # given a stack with default settings, and another security group in its VPC
@@ -153,7 +153,7 @@ def test_instance_and_disk_keys_can_be_set_and_removed_without_replacements(
     ec2.delete_security_group(GroupId=database)
 
 
-def test_an_encrypted_image_boots_once_its_key_is_listed_in_image_keys(
+def test_an_encrypted_ami_boots_once_its_kms_key_is_listed_in_the_image_keys_setting(
     small: Stack, account: Account
 ) -> None:
     # given an image that was encrypted as Packer does it

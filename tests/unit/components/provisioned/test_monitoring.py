@@ -27,7 +27,7 @@ def outputs(tmp_path_factory, cloud):
     )
 
 
-def test_every_alarm_notifies_the_address_and_names_a_command_and_runbook(outputs, boto):
+def test_every_alarm_notifies_the_configured_address_and_names_a_command_and_runbook(outputs, boto):
     (subscription,) = boto("sns").list_subscriptions_by_topic(TopicArn=outputs["topic"])["Subscriptions"]
     assert subscription["Endpoint"] == "ops@example.com"
     alarms = boto("cloudwatch").describe_alarms()["MetricAlarms"]
@@ -46,7 +46,7 @@ def test_every_alarm_notifies_the_address_and_names_a_command_and_runbook(output
         assert f"## {anchor.replace('-', ' ')}\n" in (ROOT / page).read_text().lower()
 
 
-def test_only_managers_publish_metrics_and_only_to_their_namespace_in_the_vpc(outputs, cloud):
+def test_only_managers_may_publish_metrics_to_their_namespace_and_from_the_vpc(outputs, cloud):
     nodes = NodeCalls(cloud)
     (manager,), (worker,) = nodes.waiting("shop-manager-use1-az1-1"), nodes.waiting("shop-worker-web")
 

@@ -88,7 +88,7 @@ def on_a_cluster(cluster: str) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_workers_complete_only_their_pools_hooks_and_managers_their_clusters(
+def test_workers_may_complete_only_their_pools_hooks_and_managers_their_clusters(
     account: Account, group: str
 ) -> None:
     allowed = {
@@ -124,7 +124,7 @@ def test_no_node_may_terminate_another_groups_instance_or_write_its_report(
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_a_node_may_read_only_its_own_clusters_claim_and_token(account: Account, group: str) -> None:
+def test_a_node_may_read_only_its_own_clusters_claim_and_join_token(account: Account, group: str) -> None:
     allowed = {
         (cluster, name)
         for cluster in (PROD, NEIGHBOUR)
@@ -135,7 +135,7 @@ def test_a_node_may_read_only_its_own_clusters_claim_and_token(account: Account,
     assert allowed == {(CLUSTER_OF[group], name) for name in on_a_cluster("")}
 
 
-def test_an_operator_cannot_scale_a_cluster_whose_name_resembles_a_pool(
+def test_an_operator_cannot_scale_another_cluster_with_a_similar_group_name(
     account: Account, cloud: Any, boto: Boto
 ) -> None:
     iam = boto("iam")
@@ -172,7 +172,7 @@ def test_with_endpoints_node_credentials_are_denied_outside_the_vpc(account: Acc
     assert {bool(message) for message in outside} == {CLUSTER_OF[group] == PROD}
 
 
-def test_extra_policies_apply_only_to_their_role_and_within_the_boundary(account: Account) -> None:
+def test_extra_iam_policies_apply_only_to_their_role_and_within_its_boundary(account: Account) -> None:
     def allowed(name: str) -> set[str]:
         return {group for group, node in account.nodes.items() if not account.calls.denial(node, name)}
 
@@ -183,7 +183,9 @@ def test_extra_policies_apply_only_to_their_role_and_within_the_boundary(account
     )
 
 
-def test_up_removes_a_rule_that_was_added_to_the_default_security_group(account: Account, boto: Boto) -> None:
+def test_pulumi_up_removes_a_rule_that_was_added_to_the_default_security_group(
+    account: Account, boto: Boto
+) -> None:
     def default() -> Any:
         where = {"vpc-id": account.outputs["vpc"], "group-name": "default"}
         filters = [{"Name": name, "Values": [value]} for name, value in where.items()]
@@ -199,7 +201,7 @@ def test_up_removes_a_rule_that_was_added_to_the_default_security_group(account:
     assert default()["IpPermissions"] == []
 
 
-def test_flow_logs_are_delivered_to_a_log_group_by_a_role_within_the_boundary(
+def test_flow_logs_reach_their_log_group_via_a_role_with_the_permissions_boundary(
     account: Account, boto: Boto
 ) -> None:
     (flow,) = boto("ec2").describe_flow_logs()["FlowLogs"]
@@ -217,7 +219,9 @@ def test_flow_logs_are_delivered_to_a_log_group_by_a_role_within_the_boundary(
 
 
 @pytest.mark.part("account")
-def test_iam_egress_and_flow_log_keys_can_be_changed_and_changed_back(account: Account, boto: Boto) -> None:
+def test_iam_egress_and_flow_log_settings_can_be_changed_and_changed_back(
+    account: Account, boto: Boto
+) -> None:
     web, calls = account.nodes[WEB], account.calls
     boto("s3").create_bucket(Bucket="flows")
     config = {

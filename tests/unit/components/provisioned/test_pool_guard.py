@@ -11,7 +11,7 @@ KEYS = {"managers": 1, "survive": "none", "zones": ["use1-az1", "use1-az2"], "pr
 
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
-def test_a_protected_pool_can_only_be_removed_once_it_is_empty(tmp_path, engine):
+def test_with_protect_enabled_a_pool_can_be_removed_only_once_it_is_empty(tmp_path, engine):
     with new_account(tmp_path, engine) as account:
         scaling, group = account.aws("autoscaling"), {"AutoScalingGroupName": "quorate-lab-worker-web"}
 

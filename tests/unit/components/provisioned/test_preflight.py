@@ -60,7 +60,7 @@ def delete_role(account: Account) -> None:
 # Zones
 
 
-def test_a_zone_without_the_instance_types_is_refused_with_alternatives(
+def test_preflight_refuses_a_zone_without_the_instance_types_and_lists_alternatives(
     account: Account,
 ) -> None:
     managers, workers = account.refused(zones=WITH_OLD_ZONE)
@@ -86,7 +86,7 @@ def test_a_manager_zone_must_offer_at_least_one_of_the_manager_types(account: Ac
     assert line.startswith('quorate:managerInstanceTypes = ["t3.small", "t3a.small"]: must have a type')
 
 
-def test_an_instance_type_that_the_region_lacks_is_a_warning_if_another_exists(account: Account) -> None:
+def test_preflight_only_warns_of_an_unavailable_instance_type_if_another_is_offered(account: Account) -> None:
     (line,) = account.warned(**SMALLEST, workers=pool("t3.small", "t3.smal"))
 
     assert line.startswith("quorate:workers[0].instanceTypes[1] = t3.smal: is not offered in us-east-1")
@@ -197,7 +197,7 @@ def test_an_image_with_an_older_major_engine_than_all_managers_is_refused(accoun
 # The role and quotas
 
 
-def test_a_missing_auto_scaling_role_is_refused_with_the_command_to_create_it(
+def test_preflight_refuses_a_missing_auto_scaling_role_and_says_how_to_create_it(
     account: Account,
 ) -> None:
     delete_role(account)
@@ -210,7 +210,7 @@ def test_a_missing_auto_scaling_role_is_refused_with_the_command_to_create_it(
     assert account.warned(**SMALLEST) == []
 
 
-def test_a_quota_below_the_initial_size_is_refused_and_below_the_maximum_warns(
+def test_preflight_refuses_a_quota_below_the_initial_size_and_warns_below_the_max(
     account: Account,
 ) -> None:
     """Five managers and three workers have two vCPUs each, and can grow to six of each."""
@@ -302,7 +302,7 @@ def test_the_lab_stack_passes_preflight_without_warnings(account: Account) -> No
     assert account.warned() == []
 
 
-def test_the_example_stack_finds_images_in_the_default_build_region(account: Account) -> None:
+def test_the_example_stack_finds_images_in_the_default_region_of_image_builds(account: Account) -> None:
     """The images are published as `scripts/build-image publish --stack` does, in the region of the build."""
     variables = (ROOT / "images/packer/vars/region.pkrvars.hcl").read_text()
     (built_in,) = re.findall(r'^region *= "(.+)"', variables, re.MULTILINE)
@@ -338,7 +338,7 @@ def test_preflight_lookups_run_concurrently(tmp_path: Path, monkeypatch: pytest.
     assert "AWSServiceRoleForAutoScaling" in line and not together.broken
 
 
-def test_a_failed_account_id_lookup_stops_the_program_before_any_change(tmp_path: Path) -> None:
+def test_a_failed_account_id_lookup_stops_pulumi_up_before_any_change(tmp_path: Path) -> None:
     with new_account(tmp_path, "in process") as account:
         account.cloud.faults.add(Fault("error", "sts:GetCallerIdentity"))
         with pytest.raises(Unknown, match="the account ID"):

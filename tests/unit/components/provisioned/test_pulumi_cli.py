@@ -42,7 +42,7 @@ def test_pulumi_up_after_refreshing_a_running_cluster_changes_nothing(
 
 
 @pytest.mark.parametrize("share", [tenth / 10 for tenth in range(10)])
-def test_a_stack_can_be_adopted_updated_and_destroyed_after_up_is_killed(
+def test_a_stack_can_be_repaired_updated_and_destroyed_after_pulumi_up_is_killed(
     cli: Callable[[Path], PulumiCli],
     boto: Callable[[str], Any],
     inventory: Callable[[], dict[str, int]],
@@ -74,7 +74,7 @@ CHANGES: dict[str, Any] = {
 """Changes that a deployed stack accepts, by configuration path. They are applied cumulatively."""
 
 
-def test_changing_each_key_replaces_nothing_and_a_refresh_finds_no_drift(
+def test_changing_each_setting_replaces_no_resource_and_a_refresh_finds_no_drift(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     """The stack can still be destroyed afterwards."""
@@ -101,7 +101,7 @@ def test_changing_each_key_replaces_nothing_and_a_refresh_finds_no_drift(
     assert inventory() == {}
 
 
-def test_refusals_are_one_line_without_a_traceback_and_create_nothing(
+def test_pulumi_up_reports_an_invalid_setting_in_one_line_and_creates_nothing(
     cli: Callable[[Path], PulumiCli], inventory: Callable[[], dict[str, int]]
 ) -> None:
     pulumi = cli(ROOT)
@@ -112,7 +112,7 @@ def test_refusals_are_one_line_without_a_traceback_and_create_nothing(
     assert inventory() == {}
 
 
-def test_a_failed_resource_is_named_without_a_traceback_and_up_resumes(
+def test_pulumi_up_names_a_failed_resource_without_a_traceback_and_can_be_resumed(
     cli: Callable[[Path], PulumiCli], cloud: Cloud
 ) -> None:
     """Pulumi interrupts the program, which still declares resources at that moment."""
@@ -124,7 +124,9 @@ def test_a_failed_resource_is_named_without_a_traceback_and_up_resumes(
     pulumi.up()
 
 
-def test_a_concurrent_up_is_refused_and_the_first_one_succeeds(cli: Callable[[Path], PulumiCli]) -> None:
+def test_a_concurrent_pulumi_up_is_refused_and_the_first_one_succeeds(
+    cli: Callable[[Path], PulumiCli],
+) -> None:
     pulumi = cli(ROOT)
     with pulumi.running_up() as first:
         while not list(pulumi.directory.glob(".pulumi/locks/**/*.json")):

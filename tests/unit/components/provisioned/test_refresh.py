@@ -40,7 +40,7 @@ def changed_later(
 
 
 @pytest.mark.parametrize("kind", ROWS)
-def test_up_after_refreshing_a_running_cluster_changes_no_resource(
+def test_pulumi_up_after_refreshing_a_running_cluster_changes_no_resource(
     changed_later: dict[str, list[str]], kind: str
 ) -> None:
     assert changed_later[kind] == []

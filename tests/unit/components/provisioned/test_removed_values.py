@@ -28,7 +28,7 @@ def session(small, monkeypatch):
     return boto3.Session("test", "test", region_name=small.cloud.region)
 
 
-def test_new_nodes_lose_the_iops_and_throughput_of_a_previous_disk(small, session):
+def test_new_nodes_do_not_inherit_iops_and_throughput_from_an_earlier_disk_setting(small, session):
     account = Account(session.client)
     small.up(**config(disk=FAST))
     worker = account.instance("worker-plain")["InstanceId"]

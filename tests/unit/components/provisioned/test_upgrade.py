@@ -53,7 +53,9 @@ def as_in_older_labs():
 
 
 @pytest.mark.parametrize(("release", "expected"), RELEASES)
-def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_path):
+def test_upgrading_a_stack_from_an_older_release_makes_only_the_documented_changes(
+    release, expected, tmp_path
+):
     with Cloud() as cloud:
         keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
         boto = partial(SESSION.client, region_name=cloud.region, endpoint_url=cloud.endpoint, **keys)
@@ -79,7 +81,7 @@ def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_pat
 @pytest.mark.part("preflight")
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize(("release", "expected"), RELEASES)
-def test_the_pulumi_cli_plans_the_same_upgrade(release, expected, tmp_path):
+def test_the_pulumi_cli_previews_the_documented_changes_for_an_older_stack(release, expected, tmp_path):
     with Cloud() as cloud:
         old = PulumiCli(recorded_stacks.HERE / "replay", tmp_path / "old", cloud.endpoint, cloud.nonce)
         old.configure({"quorate:recording": str(recorded_stacks.HERE / f"{release}.json")})

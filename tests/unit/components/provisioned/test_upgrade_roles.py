@@ -22,7 +22,7 @@ IDLE_ENDPOINTS = [f"endpoints-{name}" for name in ("ec2messages", "ecr-api", "ec
     [("endpoints", IDLE_ENDPOINTS), pytest.param("per-zone", [], marks=pytest.mark.part("account"))],
     ids=["endpoints", "per-zone"],
 )
-def test_old_workers_keep_their_permissions_and_new_ones_get_the_pool_role(
+def test_an_upgrade_keeps_old_workers_permissions_and_gives_new_ones_the_pool_role(
     tmp_path: Path, egress: str, deleted: list[str]
 ) -> None:
     state = tmp_path / "state.json"

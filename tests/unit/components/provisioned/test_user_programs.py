@@ -63,7 +63,7 @@ def project(request, tmp_path):
         yield Project(tmp_path, cloud, request.param)
 
 
-def test_the_documented_program_deploys(project):
+def test_the_custom_pulumi_program_in_the_docs_deploys(project):
     project.write(
         re.search(r"```python\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)[1]
     )
@@ -74,7 +74,7 @@ def test_the_documented_program_deploys(project):
 
 # Pulumi abandons its pending Outputs when a program fails.
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
-def test_a_cluster_can_be_added_or_removed_but_not_renamed(project):
+def test_a_custom_pulumi_program_can_add_or_remove_a_cluster_but_not_rename_it(project):
     project.write(HEADER + 'Cluster("blue", **SMALL)')
     project.up()
     project.write(HEADER + 'Cluster("blue", **SMALL, vpc_cidr="10.30.0.0/16")')
@@ -89,7 +89,7 @@ def test_a_cluster_can_be_added_or_removed_but_not_renamed(project):
     assert set(project.preview()) == {"delete"}
 
 
-def test_outputs_of_new_resources_are_accepted_where_they_only_pass_through(project):
+def test_the_cluster_accepts_unresolved_pulumi_outputs_where_no_preview_needs_them(project):
     header = HEADER + 'vpc = aws.ec2.Vpc("other", cidr_block="10.9.0.0/16")\n'
     project.write(header + 'Cluster("blue", **SMALL, vpc_cidr=vpc.id)')
     assert "must be known during a preview" in project.refusal("preview")

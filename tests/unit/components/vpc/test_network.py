@@ -108,7 +108,7 @@ def test_with_single_egress_every_zone_uses_the_same_nat_gateway(deploy: Any) ->
     assert len({(default_route(stack, subnet) or {})["natGatewayId"] for subnet in nodes_subnets(stack)}) == 1
 
 
-def test_with_endpoints_nodes_have_no_default_route_and_reach_aws_in_each_zone(deploy: Any) -> None:
+def test_with_endpoint_egress_nodes_have_no_default_route_and_reach_aws_in_each_zone(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
 
     assert not stack.of(NAT)
@@ -138,7 +138,7 @@ def test_every_private_subnet_reaches_s3_and_dynamodb_by_gateway_endpoints(deplo
     assert routes == {(f"VpcEndpoint/network-{to}", table) for to in ("s3", "dynamodb") for table in tables}
 
 
-def test_each_egress_mode_omits_the_billable_resources_of_the_other(deploy: Any) -> None:
+def test_nat_and_endpoint_egress_each_omit_the_billable_resources_of_the_other(deploy: Any) -> None:
     assert not deploy(egress="endpoints").of("aws:ec2/eip:Eip")
     assert not [e for e in deploy().of(ENDPOINT) if e.inputs["vpcEndpointType"] == "Interface"]
 

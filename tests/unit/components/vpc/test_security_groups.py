@@ -83,7 +83,7 @@ def test_only_managers_can_reach_the_sampler_port_of_nodes(deploy: Any) -> None:
     assert readers == {("manager", "manager"), ("manager", "worker")}
 
 
-def test_metrics_from_opens_only_the_sampler_port_and_not_to_workers(deploy: Any) -> None:
+def test_the_metrics_from_setting_opens_only_the_sampler_port_and_not_for_workers(deploy: Any) -> None:
     stack = deploy(metricsFrom=["203.0.113.0/24", "sg-0123456789abcdef0"])
 
     for role in NODES:
@@ -98,14 +98,16 @@ def test_metrics_from_opens_only_the_sampler_port_and_not_to_workers(deploy: Any
 
 
 @pytest.mark.parametrize("port", [22, 80, 2375, 2376, 443, 3389, 8080])
-def test_other_ports_are_closed_between_nodes(deploy: Any, port: int) -> None:
+def test_all_ports_that_swarm_and_the_sampler_do_not_need_are_closed_between_nodes(
+    deploy: Any, port: int
+) -> None:
     stack = deploy()
 
     assert not any(reaches(stack, a, b, "tcp", port) for a in NODES for b in NODES)
 
 
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
-def test_no_ingress_rule_allows_a_source_outside_the_cluster(deploy: Any, egress: str) -> None:
+def test_no_security_group_ingress_rule_allows_a_source_outside_the_cluster(deploy: Any, egress: str) -> None:
     rules = [item.inputs for item in deploy(egress=egress).of(INGRESS)]
 
     assert rules
@@ -146,7 +148,7 @@ def test_nodes_behind_endpoints_reach_only_the_interface_and_gateway_endpoints(d
     assert covers(entrance, "tcp", 443) and entrance["fromPort"] == entrance["toPort"]
 
 
-def test_rules_are_separate_resources_with_ports_only_for_tcp_and_udp(deploy: Any) -> None:
+def test_security_group_rules_are_separate_resources_with_ports_only_for_tcp_and_udp(deploy: Any) -> None:
     stack = deploy()
 
     assert not any({"ingress", "egress"} & item.inputs.keys() for item in stack.of(GROUP))

@@ -10,13 +10,13 @@ GP2, IO2 = Disk(type="gp2"), Disk(type="io2", iops=1000)
 
 
 @pytest.mark.parametrize("disk", [Disk(), Disk(iops=6000), Disk(iops=6000, throughput=500), GP2, IO2])
-def test_a_matching_template_of_an_older_stack_is_unchanged(disk):
+def test_an_older_stacks_launch_template_is_unchanged_if_its_disk_settings_match(disk):
     deployed = DeployedDisk(disk.iops, disk.throughput)
 
     assert (template_disk(disk, deployed), template_suffix(disk, deployed)) == (disk, "")
 
 
-def test_gp3_overwrites_removed_values_with_the_defaults():
+def test_removing_iops_or_throughput_from_a_gp3_disk_resets_them_to_the_defaults():
     assert template_disk(Disk(), FAST) == Disk(iops=3000, throughput=125)
     assert template_disk(Disk(iops=4000), FAST) == Disk(iops=4000, throughput=125)
     assert template_suffix(Disk(), FAST) == template_suffix(Disk(), None) == ""
@@ -32,5 +32,5 @@ def test_gp3_overwrites_removed_values_with_the_defaults():
         (IO2, PLAIN, ""),
     ],
 )
-def test_other_disk_types_get_a_new_template_if_a_value_is_unsupported(disk, deployed, suffix):
+def test_a_disk_type_that_rejects_the_old_iops_or_throughput_gets_a_new_template(disk, deployed, suffix):
     assert (template_disk(disk, deployed), template_suffix(disk, deployed)) == (disk, suffix)

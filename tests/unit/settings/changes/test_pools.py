@@ -24,7 +24,7 @@ def settings(**keys):
         ([WEB], DeployedPool("web", 3, rebalances=True, displaced=("i-1",)), "suspend AZRebalance"),
     ],
 )
-def test_a_change_that_terminates_workers_is_refused_if_protected_or_warned_of(workers, deployed, step):
+def test_a_change_that_terminates_workers_warns_or_is_refused_in_a_protected_stack(workers, deployed, step):
     with pytest.raises(SettingsRefused, match=step):
         check_pool_changes(settings(workers=workers), [deployed], "quorate")
     (warning,) = check_pool_changes(settings(workers=workers, protect=False), [deployed], "quorate")

@@ -75,7 +75,7 @@ def test_moving_a_manager_to_another_zone_is_listed_and_needs_no_consent() -> No
         ({}, {"zones": OTHERS}, "remaining managers are not a quorum"),
     ],
 )
-def test_a_change_that_reduces_fault_tolerance_needs_accept_exposure(
+def test_a_change_that_reduces_fault_tolerance_needs_the_accept_exposure_setting(
     before: dict[str, Any], after: dict[str, Any], reason: str
 ) -> None:
     stack = deployed_stack(settings(**before))
@@ -95,7 +95,7 @@ def test_the_suggested_intermediate_layouts_are_safe_and_reach_the_target() -> N
     assert deployed_stack(steps[-1]).slots == deployed_stack(wanted).slots
 
 
-def test_accept_exposure_must_be_removed_once_the_change_is_complete() -> None:
+def test_the_accept_exposure_setting_must_be_removed_once_the_change_is_complete() -> None:
     accepted = settings(acceptExposure=True)
     (line,) = refused(accepted, deployed_stack(accepted))
     assert "pulumi config rm quorate:acceptExposure" in line
@@ -110,7 +110,7 @@ def test_no_manager_is_removed_unless_the_remaining_ones_form_a_quorum() -> None
     assert "manager-use1-az1-1, manager-use1-az2-1 unreachable" in line and "the quorum is 3" in line
 
 
-def test_removing_a_manager_without_a_recent_report_needs_accept_exposure() -> None:
+def test_removing_a_manager_without_a_recent_status_report_needs_explicit_consent() -> None:
     stack = replace(deployed_stack(settings()), silent=None, whole=False)
     wanted = {"zones": [*ZONES[:2], "use1-az5"]}
     assert "no recent report" in refused(settings(**wanted), stack)[0]
@@ -133,7 +133,7 @@ def test_the_name_and_region_of_a_cluster_cannot_change() -> None:
 
 
 @pytest.mark.parametrize(("deployed", "wanted"), [(True, True), (True, False), (None, True)])
-def test_protect_guards_the_slot_of_a_manager_that_runs_tasks(deployed, wanted):
+def test_a_protected_stack_refuses_to_remove_the_slot_of_a_manager_that_runs_tasks(deployed, wanted):
     stack = replace(deployed_stack(settings()), managers_schedulable=deployed)
     keys = {"zones": [*ZONES[:2], "use1-az5"], "managersSchedulable": wanted}
     (line,) = refused(settings(**keys, protect=True), stack)
@@ -144,7 +144,7 @@ def test_protect_guards_the_slot_of_a_manager_that_runs_tasks(deployed, wanted):
     assert "manager-use1-az4-1" in warning
 
 
-def test_the_slot_guard_ignores_new_slots_and_managers_that_never_ran_tasks():
+def test_a_protected_stack_may_remove_new_slots_and_managers_that_never_ran_tasks():
     stack = deployed_stack(settings(managers=3))
     more = settings(managers=5, managersSchedulable=True, protect=True, acceptExposure=True)
     moved = settings(zones=[*ZONES[:2], "use1-az5"], managersSchedulable=True, protect=True)

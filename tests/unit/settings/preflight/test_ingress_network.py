@@ -23,7 +23,7 @@ def report(ingress):
         (1100, None, "larger overlayCidr"),
     ],
 )
-def test_the_pools_max_is_compared_with_the_ingress_network(workers, deployed, remedy):
+def test_preflight_warns_if_the_pools_max_sizes_exceed_the_ingress_network(workers, deployed, remedy):
     pools = [
         {"name": name, "min": 0, "instanceTypes": ["t3.small"], "max": (workers + n) // 2}
         for n, name in enumerate("ab")

@@ -10,7 +10,7 @@ from moto.utilities.utils import load_resource
 from quorate.settings.preflight.check_quotas import VCPU_QUOTAS, minimum_vcpus, quota_demands
 
 
-def test_the_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
+def test_preflights_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
     described = load_resource("ec2/resources/instance_types.json")
     real = {
         name: description["VCpuInfo"]["DefaultVCpus"]
@@ -26,7 +26,7 @@ def test_the_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
     assert len(fewer) < 20
 
 
-def test_a_pool_counts_its_smallest_type_and_is_skipped_if_it_spans_two_quotas(settings: Any) -> None:
+def test_the_vcpu_check_uses_a_pools_smallest_type_and_skips_pools_with_two_quotas(settings: Any) -> None:
     pools = [
         {"name": "sizes", "min": 2, "max": 3, "instanceTypes": ["m5.2xlarge", "c5.xlarge"]},
         {"name": "mixed", "min": 9, "max": 9, "instanceTypes": ["g5.xlarge", "c5.xlarge"]},

@@ -29,6 +29,6 @@ def test_an_invalid_autoscale_value_is_reported_with_its_limit(
     assert line.startswith(f"quorate:workers[0].{begins}") and message in line
 
 
-def test_a_type_without_a_list_price_is_accepted_if_the_pool_sets_a_price(settings: Any) -> None:
+def test_an_instance_type_without_a_known_price_is_accepted_if_the_pool_sets_one(settings: Any) -> None:
     (pool,) = settings(workers=[{**POOL, "instanceTypes": ["i4i.large"], "prices": {"i4i.large": 1}}]).workers
     assert pool.autoscale and pool.unneeded_seconds == 600

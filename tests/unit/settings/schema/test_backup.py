@@ -25,7 +25,7 @@ def backup(value):
         ('{"interval": "1h30m", "retention": "48h"}', (5400, 2)),
     ],
 )
-def test_backup_accepts_a_boolean_or_an_object(value, expected):
+def test_the_backup_setting_accepts_a_boolean_or_an_object(value, expected):
     keys = backup(value)
     assert (keys and (keys.interval_seconds, keys.retention_days)) == expected
 

@@ -41,7 +41,7 @@ def test_an_invalid_registry_or_engine_value_gets_a_one_line_error(
     assert line.startswith(f"quorate:{start}") and message in line
 
 
-def test_a_secret_in_the_engine_settings_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
+def test_a_secret_in_the_docker_engine_settings_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
     certificate, key = self_signed(tmp_path, "192.0.2.1")
     registry = {
         "mirror": "https://me:hunter2@hub.example.com",

@@ -34,7 +34,7 @@ def network(**public: str) -> dict[str, Any]:
         (["vpc", "192.168.0.0/24", "100.64.0.0/10"], "internal"),
     ],
 )
-def test_a_listener_is_internal_only_if_all_its_clients_are_private(
+def test_a_listener_is_internal_only_if_all_its_allowed_client_ranges_are_private(
     settings: Any, sources: Any, scheme: str
 ) -> None:
     (listener,) = settings(ingress=[WEB | {"from": sources}]).ingress
@@ -101,22 +101,24 @@ def test_a_bad_listener_is_refused_in_one_line(lines: Any, keys: dict[str, Any],
         ),
     ],
 )
-def test_a_listener_that_collides_with_another_is_refused(lines: Any, second: Any, beginning: str) -> None:
+def test_a_listener_that_conflicts_with_another_listener_is_refused(
+    lines: Any, second: Any, beginning: str
+) -> None:
     (line,) = lines(ingress=[WEB, second])
     assert line.startswith(f"quorate:ingress[1].{beginning}")
 
 
-def test_the_engine_port_may_be_opened_to_specific_networks(settings: Any) -> None:
+def test_a_listener_may_expose_the_docker_engine_port_to_specific_networks(settings: Any) -> None:
     assert settings(ingress=[WEB | {"port": 2376, "from": "203.0.113.0/24"}]).ingress
 
 
-def test_a_listener_needs_nodes_that_run_tasks(lines: Any, settings: Any) -> None:
+def test_a_listener_is_refused_unless_some_nodes_run_tasks(lines: Any, settings: Any) -> None:
     (line,) = lines(ingress=[WEB], workers=[])
     assert "must have target nodes" in line
     assert settings(ingress=[WEB], workers=[], managersSchedulable="true").ingress
 
 
-def test_more_sources_than_a_security_group_can_hold_are_refused(lines: Any) -> None:
+def test_a_listener_with_more_source_ranges_than_a_security_group_holds_is_refused(lines: Any) -> None:
     (line,) = lines(ingress=[WEB | {"from": [f"203.0.113.{n}/32" for n in range(61)]}])
     assert line.startswith("quorate:ingress = 61 sources: must have at most 60")
 
@@ -152,7 +154,7 @@ DNS_NAME_LOSSES = [
 
 
 @pytest.mark.parametrize(("keys", "key", "cause"), DNS_NAME_LOSSES)
-def test_losing_a_load_balancers_dns_name_warns_or_is_refused_if_protected(
+def test_losing_a_load_balancers_dns_name_warns_or_is_refused_in_a_protected_stack(
     settings: Any, keys: dict[str, Any], key: str, cause: str
 ) -> None:
     changed = settings(**{"ingress": [WEB], "protect": "false", **keys})

@@ -53,7 +53,7 @@ CASES: list[tuple[dict[str, Any], str, str]] = [
 
 
 @pytest.mark.parametrize(("keys", "start", "because"), CASES, ids=[start for _, start, _ in CASES])
-def test_a_value_that_aws_would_not_launch_is_refused_in_one_line(
+def test_an_instance_or_disk_setting_that_aws_cannot_launch_is_refused_in_one_line(
     lines: Any, keys: dict[str, Any], start: str, because: str
 ) -> None:
     (line,) = lines(**keys)
@@ -94,7 +94,7 @@ def test_five_managers_of_one_zone_fit_into_the_placement_group(settings: Any) -
     assert settings(**ONE_ZONE).manager_placement_group
 
 
-def test_an_image_key_may_be_in_another_account_but_not_in_another_region(settings: Any) -> None:
+def test_an_amis_kms_key_may_be_in_another_account_but_not_in_another_region(settings: Any) -> None:
     given = settings(imageKeys=[KEY.replace("1234567", "7654321", 1), KEY.replace("us-east-1", "eu-west-1")])
 
     with pytest.raises(SettingsRefused, match=r"^quorate:imageKeys\[1\] = .*must be a key in us-east-1; .*$"):

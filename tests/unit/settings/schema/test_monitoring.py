@@ -28,7 +28,7 @@ def settings(value, **keys):
         ({"topic": TOPIC}, ((), TOPIC)),
     ],
 )
-def test_monitoring_accepts_a_boolean_email_addresses_or_a_topic(value, expected):
+def test_the_monitoring_setting_accepts_a_boolean_email_addresses_or_an_sns_topic(value, expected):
     keys = settings(value).monitoring
     assert (keys and (keys.emails, keys.topic)) == expected
 
@@ -68,7 +68,7 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
     }
 
 
-def test_a_good_sample_does_not_reset_the_crash_loop_alarm():
+def test_one_healthy_data_point_does_not_reset_the_crash_loop_alarm():
     (alarm,) = [alarm for alarm in alarms_of(settings("true")) if alarm.name == "crash-loop"]
     assert (alarm.statistic, alarm.below, alarm.threshold) == ("Maximum", False, 0)
     assert (alarm.periods, alarm.period_seconds) == (1, 300)

@@ -11,7 +11,7 @@ from quorate.contract.user_data import read_user_data, write_user_data
 POOL = {"name": "cache", "min": 1, "max": 4, "instanceTypes": ["t3.small"]}
 
 
-def test_only_the_pools_own_user_data_has_its_sysctls(settings):
+def test_a_pools_sysctls_appear_only_in_that_pools_user_data(settings):
     sysctls = {"vm.overcommit_memory": 1, "vm.max_map_count": 2097152}
     stack = settings(workers=[POOL | {"sysctls": sysctls}, POOL | {"name": "web"}])
 
@@ -37,7 +37,7 @@ def test_only_the_pools_own_user_data_has_its_sysctls(settings):
         (["vm.swappiness=1"], "must map kernel parameters"),
     ],
 )
-def test_an_invalid_entry_gets_one_error(lines, sysctls, error):
+def test_an_invalid_sysctl_setting_gets_one_error(lines, sysctls, error):
     (line,) = lines(workers=[POOL | {"sysctls": sysctls}])
 
     assert line.startswith("quorate:workers[0].sysctls") and error in line

@@ -20,7 +20,7 @@ NEEDED = {"quorate:zones": '["use1-az1","use1-az2","use1-az4"]', "quorate:image"
 REGION = Region("us-east-1", "aws", "123456789012", {f"use1-az{n}": f"us-east-1{n}" for n in range(1, 7)})
 
 
-def test_strings_and_json_become_typed_values(settings: Any) -> None:
+def test_configuration_strings_and_json_are_parsed_into_typed_settings(settings: Any) -> None:
     typed = settings(managersSchedulable="true", egress="endpoints", tags={"owner": "platform"})
 
     assert typed.managers == 5 and typed.managers_schedulable is True
@@ -30,7 +30,7 @@ def test_strings_and_json_become_typed_values(settings: Any) -> None:
     assert (pool.name, pool.min, pool.max, pool.first_desired, pool.spot) == ("general", 1, 6, 3, False)
 
 
-def test_already_typed_values_are_accepted() -> None:
+def test_configuration_values_that_are_already_typed_are_accepted() -> None:
     config = {"quorate:managers": 3, "quorate:zones": ["use1-az1", "use1-az2", "use1-az4"]}
 
     assert parse({**NEEDED, **config}, project="quorate", stack="lab").managers == 3
@@ -70,13 +70,13 @@ def test_an_explicit_layout_follows_the_listed_order_of_the_zones(settings: Any)
 
 
 @pytest.mark.parametrize("layout", [[2, 2, 2], [1, 2, 2], [1, 1, 1], [2, 2, 3]])
-def test_an_explicit_layout_may_be_even_and_override_the_manager_count(
+def test_an_explicit_layout_may_have_an_even_size_and_override_the_manager_count(
     settings: Any, layout: list[int]
 ) -> None:
     assert settings(managers=5, layout=layout).spread == tuple(layout)
 
 
-def test_an_empty_layout_means_the_default_layout(settings: Any) -> None:
+def test_an_empty_layout_setting_means_the_default_layout(settings: Any) -> None:
     assert settings(layout="[]").spread == (2, 2, 1)
 
 
@@ -89,7 +89,7 @@ def test_one_nat_gateway_is_accepted_unless_the_goal_is_to_survive_a_zone(settin
     "image",
     ["ami-12345678", "ami-0123456789abcdef0", "resolve:ssm:/quorate/image", "resolve:ssm:/quorate/image:3"],
 )
-def test_an_image_is_an_ami_id_or_an_ssm_parameter(settings: Any, image: str) -> None:
+def test_the_image_setting_accepts_an_ami_id_or_an_ssm_parameter(settings: Any, image: str) -> None:
     assert settings(image=image).image == image
 
 
@@ -110,7 +110,7 @@ def test_gpu_instance_types_are_not_mistaken_for_graviton(settings: Any, types: 
     assert settings(workers=pools).workers[0].instance_types == tuple(types)
 
 
-def test_zones_of_the_region_are_accepted(settings: Any) -> None:
+def test_the_zones_setting_accepts_zones_of_the_stacks_region(settings: Any) -> None:
     check_zones(settings(), REGION, "quorate")
 
 
@@ -129,7 +129,7 @@ def test_zones_outside_the_region_are_refused_with_the_available_zones(settings:
 SWITCHES = ("backup", "logs", "monitoring")
 
 
-def test_pulumi_yaml_declares_every_key_with_the_settings_default() -> None:
+def test_pulumi_yaml_declares_every_key_with_the_same_default_as_the_code() -> None:
     declared = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())["config"]
     defaults = parse(NEEDED, project="quorate", stack="lab").model_dump(mode="json", by_alias=True)
     required = {"zones", "image"}
@@ -142,7 +142,7 @@ def test_pulumi_yaml_declares_every_key_with_the_settings_default() -> None:
     assert all(about["description"] for about in declared.values())
 
 
-def test_the_defaults_that_pulumi_passes_equal_omitted_keys() -> None:
+def test_passing_pulumi_yamls_defaults_gives_the_same_settings_as_omitting_the_keys() -> None:
     declared = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())["config"]
     defaults = {f"quorate:{key}": about["default"] for key, about in declared.items() if "default" in about}
 
@@ -169,7 +169,7 @@ def test_pulumi_yaml_declares_the_same_types_as_the_settings() -> None:
 
 
 @pytest.mark.parametrize("name", ["lab", "aws-example"])
-def test_the_bundled_stack_files_are_accepted(name: str) -> None:
+def test_the_pulumi_stack_files_in_the_repository_are_valid(name: str) -> None:
     config = yaml.safe_load((ROOT / f"Pulumi.{name}.yaml").read_text())["config"]
 
     assert parse(config, project="quorate", stack=name).spread == (2, 2, 1)
@@ -186,7 +186,7 @@ ZONE_IDS = st.integers(1, 7).map(lambda number: f"apne1-az{number}")
 
 
 @given(vpc=NETWORKS, zones=st.sets(ZONE_IDS, min_size=2))
-def test_subnets_are_disjoint_inside_the_vpc_and_hold_eleven_addresses(
+def test_subnets_are_disjoint_inside_the_vpc_and_have_at_least_eleven_addresses(
     vpc: IPv4Network, zones: set[str]
 ) -> None:
     cut = [subnet(vpc, zone) for zone in zones for subnet in (private_subnet, public_subnet)]
@@ -203,7 +203,7 @@ def test_subnets_are_disjoint_inside_the_vpc_and_hold_eleven_addresses(
         st.sampled_from(sorted(Settings.model_json_schema()["properties"])), st.text(max_size=20)
     )
 )
-def test_any_string_value_parses_or_gives_one_line_per_problem(raw: dict[str, str]) -> None:
+def test_any_string_as_a_setting_parses_or_gives_one_error_line_per_problem(raw: dict[str, str]) -> None:
     config = {**NEEDED, **{f"quorate:{key}": value for key, value in raw.items()}}
 
     try:
@@ -220,7 +220,7 @@ JSON = st.recursive(
 
 
 @given(raw=st.dictionaries(st.sampled_from(sorted(Settings.model_json_schema()["properties"])), JSON))
-def test_any_json_value_parses_or_gives_one_line_per_problem(raw: dict[str, Any]) -> None:
+def test_any_json_as_a_setting_parses_or_gives_one_error_line_per_problem(raw: dict[str, Any]) -> None:
     config = {**NEEDED, **{f"quorate:{key}": value for key, value in raw.items()}}
 
     try:

@@ -116,7 +116,7 @@ CASES: dict[str, tuple[dict[str, Any], str, str]] = {
 
 
 @pytest.mark.parametrize(("keys", "start", "because"), CASES.values(), ids=CASES.keys())
-def test_an_invalid_value_is_refused_with_key_value_limit_and_reason(
+def test_an_invalid_setting_is_refused_with_key_value_limit_and_reason(
     lines: Any, keys: dict[str, Any], start: str, because: str
 ) -> None:
     (line,) = lines(**keys)
@@ -153,7 +153,7 @@ def test_more_than_twenty_pools_are_refused(lines: Any) -> None:
         ("tag", "tags"),
     ],
 )
-def test_an_unknown_key_gets_a_spelling_suggestion(lines: Any, typed: str, meant: str) -> None:
+def test_an_unknown_configuration_key_gets_a_spelling_suggestion(lines: Any, typed: str, meant: str) -> None:
     (line,) = lines(**{typed: "1"})
 
     assert line.startswith(f"quorate:{typed} = 1: unknown key (did you mean {meant}?);")
@@ -168,21 +168,23 @@ def test_an_unknown_pool_key_gets_a_suggestion_from_the_pool_keys(lines: Any, ty
     assert line.startswith(f"quorate:workers[0].{typed} = 1: unknown key (did you mean {meant}?);")
 
 
-def test_several_invalid_values_get_one_line_each(lines: Any) -> None:
+def test_several_invalid_settings_get_one_error_line_each(lines: Any) -> None:
     given = lines(managers=4, zones=["here"], egress="nat", mangers=3)
 
     keys = [line.split(" = ")[0].removeprefix("quorate:") for line in given]
     assert sorted(keys) == ["egress", "managers", "mangers", "zones[0]"]
 
 
-def test_a_multiline_value_is_shown_truncated_on_one_line(lines: Any) -> None:
+def test_an_invalid_multiline_setting_is_shown_truncated_on_one_line(lines: Any) -> None:
     (line,) = lines(egress="a\nb" * 200)
 
     assert len(line) < 400
 
 
 @pytest.mark.parametrize("goal", ["zone", "zone+node", "2-zones"])
-def test_one_nat_gateway_is_refused_with_every_goal_that_survives_a_zone(lines: Any, goal: str) -> None:
+def test_a_single_nat_gateway_is_refused_if_the_goal_is_to_survive_a_zone_outage(
+    lines: Any, goal: str
+) -> None:
     zones = [f"use1-az{n}" for n in range(1, 6)]
 
     (line,) = lines(egress="single", survive=goal, managers=5, zones=zones)

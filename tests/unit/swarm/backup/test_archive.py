@@ -30,7 +30,7 @@ def reason_of(function, *arguments):
     return failure.value.reason
 
 
-def test_an_archive_holds_certificates_snapshots_and_the_used_wal_in_order(tmp_path):
+def test_a_backup_archive_holds_certificates_snapshots_and_the_raft_log_in_order(tmp_path):
     _, archive = sample_backup(tmp_path)
     with tarfile.open(archive) as tar:
         assert tar.getnames() == [*CERTIFICATES, SNAPSHOT, SEGMENT]
@@ -40,7 +40,7 @@ def test_an_archive_holds_certificates_snapshots_and_the_used_wal_in_order(tmp_p
 
 
 @pytest.mark.parametrize("changed", [KEY, NEXT_SEGMENT])
-def test_a_key_change_or_a_rollover_restarts_the_copy(tmp_path, monkeypatch, changed):
+def test_a_backup_restarts_its_copy_if_the_raft_key_or_log_segment_changes(tmp_path, monkeypatch, changed):
     swarm, listing, calls = sample_state(tmp_path), archives._raft_files, []
 
     def list_then_change(directory):
@@ -55,7 +55,7 @@ def test_a_key_change_or_a_rollover_restarts_the_copy(tmp_path, monkeypatch, cha
     assert (tmp_path / "restored" / changed).read_bytes() == entry(2, 7)
 
 
-def test_a_missing_log_an_encrypted_key_and_a_small_disk_are_refused(tmp_path, monkeypatch):
+def test_a_backup_is_refused_for_a_missing_raft_log_a_locked_key_or_a_small_disk(tmp_path, monkeypatch):
     swarm = sample_state(tmp_path)
     monkeypatch.setattr(archives, "RETRY_SECONDS", 0)
     (swarm / SEGMENT).unlink()
@@ -66,14 +66,14 @@ def test_a_missing_log_an_encrypted_key_and_a_small_disk_are_refused(tmp_path, m
 
 
 @pytest.mark.parametrize("length", [0, 3, 20, 150])
-def test_a_truncated_archive_is_damaged_even_if_its_checksum_matches(tmp_path, length):
+def test_a_truncated_backup_archive_is_damaged_even_if_its_checksum_matches(tmp_path, length):
     manifest, archive = sample_backup(tmp_path)
     archive.write_bytes(archive.read_bytes()[:length])
     assert reason_of(check_archive, archive, replace(manifest, sha256=sha256_of(archive))) == "damaged"
 
 
 @pytest.mark.parametrize(("name", "kind"), [("../outside", tarfile.REGTYPE), (KEY, tarfile.SYMTYPE)])
-def test_other_paths_and_links_are_not_extracted(tmp_path, name, kind):
+def test_unexpected_paths_and_links_in_a_backup_archive_are_not_extracted(tmp_path, name, kind):
     member = tarfile.TarInfo(name)
     member.type, member.linkname = kind, "elsewhere"
     with tarfile.open(tmp_path / "archive", "w:gz") as tar:
@@ -82,7 +82,7 @@ def test_other_paths_and_links_are_not_extracted(tmp_path, name, kind):
     assert [path.name for path in tmp_path.rglob("*") if not path.is_dir()] == ["archive"]
 
 
-def test_the_last_wal_entry_is_found_when_the_newest_segment_is_empty(tmp_path):
+def test_the_last_raft_log_entry_is_found_when_the_newest_segment_is_empty(tmp_path):
     swarm = sample_state(tmp_path)
     (swarm / NEXT_SEGMENT).write_bytes(bytes(64))
     assert last_entry(swarm / WAL) == (2, 6)

@@ -46,7 +46,7 @@ def creating(owner: str, nonce: str) -> Claim:
 READY = Claim("READY", cluster_id="c1", addresses=("10.0.0.1:2377",))
 
 
-def test_a_claim_is_created_once_replaced_by_nonce_and_final_when_ready(aws: Aws) -> None:
+def test_the_claim_is_created_once_replaced_only_by_its_owner_and_final_when_ready(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.read_claim() is None
     assert table.create_claim(creating("i-1", "one"))
@@ -59,7 +59,7 @@ def test_a_claim_is_created_once_replaced_by_nonce_and_final_when_ready(aws: Aws
     assert table.read_claim() == READY
 
 
-def test_addresses_are_published_only_over_the_swarms_own_or_a_missing_claim(aws: Aws) -> None:
+def test_manager_addresses_are_written_only_to_the_swarms_own_or_a_missing_claim(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.publish_addresses(READY)
     assert table.publish_addresses(Claim("READY", cluster_id="c1", addresses=("10.0.0.2:2377",)))
@@ -88,7 +88,7 @@ def test_a_former_leader_cannot_overwrite_its_successors_response(aws: Aws) -> N
     assert table.read_items().requests().answer == StewardAnswer("third", epoch=10)
 
 
-def test_one_call_reads_the_current_plan_claim_and_dissolve_items(aws: Aws) -> None:
+def test_one_dynamodb_call_reads_the_plan_the_claim_and_the_teardown_request(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     items = table.read_items()
     assert (items.plan(), items.claim(), items.dissolve()) == (None, None, None)
@@ -102,7 +102,7 @@ def test_one_call_reads_the_current_plan_claim_and_dissolve_items(aws: Aws) -> N
     assert (items.claim(), items.dissolve()) == (creating("i-1", "one"), "c1")
 
 
-def test_unprocessed_dynamodb_keys_make_the_whole_read_unknown(aws: Aws) -> None:
+def test_unprocessed_dynamodb_keys_make_a_whole_batch_read_fail_as_unknown(aws: Aws) -> None:
     client = aws._client("dynamodb")
     read = client.batch_get_item
 
@@ -115,7 +115,7 @@ def test_unprocessed_dynamodb_keys_make_the_whole_read_unknown(aws: Aws) -> None
         CoordinationTable(aws, TABLE).read_items()
 
 
-def test_an_invalid_dissolve_item_is_unknown_and_other_items_are_still_read(aws: Aws) -> None:
+def test_an_invalid_teardown_request_does_not_prevent_reading_other_table_items(aws: Aws) -> None:
     boto3.client("dynamodb", "us-east-1").put_item(
         TableName=TABLE, Item={"id": {"S": "dissolve"}, "cluster": {"S": "c1"}}
     )
@@ -125,7 +125,7 @@ def test_an_invalid_dissolve_item_is_unknown_and_other_items_are_still_read(aws:
     assert items.plan() is items.claim() is None
 
 
-def test_the_token_is_stored_encrypted_with_the_given_key(aws: Aws) -> None:
+def test_the_join_token_is_stored_encrypted_with_the_given_kms_key(aws: Aws) -> None:
     key = boto3.client("kms", "us-east-1").create_key()["KeyMetadata"]["Arn"]
     with pytest.raises(Absent):
         aws.get_parameter("/unit/worker-token")
@@ -136,7 +136,7 @@ def test_the_token_is_stored_encrypted_with_the_given_key(aws: Aws) -> None:
     assert (listed["Type"], listed["KeyId"]) == ("SecureString", key)
 
 
-def test_an_instance_list_is_trusted_only_if_it_includes_the_caller(aws: Aws) -> None:
+def test_an_ec2_instance_list_is_trusted_only_if_it_includes_the_calling_instance(aws: Aws) -> None:
     ec2 = boto3.client("ec2", "us-east-1")
     ids = [
         instance["InstanceId"]
@@ -169,7 +169,9 @@ def test_an_instance_list_is_trusted_only_if_it_includes_the_caller(aws: Aws) ->
         ("instance-terminated-by-experiment", True),
     ],
 )
-def test_a_spot_interruption_is_detected_from_the_request_status(aws: Aws, code: str, ends: bool) -> None:
+def test_a_spot_interruption_is_detected_from_the_spot_request_status(
+    aws: Aws, code: str, ends: bool
+) -> None:
     """https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html"""
     batches = []
 
@@ -208,7 +210,7 @@ def test_aws_error_codes_are_translated_to_quorate_errors(
     assert type(refusal.value) is expected and "\n" not in str(refusal.value)
 
 
-def test_a_connection_failure_to_aws_is_unknown(aws: Aws) -> None:
+def test_a_connection_failure_to_aws_is_reported_as_an_unknown_outcome(aws: Aws) -> None:
     def fail(**_: Any) -> None:
         raise EndpointConnectionError(endpoint_url="http://127.0.0.1:9")
 
@@ -232,14 +234,16 @@ EMPTY: dict[str, Callable[[Aws], object]] = {
 
 
 @pytest.mark.parametrize("call", EMPTY)
-def test_an_empty_success_response_is_unknown_for_reads_and_writes(aws: Aws, call: str) -> None:
+def test_an_empty_aws_success_response_is_an_unknown_outcome_for_reads_and_writes(
+    aws: Aws, call: str
+) -> None:
     service, operation = call.split(".")
     setattr(aws._client(service), operation, lambda **_: {"ResponseMetadata": {"HTTPStatusCode": 200}})
     with pytest.raises(Unknown, match="incomplete response"):
         EMPTY[call](aws)
 
 
-def test_completing_a_hook_that_is_not_pending_is_not_an_error(aws: Aws) -> None:
+def test_completing_a_lifecycle_hook_that_is_not_pending_is_not_an_error(aws: Aws) -> None:
     def refuse(**_: Any) -> None:
         message = "No active Lifecycle Action found with instance ID i-1"
         raise ClientError({"Error": {"Code": "ValidationError", "Message": message}}, "Complete")
@@ -248,7 +252,7 @@ def test_completing_a_hook_that_is_not_pending_is_not_an_error(aws: Aws) -> None
     assert aws.complete("quorate-launch", "group", "i-1", "CONTINUE") is False
 
 
-def test_groups_and_instances_are_parsed_from_the_aws_response_format() -> None:
+def test_auto_scaling_groups_and_instances_are_parsed_from_the_aws_response_format() -> None:
     group = read_group(
         {
             "AutoScalingGroupName": "g",
@@ -276,7 +280,7 @@ def test_groups_and_instances_are_parsed_from_the_aws_response_format() -> None:
     assert read_instance(ending).address is None and not read_instance(ending).terminated
 
 
-def test_a_group_exposes_its_retention_policy_and_launch_suspension_reason() -> None:
+def test_a_parsed_auto_scaling_group_has_its_retention_policy_and_suspension_reason() -> None:
     raw = {"AutoScalingGroupName": "g", "DesiredCapacity": 1, "MaxSize": 1}
     plain = read_group(raw)
     assert (plain.retains, plain.launches_nothing) == (False, None)
@@ -289,7 +293,7 @@ def test_a_group_exposes_its_retention_policy_and_launch_suspension_reason() -> 
     assert (group.retains, group.launches_nothing) == (True, "failed for more than 24 hours")
 
 
-def test_a_retained_instance_is_neither_staying_nor_terminating() -> None:
+def test_an_instance_that_auto_scaling_retains_is_neither_in_service_nor_terminating() -> None:
     instance = {
         "InstanceId": "i-1",
         "LifecycleState": "Terminating:Retained",

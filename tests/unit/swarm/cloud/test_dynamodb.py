@@ -48,14 +48,14 @@ def read(name: str, item: dict[str, Any]) -> object:
 
 
 @pytest.mark.parametrize("name", ITEMS)
-def test_a_well_formed_item_can_be_read(name: str) -> None:
+def test_a_well_formed_dynamodb_item_can_be_read(name: str) -> None:
     for item in ITEMS[name]:
         assert read(name, item) is not None
 
 
 @pytest.mark.parametrize("wrong", [{}, {"BOOL": True}, {"M": {}}, None], ids=str)
 @pytest.mark.parametrize("name", ITEMS)
-def test_a_missing_or_wrongly_typed_attribute_is_named_in_the_error(name: str, wrong: Any) -> None:
+def test_a_missing_or_wrongly_typed_dynamodb_attribute_is_named_in_the_error(name: str, wrong: Any) -> None:
     for item in ITEMS[name]:
         for attribute in READ & item.keys():
             edited = {key: value for key, value in item.items() if key != attribute}
@@ -79,14 +79,14 @@ def test_a_missing_or_wrongly_typed_attribute_is_named_in_the_error(name: str, w
         ("plan", {"document": {"S": "{"}}, "Run pulumi up again"),
     ],
 )
-def test_an_invalid_attribute_value_is_named_in_the_error(
+def test_an_invalid_dynamodb_attribute_value_is_named_in_the_error(
     name: str, item: dict[str, Any], message: str
 ) -> None:
     with pytest.raises(Unknown, match=rf"^{name}: [^\n]*{message}"):
         read(name, item)
 
 
-def test_a_plan_for_a_newer_agent_is_unknown_and_advises_an_upgrade() -> None:
+def test_a_plan_that_needs_a_newer_agent_is_rejected_with_advice_to_upgrade() -> None:
     document = json.dumps(json.loads(PLAN) | {"requires": 99})
     with pytest.raises(Unknown, match=r"plan: requires reader version 99.*newer"):
         read("plan", {"document": {"S": document}})

@@ -92,13 +92,13 @@ def built(server):
     return len({headers["amz-sdk-invocation-id"] for headers, _ in server.seen})
 
 
-def test_every_poll_sends_the_same_request_and_returns_the_current_value(server):
+def test_dynamodb_polls_reuse_one_signed_request_and_return_the_current_value(server):
     server.responses = [item("YQ=="), item("YQ=="), item("YQ=="), item("Yg==")]
     assert [server.poll()["value"]["B"] for _ in range(4)] == [b"a", b"a", b"a", b"b"]
     assert server.seen == [server.seen[0]] * 4
 
 
-def test_other_arguments_and_old_signatures_need_a_new_request(server):
+def test_a_dynamodb_poll_is_signed_again_if_its_arguments_change_or_it_is_too_old(server):
     server.responses = [item("")] * 3
     server.poll()
     server.poll("b")
@@ -108,7 +108,7 @@ def test_other_arguments_and_old_signatures_need_a_new_request(server):
 
 
 @pytest.mark.parametrize("failure", [None, {"__type": "ExpiredTokenException"}])
-def test_a_failed_poll_falls_back_to_botocore_and_never_returns_a_stale_value(server, failure):
+def test_a_failed_presigned_dynamodb_poll_falls_back_to_botocore_for_a_fresh_value(server, failure):
     server.responses = [item(""), item(""), failure, {"__type": "AccessDeniedException"}, item("Yg==")]
     server.poll()
     server.poll()
@@ -119,7 +119,7 @@ def test_a_failed_poll_falls_back_to_botocore_and_never_returns_a_stale_value(se
 
 
 @pytest.mark.parametrize("server", ["https"], indirect=True)
-def test_a_signed_request_is_not_resent_to_an_untrusted_server(server, monkeypatch):
+def test_a_presigned_dynamodb_request_is_not_resent_to_an_untrusted_server(server, monkeypatch):
     monkeypatch.delenv("SSL_CERT_FILE")  # Only botocore still trusts the certificate.
     server.responses = [item("")] * 2
     server.poll()

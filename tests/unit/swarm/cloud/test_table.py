@@ -26,19 +26,19 @@ class ThrottledTable(ItemCalls):
 
 
 @pytest.mark.parametrize(("capacity", "retries"), [(100, False), (30, True)])
-def test_a_batch_read_returns_every_item(capacity, retries):
+def test_a_dynamodb_batch_read_returns_every_item(capacity, retries):
     table = Table(ThrottledTable(capacity, retries=retries), "shop")
     assert table.read_valid(NAMES, int) == {number: int(number) for number in NAMES.values()}
     assert table.read_valid({}, int) == {}
 
 
 @pytest.mark.parametrize(("capacity", "retries"), [(99, False), (0, True)])
-def test_unprocessed_items_are_never_reported_as_absent(capacity, retries):
+def test_unprocessed_dynamodb_items_are_never_reported_as_absent(capacity, retries):
     with pytest.raises(Unknown, match="incomplete response"):
         Table(ThrottledTable(capacity, retries=retries), "shop").read_valid(NAMES, int)
 
 
-def test_only_the_table_client_reads_and_writes_the_clusters_items():
+def test_only_the_table_client_module_accesses_the_coordination_tables_items():
     call = re.compile(r"\.(batch_get|get|put|update|delete)_items?\(")
     callers = {
         str(file.relative_to(PACKAGE)) for file in PACKAGE.rglob("*.py") if call.search(file.read_text())

@@ -7,7 +7,7 @@ import socket
 from quorate.swarm.docker.local_socket import listening, powered
 
 
-def test_listening_returns_the_addresses_that_accept_connections_in_order() -> None:
+def test_probing_addresses_returns_those_that_accept_connections_in_the_given_order() -> None:
     with socket.create_server(("127.0.0.1", 0)) as first, socket.create_server(("127.0.0.1", 0)) as second:
         with socket.create_server(("127.0.0.1", 0)) as closed:
             refusing = f"127.0.0.1:{closed.getsockname()[1]}"

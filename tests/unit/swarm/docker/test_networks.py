@@ -36,12 +36,12 @@ def running(node, desired):
     return task | {"NetworksAttachments": attachments}
 
 
-def test_jobs_and_the_replaced_tasks_of_a_down_node_are_counted_once():
+def test_jobs_and_replaced_tasks_of_a_down_node_each_count_as_one_overlay_address():
     tasks = [running("ready", "complete"), running("down", "shutdown"), running("down", "running")]
     back, _ = count(["n"], tasks)
     assert (len(back.tasks), back.nodes) == (3, {"ready", "down"})
 
 
-def test_no_tasks_are_listed_if_no_service_is_on_an_overlay():
+def test_counting_addresses_lists_no_tasks_if_no_service_is_on_an_overlay_network():
     back, listings = count([], [])
     assert (back.needed, listings) == (0, 0)

@@ -31,7 +31,7 @@ LISTED = [
 ]
 
 
-def test_the_old_entry_of_a_rejoined_engine_is_not_reachable() -> None:
+def test_the_old_node_entry_of_a_rejoined_engine_does_not_count_as_reachable() -> None:
     nodes = read_nodes(LISTED)
     assert [node.id for node in nodes] == [raw["ID"] for raw in LISTED]
     assert [node.id for node in nodes if not node.reachable] == ["old"]

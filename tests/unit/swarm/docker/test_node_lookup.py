@@ -36,7 +36,7 @@ def headers_only(*headers):
     return lambda server: server.send_headers(1, [(":status", "200"), *headers], end_stream=True)
 
 
-def test_grpc_status_ok_means_that_the_node_is_a_member(look_up):
+def test_a_node_lookup_with_grpc_status_ok_means_that_the_node_is_in_the_swarm(look_up):
     def respond(server):
         server.send_headers(1, [(":status", "200")])
         server.send_data(1, bytes(5))
@@ -45,7 +45,7 @@ def test_grpc_status_ok_means_that_the_node_is_a_member(look_up):
     assert look_up(respond) is True
 
 
-def test_grpc_status_not_found_means_that_the_node_was_removed(look_up):
+def test_a_node_lookup_with_grpc_status_not_found_means_that_the_node_was_removed(look_up):
     assert look_up(headers_only(("grpc-status", "5"))) is False
 
 
@@ -66,6 +66,6 @@ def invalid_headers(server):
     ],
     ids=["no leader", "invalid status", "no status", "protocol error", "reset", "closed"],
 )
-def test_any_other_grpc_response_is_unknown(look_up, respond):
+def test_a_node_lookup_with_an_unexpected_grpc_response_has_an_unknown_result(look_up, respond):
     with pytest.raises(Unknown, match="node n1"):
         look_up(respond)

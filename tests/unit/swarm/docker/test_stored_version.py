@@ -17,12 +17,12 @@ def read(monkeypatch, *response):
     return stored_version.stored_version("manager", Path("unused"), "n1")
 
 
-def test_the_version_is_found_among_other_fields(monkeypatch):
+def test_a_managers_stored_raft_version_is_extracted_from_its_grpc_response(monkeypatch):
     assert read(monkeypatch, 0, RESPONSE) == 10_001
     assert read(monkeypatch, 5, b"") is None
 
 
-def test_an_error_or_a_truncated_response_is_unknown(monkeypatch):
+def test_a_managers_raft_version_is_unknown_after_an_error_or_a_truncated_response(monkeypatch):
     for response in [(7, RESPONSE), *((0, RESPONSE[:end]) for end in range(len(RESPONSE)))]:
         with pytest.raises(Unknown):
             read(monkeypatch, *response)

@@ -34,12 +34,12 @@ def endless(piece: bytes, pause: Callable[[], None] = lambda: None) -> Iterator[
         yield PageAddress(*listener.getsockname(), "/")
 
 
-def test_fetching_from_a_slow_server_times_out() -> None:
+def test_scraping_metrics_from_a_slow_server_times_out() -> None:
     with endless(b"x", lambda: time.sleep(0.01)) as address:
         assert fetch_pages([address], 0.2, 10**6)[0].trouble == "timed out after 0.2 s"
 
 
-def test_an_endless_response_is_cut_off_at_the_size_limit() -> None:
+def test_an_endless_metrics_response_is_cut_off_at_the_size_limit() -> None:
     with endless(b"x" * 10_000) as address:
         assert fetch_pages([address], 60, 10**5)[0].trouble == "the response exceeds 100,000 bytes"
 
@@ -63,19 +63,19 @@ def test_only_a_complete_http_200_response_is_a_valid_metrics_page(
 
 
 @given(st.text(), st.integers(0, 2**53))
-def test_any_label_value_survives_formatting_and_parsing(text: str, value: int) -> None:
+def test_any_prometheus_label_value_survives_formatting_and_parsing(text: str, value: int) -> None:
     line = series_line("n", {"a": text, "b": "x"}, value)
 
     assert list(read_series(line, {"n"})) == [("n", {"a": text, "b": "x"}, value)]
 
 
-def test_invalid_series_lines_are_skipped() -> None:
+def test_invalid_lines_in_a_prometheus_metrics_page_are_skipped() -> None:
     text = 'n\nn{a="b} 1\nn{a=b} 2\nn x\n# n 3\nn{' + 'a="\\' * 100_000 + "\nn 4\r\n"
 
     assert list(read_series(text, {"n"})) == [("n", {}, 4)]
 
 
-def test_an_error_status_and_a_refused_connection_have_their_own_fields() -> None:
+def test_a_scrape_error_distinguishes_an_http_status_from_a_refused_connection() -> None:
     missing = read_page(b"HTTP/1.1 404 Not Found\r\n\r\n")
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))

@@ -74,7 +74,7 @@ def history(service, text, step=45, **fields):
         (GLOBAL_JOB, None, "complete/complete", Phase.FINISHED, True),
     ],
 )
-def test_a_task_history_determines_the_phase(mode, policy, tasks, phase, reruns):
+def test_a_services_health_phase_is_derived_from_its_task_history(mode, policy, tasks, phase, reruns):
     service = make_service(mode, policy)
     state = service_state(service, reversed(history(service, tasks)), now=200)
     assert (state.phase, state.reruns_on_update) == (phase, reruns)
@@ -93,32 +93,32 @@ def test_a_crash_loop_lasts_until_a_task_has_run_for_ten_minutes():
 @pytest.mark.parametrize(
     "fields", [{"step": 700}, {"error": EVICTED}, {"template": {"ContainerSpec": {"Image": "app:1"}}}]
 )
-def test_rare_failures_evictions_and_earlier_specs_are_no_crash_loop(fields):
+def test_rare_failures_evictions_and_tasks_of_earlier_specs_are_not_a_crash_loop(fields):
     service = make_service()
     tasks = history(service, "rejected rejected rejected running/running", **fields)
     assert service_state(service, tasks, now=tasks[-1].created).phase is Phase.RUNNING
 
 
-def test_a_periodic_service_has_a_last_and_a_next_run():
+def test_the_state_of_a_periodic_service_includes_its_last_and_next_run():
     service = make_service(policy=HOURLY)
     state = service_state(service, history(service, "complete ready/ready"))
     assert (state.last_run, state.next_run) == (45, 3645)
 
 
-def test_the_worst_slot_determines_the_phase_and_one_ended_slot_forbids_updates():
+def test_a_services_phase_is_its_worst_replicas_and_any_finished_one_blocks_updates():
     service = make_service({"Replicated": {"Replicas": 2}}, ON_FAILURE)
     state = service_state(service, history(service, "complete") + history(service, "pending/running", slot=2))
     assert (state.phase, state.cause) == (Phase.UNSCHEDULABLE, "no suitable node")
     assert (state.ready, state.desired, state.reruns_on_update) == (1, 2, True)
 
 
-def test_only_the_current_run_of_a_job_counts():
+def test_a_jobs_state_depends_only_on_its_current_run():
     service = make_service(JOB, iteration=7)
     assert service_state(service, history(service, "complete/complete", iteration=6)).phase is Phase.STARTING
     assert service_state(service, history(service, "complete/complete", iteration=7)).phase is Phase.FINISHED
 
 
-def test_task_times_are_read_with_nanoseconds():
+def test_task_timestamps_with_nanoseconds_are_parsed():
     status = {"Timestamp": "1970-01-01T00:00:02.500000789Z"}
     task = read_task({"ID": "t", "CreatedAt": "1970-01-01T00:00:01Z", "Status": status})
     assert (task.created, task.changed) == (1, 2.5)
@@ -136,7 +136,7 @@ def test_task_times_are_read_with_nanoseconds():
         ("failed failed failed failed ready/ready", 30, 151, False),
     ],
 )
-def test_a_slot_cannot_start_once_rejections_have_continued(tasks, step, now, stuck):
+def test_a_replica_counts_as_unable_to_start_after_repeated_task_rejections(tasks, step, now, stuck):
     service = make_service()
     (slot,) = service_state(service, history(service, tasks, step)).slots
     assert slot.cannot_start(now) == stuck
@@ -151,7 +151,7 @@ def test_a_slot_cannot_start_once_rejections_have_continued(tasks, step, now, st
         ({"MaxAttempts": 1}, "failed failed", False),
     ],
 )
-def test_only_work_that_runs_to_completion_forbids_a_move(policy, tasks, finished):
+def test_only_services_that_run_to_completion_count_as_having_finished_work(policy, tasks, finished):
     service = make_service(policy=policy)
     assert service_state(service, history(service, tasks)).has_finished_work == finished
 
@@ -167,7 +167,7 @@ def test_only_work_that_runs_to_completion_forbids_a_move(policy, tasks, finishe
         (ON_FAILURE, "complete", "failed failed", Phase.FINISHED),
     ],
 )
-def test_the_history_of_a_removed_replica_does_not_count(policy, kept, removed, phase):
+def test_a_services_state_ignores_the_task_history_of_a_removed_replica(policy, kept, removed, phase):
     service = make_service(policy=policy)
     tasks = history(service, removed) + history(service, kept, slot=2)
     state = service_state(service, tasks, now=200)
