@@ -89,7 +89,7 @@ def test_stale_addresses_in_the_claim_are_rewritten_and_a_waiting_node_joins(thr
     assert "failed: " not in three.said("join")
 
 
-def test_invalid_user_data_abandons_the_launch(three: Cluster) -> None:
+def test_invalid_user_data_abandons_the_launch_lifecycle_hook(three: Cluster) -> None:
     layout = three.layout
     body = json.dumps(layout.user_data("worker", "general") | {"table": 17000}).encode()
     name = layout.group("worker", "general", list(layout.subnets.values()), 1, body)

@@ -14,7 +14,7 @@ PAUSED = "automatic replacement is paused"
 
 
 @pytest.mark.part("safety")
-def test_partitioned_workers_cause_only_one_replacement_across_a_leader_change(cluster):
+def test_partitioned_workers_cause_only_one_replacement_even_if_the_leader_changes(cluster):
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=UNRESPONSIVE_SECONDS)
     cluster.layout.spread = (1, 1, 1)
     fleet = [node.instance for node in cluster.form() if not node.member]

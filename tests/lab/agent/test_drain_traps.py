@@ -325,7 +325,9 @@ def formed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 
 @pytest.mark.part("drains")
 @pytest.mark.parametrize("trap", TRAPS)
-def test_a_drain_avoids_each_way_in_which_swarm_loses_tasks(formed: Cluster, trap: str) -> None:
+def test_a_drain_keeps_tasks_running_in_each_case_where_plain_swarm_would_lose_them(
+    formed: Cluster, trap: str
+) -> None:
     swarm = Swarm(formed)
     try:
         TRAPS[trap](swarm)

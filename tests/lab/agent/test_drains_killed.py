@@ -65,7 +65,7 @@ def test_a_drain_loses_no_task_when_the_steward_is_killed_after_each_step(served
 
 
 @pytest.mark.parametrize("verb", ["drain", "scale"])
-def test_losing_the_leader_during_a_drain_costs_at_most_the_tasks_in_flight(
+def test_losing_the_leader_during_a_drain_affects_only_the_tasks_being_moved(
     served: Cluster, verb: str
 ) -> None:
     before, node = spec_of(served, "web"), workers(served)[0]

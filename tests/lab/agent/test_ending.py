@@ -55,7 +55,7 @@ def test_a_cluster_without_a_leader_can_still_be_torn_down(cluster: Cluster) -> 
 
 
 @pytest.mark.part("mistakes")
-def test_a_rebooted_manager_without_quorum_completes_its_hook_on_teardown(cluster: Cluster) -> None:
+def test_a_rebooted_manager_without_quorum_completes_its_lifecycle_hook_on_teardown(cluster: Cluster) -> None:
     """All three managers lose power, one reboots, and then every group is scaled to zero."""
     layout = cluster.layout
     layout.spread = (1, 1, 1)

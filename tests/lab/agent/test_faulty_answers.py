@@ -43,7 +43,7 @@ def test_empty_or_failed_aws_responses_do_not_change_a_running_cluster(cluster: 
     assert "demote" not in cluster.said("steward") and "remove" not in cluster.said("steward")
 
 
-def test_a_rotated_token_is_published_and_a_booting_worker_joins_with_it(cluster: Cluster) -> None:
+def test_a_rotated_join_token_is_published_and_a_booting_worker_joins_with_it(cluster: Cluster) -> None:
     """The worker token of a healthy cluster is rotated while a worker boots."""
     cluster.form()
     layout = cluster.layout

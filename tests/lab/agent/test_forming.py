@@ -21,7 +21,7 @@ from .cluster import Cluster
 
 
 @pytest.mark.part("debian-13")
-def test_hosts_in_the_debian_13_part_run_the_debian_13_engine(cluster: Cluster) -> None:
+def test_the_debian_13_test_suite_runs_its_hosts_on_the_debian_13_engine(cluster: Cluster) -> None:
     cluster.layout.pools.clear()
     cluster.form()
     found = {

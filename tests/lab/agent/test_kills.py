@@ -22,7 +22,7 @@ TRIES = 5
     "step",
     [*(pytest.param(step, marks=pytest.mark.part("boots")) for step in STEPS[:-1]), STEPS[-1]],
 )
-def test_one_swarm_forms_when_join_is_killed_on_every_manager_after_a_step(
+def test_one_swarm_forms_if_every_managers_join_process_is_killed_after_any_step(
     cluster: Cluster, step: str
 ) -> None:
     """Five managers boot at once, and each join is killed once after this step."""
@@ -67,7 +67,7 @@ def test_another_manager_takes_over_the_claim_of_a_terminated_owner(cluster: Clu
 
 
 @pytest.mark.part("boots")
-def test_an_init_interrupted_by_a_power_cut_is_discarded_and_repeated(cluster: Cluster) -> None:
+def test_a_swarm_init_interrupted_by_a_power_cut_is_discarded_and_repeated(cluster: Cluster) -> None:
     """The first manager's engine dies between writing its certificate and its first committed write.
 
     It restarts as the leader of a swarm that no node can join, because its CA has no key.

@@ -31,7 +31,7 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
 
 @pytest.mark.parametrize("ended", BESIDE)
 @pytest.mark.parametrize("name", MISTAKES)
-def test_a_cluster_recovers_from_a_mistake_in_the_same_swarm(
+def test_a_cluster_recovers_from_an_operator_mistake_without_losing_quorum(
     running: Boots, name: str, ended: int | None
 ) -> None:
     """After an operator mistake, the cluster becomes healthy again without ever losing quorum."""

@@ -37,7 +37,7 @@ def test_terminated_managers_are_replaced_in_their_zones_without_losing_quorum(c
 
 
 @pytest.mark.every_engine
-def test_replacing_the_leader_through_its_group_never_reduces_the_member_count(cluster: Cluster) -> None:
+def test_replacing_the_leader_via_auto_scaling_never_reduces_the_member_count(cluster: Cluster) -> None:
     """The successor joins before the leader is demoted, and the instance terminates after that."""
     cluster.layout.pools.clear()
     cluster.form()

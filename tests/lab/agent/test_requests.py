@@ -83,7 +83,7 @@ def sent(cluster: Cluster, client: str) -> dict[str, list[int]]:
 
 @pytest.mark.every_engine
 @pytest.mark.part("drains")
-def test_clients_that_re_resolve_a_service_lose_no_request_during_drains(
+def test_clients_that_repeat_dns_lookups_lose_no_request_during_drains(
     cluster: Cluster,
 ) -> None:
     home = start_traffic(cluster)
@@ -106,7 +106,7 @@ def test_clients_that_re_resolve_a_service_lose_no_request_during_drains(
 
 
 @pytest.mark.part("pools")
-def test_clients_that_re_resolve_a_service_lose_no_request_during_scale_and_roll(
+def test_clients_that_repeat_dns_lookups_lose_no_request_during_scale_and_roll(
     cluster: Cluster,
 ) -> None:
     home = start_traffic(cluster)

@@ -53,7 +53,7 @@ def test_unresponsive_instances_are_replaced_while_another_manager_is_terminated
 
 
 @pytest.mark.part("replacements")
-def test_a_voter_whose_responses_do_not_reach_the_leader_is_replaced(cluster: Cluster) -> None:
+def test_a_manager_whose_responses_do_not_reach_the_leader_is_replaced(cluster: Cluster) -> None:
     """The manager's own connection to the leader is cut, but Swarm still lists it as reachable."""
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
     cluster.layout.pools.clear()

@@ -111,7 +111,7 @@ def repair_under_writes(cluster, deaths):
 
 
 @pytest.mark.every_engine
-def test_writes_continue_when_a_manager_that_died_silently_is_removed(cluster):
+def test_swarm_writes_continue_when_a_manager_that_lost_power_is_removed(cluster):
     form_managers(cluster, (1, 1, 1))
     repair_under_writes(cluster, [followers_of_a_zone])
 
@@ -119,7 +119,7 @@ def test_writes_continue_when_a_manager_that_died_silently_is_removed(cluster):
 @pytest.mark.part("silent-deaths")
 @pytest.mark.timeout(3000)
 @pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
-def test_writes_continue_through_twenty_silent_manager_failures(cluster, spread):
+def test_swarm_writes_continue_through_twenty_manager_power_failures(cluster, spread):
     form_managers(cluster, spread)
     repair_under_writes(cluster, list(islice(cycle(DEATHS), 20)))
     assert {node.engine[: len(IMAGE_ENGINE)] for node in cluster.nodes()} == {IMAGE_ENGINE}
@@ -127,7 +127,7 @@ def test_writes_continue_through_twenty_silent_manager_failures(cluster, spread)
 
 @pytest.mark.part("silent-deaths")
 @pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
-def test_a_0_2_0_agent_blocks_writes_until_the_documented_workaround_is_applied(cluster, spread):
+def test_under_agent_0_2_0_a_dead_manager_blocks_writes_until_the_workaround_is_run(cluster, spread):
     install_released_agent(cluster.lab.names.image(cluster.layout.image), "877d1ca")
     form_managers(cluster, spread)
     addresses = {host.instance_id: host.address for host in cluster.managers()}

@@ -26,7 +26,7 @@ def retaining(cluster: Cluster) -> Cluster:
     return cluster
 
 
-def test_a_cluster_stopped_for_longer_than_its_hook_timeout_recovers(retaining: Cluster) -> None:
+def test_a_cluster_stopped_for_longer_than_its_lifecycle_hook_timeout_recovers(retaining: Cluster) -> None:
     """Three managers and a worker run a service. All are stopped, and then the managers are started."""
     swarm = retaining.cluster_ids()
     image = retaining.lab.image()
@@ -43,7 +43,7 @@ def test_a_cluster_stopped_for_longer_than_its_hook_timeout_recovers(retaining: 
     eventually(lambda: docker(retaining, "service", "ls", "--format", "{{.Replicas}}") == "1/1")
 
 
-def test_a_cluster_with_retained_managers_and_a_leader_can_be_torn_down(retaining: Cluster) -> None:
+def test_a_cluster_with_a_leader_is_torn_down_although_aws_retains_its_managers(retaining: Cluster) -> None:
     """The managers are stopped and started, and then every group is scaled to zero."""
     _stop_and_start(retaining)
     retaining.leader()
@@ -51,7 +51,7 @@ def test_a_cluster_with_retained_managers_and_a_leader_can_be_torn_down(retainin
     eventually(lambda: not any(_states(retaining).values()))
 
 
-def test_failed_launches_of_a_broken_image_are_not_retained_but_members_are(
+def test_auto_scaling_retains_old_managers_but_not_successors_with_a_broken_image(
     retaining: Cluster,
 ) -> None:
     """Every manager is due for replacement by an image that never joins, so all stay members."""

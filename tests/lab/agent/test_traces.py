@@ -162,7 +162,7 @@ class Replay:
 
 
 @pytest.mark.parametrize("path", for_the_lab())
-def test_a_fault_model_trace_also_ends_in_a_healthy_cluster_on_real_engines(
+def test_a_simulated_fault_sequence_also_ends_in_a_healthy_cluster_on_real_engines(
     cluster: Cluster, path: Path
 ) -> None:
     """After the trace's events, exactly one healthy swarm exists and it never lost quorum."""

@@ -38,7 +38,7 @@ def test_a_node_that_joins_the_wrong_swarm_leaves_it_and_abandons_its_launch(clu
 @pytest.mark.parametrize(
     "spread", [(1, 0, 0), pytest.param((1, 1, 1), marks=pytest.mark.part("boots"))], ids=str
 )
-def test_successors_of_a_fully_lost_manager_set_wait_and_create_no_second_swarm(
+def test_if_all_managers_are_lost_their_successors_wait_and_create_no_second_swarm(
     cluster: Cluster, spread: tuple[int, ...]
 ) -> None:
     """All managers, one or three, are terminated at once."""

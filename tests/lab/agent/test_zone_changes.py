@@ -68,7 +68,7 @@ def test_five_managers_move_one_zone_at_a_time_and_then_all_at_once(cluster: Clu
 
 
 @pytest.mark.part("replacements")
-def test_old_managers_stay_and_rollback_works_while_new_zones_launch_nothing(
+def test_a_zone_change_keeps_old_managers_and_can_be_undone_if_new_ones_never_launch(
     cluster: Cluster,
 ) -> None:
     """The steward names the empty slots. Once the old zones are planned again, their groups relaunch."""

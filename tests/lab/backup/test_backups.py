@@ -111,7 +111,7 @@ def test_backups_are_scheduled_requested_listed_and_shown_in_status(cluster):
     assert "work" not in shell(cluster, leader(cluster), f"ls {WORK}").split()
 
 
-def test_failures_are_reported_and_lose_no_backup(cluster):
+def test_a_failed_backup_is_reported_and_existing_backups_are_kept(cluster):
     stored, host = eventually(cluster.store.ids), leader(cluster)
 
     def fails_with(reason):
@@ -131,7 +131,7 @@ def test_failures_are_reported_and_lose_no_backup(cluster):
     assert not run(cluster, "status")["backup"]["failure"]
 
 
-def test_a_backup_completes_after_its_command_and_its_unit_are_killed(cluster):
+def test_a_backup_completes_although_the_cli_and_the_backup_service_are_killed(cluster):
     stored, host = eventually(cluster.store.ids), leader(cluster)
     # The host has its own PID namespace. The parent of `unshare` is the backup unit.
     find = f"pgrep -f '^unshare .*{WORK}'"
@@ -144,7 +144,9 @@ def test_a_backup_completes_after_its_command_and_its_unit_are_killed(cluster):
     assert shell(cluster, host, "pgrep -cx -r R,S,D dockerd").strip() == "1"
 
 
-def test_the_verification_engine_runs_no_task_and_sees_the_last_idle_write(cluster, source, monkeypatch):
+def test_backup_verification_runs_no_task_and_sees_the_last_write_before_the_backup(
+    cluster, source, monkeypatch
+):
     @contextmanager
     def inspected(work):
         with temporary_engine(work) as engine:
@@ -163,7 +165,9 @@ def test_the_verification_engine_runs_no_task_and_sees_the_last_idle_write(clust
     take.take_backup(source, SimpleNamespace(upload=lambda *_: None))
 
 
-def test_an_incomplete_copy_is_not_stored(cluster, source, monkeypatch, tmp_path):
+def test_an_incomplete_copy_of_the_raft_state_is_not_stored_as_a_backup(
+    cluster, source, monkeypatch, tmp_path
+):
     take.write_archive(source.swarm, tmp_path / "old")
     client(cluster).create_config("newer", b"than the copy")
     monkeypatch.setattr(take, "write_archive", lambda _, archive: shutil.copy(tmp_path / "old", archive))
@@ -207,7 +211,7 @@ def test_fifty_backups_under_writes_contain_every_acknowledged_write(cluster, so
     assert newest(WAL, "*.wal") != first_segment
 
 
-def test_the_ca_is_rotated_as_documented_and_new_managers_still_join(cluster, tmp_path):
+def test_the_swarm_ca_is_rotated_as_documented_and_new_managers_still_join(cluster, tmp_path):
     rotate, back_up = commands("Rotate the certificate authority")
     host, operator = leader(cluster), Operator(cluster.lab, tmp_path)
     old, stored = cluster.docker(host.docker_host, "swarm", "ca"), eventually(cluster.store.ids)

@@ -36,14 +36,14 @@ def manifest():
     return read_manifest((RECORDED / "manifest.json").read_bytes())
 
 
-def test_the_recorded_backup_is_readable(manifest):
+def test_a_backup_archive_saved_by_an_earlier_version_is_still_readable(manifest):
     check_archive(ARCHIVE, manifest)
     assert manifest.services == ("web",)
 
 
 @pytest.mark.part("backup")
 @pytest.mark.parametrize("version", SUITES)
-def test_every_engine_verifies_the_recorded_backup_with_the_unit_capabilities(manifest, version):
+def test_each_engine_verifies_a_backup_with_only_the_backup_services_capabilities(manifest, version):
     (names,) = re.findall("^CapabilityBoundingSet=(.*)", UNIT.read_text(), re.MULTILINE)
     capabilities = ",".join(["-all", *names.lower().replace("cap_", "+").split()])
     root = engine_root(version)

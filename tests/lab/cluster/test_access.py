@@ -174,7 +174,7 @@ def test_a_custom_playbook_reaches_the_nodes_through_the_inventory(
 
 
 @pytest.mark.part("account")
-def test_docker_command_and_context_follow_a_new_leader_and_report_a_lost_one(empty: Lab, home: Path) -> None:
+def test_the_docker_subcommand_and_context_follow_a_new_leader_or_report_none(empty: Lab, home: Path) -> None:
     config = {"quorate:managers": "3", "quorate:workers": "[]"}
     empty.up(config)
     witness = Witness(empty)
@@ -212,7 +212,7 @@ def test_docker_command_and_context_follow_a_new_leader_and_report_a_lost_one(em
 
 
 @pytest.mark.part("account")
-def test_with_access_none_neither_the_operator_nor_the_account_owner_can_log_in(empty: Lab) -> None:
+def test_with_access_set_to_none_not_even_the_account_owner_can_log_in_to_a_node(empty: Lab) -> None:
     config = {**ONE_MANAGER, "quorate:access": "none"}
     empty.up(config)
     witness = Witness(empty)

@@ -258,7 +258,7 @@ KEYS = {
 
 
 @pytest.mark.part("boots")
-def test_changing_each_key_in_turn_keeps_the_cluster_and_its_quorum(witness: Witness) -> None:
+def test_changing_each_configuration_key_in_turn_keeps_the_swarm_and_its_quorum(witness: Witness) -> None:
     """The polled engine is in a zone that is not removed."""
     cluster, config = witness.cluster_ids(), dict(THREE)
     first = next(n for n in witness.managers() if n["Spec"]["Labels"]["quorate.zone"] == "use1-az1")

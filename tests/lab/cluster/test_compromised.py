@@ -76,7 +76,7 @@ def facts(shared: Witness) -> dict[str, str]:
     }
 
 
-def test_worker_credentials_are_denied_every_call_that_leads_to_a_manager(
+def test_worker_credentials_are_denied_every_aws_call_that_could_control_a_manager(
     shared: Witness, facts: dict[str, str]
 ) -> None:
     # The steward adds the last manager's address a moment after the swarm is healthy.

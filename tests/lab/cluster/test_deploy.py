@@ -52,7 +52,7 @@ def roll_back(deployer: Deployer, command: str) -> None:
     assert result.code == 0, result.said
 
 
-def test_the_guide_example_deploys_and_each_broken_service_is_reported(
+def test_the_deploy_guides_example_deploys_and_each_broken_service_is_reported(
     deployer: Deployer,
 ) -> None:
     assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "docs/guides/deploy.md").read_text()
@@ -161,7 +161,7 @@ def test_an_autoscaled_service_keeps_its_count_through_an_update_and_a_rollback(
 
 
 @pytest.mark.part("account")
-def test_check_writes_nothing_and_rollback_works_after_swarm_loses_the_old_spec(deployer: Deployer) -> None:
+def test_deploy_check_changes_nothing_and_rollback_works_without_swarms_old_spec(deployer: Deployer) -> None:
     witness, service = deployer.user.shared, deployer.service
     first = deployer.file(web=service(replicas=2))
     assert deployer.deploy(first).code == 0
@@ -242,7 +242,9 @@ def test_concurrent_deploys_of_one_stack_run_one_after_the_other(deployer: Deplo
 
 
 @pytest.mark.part("account")
-def test_the_documented_pipeline_policy_is_sufficient_and_minimal(shared: Witness, tmp_path: Path) -> None:
+def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
+    shared: Witness, tmp_path: Path
+) -> None:
     (text,) = re.findall(r"```json\n(.*?)```", (REPOSITORY / "docs/guides/deploy.md").read_text(), re.DOTALL)
     account = shared.aws("sts").get_caller_identity()["Account"]
     policy = json.loads(

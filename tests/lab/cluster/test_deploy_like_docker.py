@@ -102,7 +102,7 @@ def swarm(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", range(12))
-def test_specs_equal_dockers_after_a_deploy_a_redeploy_and_an_update(swarm, seed):
+def test_quorate_deploy_writes_the_same_service_specs_as_docker_stack_deploy(swarm, seed):
     random = Random(seed)
     first, second = (swarm.write(generate_stack(random, swarm.image)) for _ in range(2))
     override = swarm.write({"services": {"job": {"user": "7"}}})
@@ -189,7 +189,7 @@ def test_deploy_check_writes_nothing_and_predicts_what_the_engine_rejects(swarm,
     assert (swarm.plain(file).returncode == 0) == (code is None)
 
 
-def test_a_port_moves_between_services_in_one_deployment(swarm):
+def test_a_published_port_can_move_between_services_in_one_deployment(swarm):
     swarm.ours(swarm.file(peer=MESH))
     swarm.ours(swarm.file(**MESH, peer={}))
     swarm.ours(swarm.file(peer=MESH))
@@ -198,7 +198,7 @@ def test_a_port_moves_between_services_in_one_deployment(swarm):
     assert service["Spec"]["EndpointSpec"]["Ports"][0]["PublishedPort"] == 8080
 
 
-def test_a_revision_on_the_host_network_can_be_restored(swarm):
+def test_a_stack_revision_that_uses_the_host_network_can_be_rolled_back_to(swarm):
     swarm.ours(swarm.file(**using("network", external=True, name="host")))
     first = swarm.specs()["shop_app"]
     swarm.ours(swarm.file())
@@ -206,7 +206,7 @@ def test_a_revision_on_the_host_network_can_be_restored(swarm):
     assert swarm.specs()["shop_app"] == first
 
 
-def test_prune_removes_only_versions_that_no_revision_uses(swarm):
+def test_deploy_prune_removes_only_secret_versions_that_no_revision_uses(swarm):
     names = []
     for content in ("content", "other", "service.env"):
         file = swarm.file(**using("secret", file=content, name="x" * 64))

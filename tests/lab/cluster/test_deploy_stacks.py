@@ -65,7 +65,7 @@ def test_an_unchanged_autoscaled_service_keeps_its_ports_configs_and_task(deploy
     assert (deployer.ask("/services/shop_edge")["Spec"], deployer.tasks()) == before
 
 
-def test_one_shot_services_complete_on_deploy_redeploy_and_update(deployer):
+def test_run_once_services_complete_on_deploy_redeploy_and_update(deployer):
     for version in "112":
         file = deployer.file(
             migrate=deployer.service(version, "sleep 1", restart_policy={"condition": "on-failure"}),
@@ -122,7 +122,7 @@ def test_one_deploy_check_reports_every_problem_at_once(deployer):
     assert len(deployer.ask("/services")) == 1
 
 
-def test_edited_content_deploys_with_content_names_and_rolls_back(deployer):
+def test_with_content_based_names_edited_configs_and_secrets_deploy_and_roll_back(deployer):
     def mounted():
         (task,), witness = deployer.tasks(), deployer.user.shared
         command = ("exec", f"shop_app.1.{task}", "cat", "/setting", "/run/secrets/word")
@@ -147,7 +147,7 @@ def test_edited_content_deploys_with_content_names_and_rolls_back(deployer):
     assert mounted() == "22"
 
 
-def test_start_first_without_spare_capacity_is_refused_before_any_write(deployer):
+def test_a_start_first_update_without_spare_capacity_is_refused_before_any_change(deployer):
     placement = {**FIXED_POOL, "max_replicas_per_node": 1}
     app = deployer.service("${RELEASE:?}", placement=placement, update_config={"order": "start-first"})
     variables = deployer.folder / "release.env"
@@ -162,7 +162,7 @@ def test_start_first_without_spare_capacity_is_refused_before_any_write(deployer
 
 
 @pytest.mark.parametrize("version", ["20.10", "29.2.1"])
-def test_old_and_new_clis_work_with_the_engine(deployer, version, monkeypatch):
+def test_deploy_works_with_both_old_and_new_docker_clis(deployer, version, monkeypatch):
     deployer.path = [
         Path("/usr/bin") if version == "20.10" else conda_prefix(f"docker-cli={version}") / "bin"
     ]

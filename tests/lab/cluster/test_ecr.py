@@ -48,7 +48,9 @@ def scripts_cluster(ecr: Ecr, *arguments: str) -> None:
     assert result.returncode == 0, result.stderr
 
 
-def test_login_renewals_restart_no_task_and_skip_jobs_and_other_registries(ecr: Ecr, tmp_path: Path) -> None:
+def test_ecr_login_renewals_restart_no_task_and_skip_jobs_and_other_registries(
+    ecr: Ecr, tmp_path: Path
+) -> None:
     image = ecr.image("shop")
     sleeper = {"image": image, "command": "sleep 1d", "environment": {"A": "b"}, "stop_grace_period": "1s"}
     services = {
@@ -79,7 +81,7 @@ def test_login_renewals_restart_no_task_and_skip_jobs_and_other_registries(ecr: 
     assert "PreviousSpec" not in ecr.service("elsewhere") and "PreviousSpec" not in ecr.service("job")
 
 
-def test_a_drain_and_the_next_login_renewal_never_reduce_running_tasks(ecr: Ecr) -> None:
+def test_a_drain_and_the_next_ecr_login_renewal_never_reduce_running_tasks(ecr: Ecr) -> None:
     ecr.create("web", ecr.image("drained"), "--replicas", "2")
     eventually(lambda: len(ecr.tasks("web")) == 2)
     ecr.wait_until_present_tokens_end()
@@ -106,7 +108,7 @@ def test_a_drain_and_the_next_login_renewal_never_reduce_running_tasks(ecr: Ecr)
     assert min(counts) == 2 and ecr.tasks("web") == tasks
 
 
-def test_a_paused_update_gets_a_login_only_if_it_switched_to_ecr_without_one(ecr: Ecr) -> None:
+def test_a_paused_update_gets_an_ecr_login_only_if_it_switched_to_ecr_without_one(ecr: Ecr) -> None:
     plain, image = ("service", "update", "--detach", "--no-resolve-image"), ecr.image("late")
     ecr.create("web", ecr.cluster.lab.image(), "--replicas", "2")
     eventually(lambda: len(ecr.tasks("web")) == 2)

@@ -47,7 +47,7 @@ def disable_forced_snapshots(image):
         module.write('STRICT_ENGINE = "0.0.0"\n')
 
 
-def test_without_forced_snapshots_an_upgrade_freezes_and_status_reports_it():
+def test_without_forced_raft_snapshots_an_engine_upgrade_hangs_and_status_reports_it():
     with aged_cluster(1, customize=disable_forced_snapshots) as site:
         old = site.leader()
         site.publish(NEWEST)

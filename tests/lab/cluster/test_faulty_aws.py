@@ -34,7 +34,7 @@ def own_vpcs(cloud: Witness) -> list[str]:
 
 
 @pytest.mark.parametrize("failure", FAILURES)
-def test_an_aws_failure_during_up_gives_one_error_line_and_the_next_up_resumes(empty: Lab, failure: str):
+def test_an_aws_failure_during_pulumi_up_is_one_error_line_and_a_rerun_resumes(empty: Lab, failure: str):
     empty.start()
     cloud = Witness(empty)
     with cloud.fault(**FAILURES[failure]), pytest.raises(QuorateError) as raised:

@@ -16,7 +16,7 @@ RELEASE = "877d1ca"
 CLUSTER_SETTINGS = {"pool": {"desired": 2}, "backup": "true"}
 
 
-def test_todays_cli_operates_a_cluster_of_released_agents():
+def test_the_current_cli_operates_a_cluster_whose_agents_are_from_an_older_release():
     customize = partial(install_released_agent, release=RELEASE)
     with upgrading.aged_cluster(1, customize=customize, **CLUSTER_SETTINGS) as site:
         modules = site.lab.exec(site.leader(), ["ls", "/opt/quorate/quorate/contract"]).stdout.split()
@@ -24,7 +24,7 @@ def test_todays_cli_operates_a_cluster_of_released_agents():
         operate(site)
 
 
-def test_the_released_cli_operates_a_cluster_of_todays_agents(tmp_path, monkeypatch):
+def test_the_cli_of_an_older_release_operates_a_cluster_with_current_agents(tmp_path, monkeypatch):
     checkout = extract_release(RELEASE, tmp_path, tree="")
     (checkout / ".venv").symlink_to(REPOSITORY / ".venv")
     monkeypatch.setattr(upgrading, "REPOSITORY", checkout)

@@ -64,7 +64,7 @@ def break_engine(image: Path) -> None:
     join.write_text(shortened)
 
 
-def test_the_operator_policy_is_enough_to_read_status_and_drain_a_worker(
+def test_the_operator_iam_policy_is_enough_to_read_status_and_drain_a_worker(
     shared: Witness, operator: Operator
 ) -> None:
     status = eventually(lambda: _healthy_status(operator))
@@ -176,7 +176,7 @@ def test_the_drain_playbook_accepts_an_inventory_pattern_and_is_idempotent(
     assert inactive() == set()
 
 
-def test_scale_grows_a_pool_and_then_removes_the_nodes_that_the_check_named(
+def test_scale_grows_a_pool_and_then_removes_the_nodes_that_its_dry_run_named(
     shared: Witness, operator: Operator
 ) -> None:
     pool = f"{CLUSTER}-worker-general"
@@ -325,7 +325,9 @@ def test_a_roll_replaces_a_node_with_a_new_image_and_resumes_after_ctrl_c(
 
 
 @pytest.mark.part("pools")
-def test_a_roll_stops_if_a_new_engine_dies_during_the_bake_time(shared: Witness, operator: Operator) -> None:
+def test_a_roll_stops_if_a_new_nodes_engine_dies_during_the_observation_period(
+    shared: Witness, operator: Operator
+) -> None:
     pool = f"{CLUSTER}-worker-general"
     before = {instance["InstanceId"] for instance in shared.groups()[pool]["Instances"]}
     dying = "ami-0d1ed0d1ed0d1ed0d"
@@ -379,7 +381,7 @@ def test_a_roll_can_be_limited_to_one_zone_and_works_on_a_pool_at_its_max(
         shared.lab.deploy()
 
 
-def test_the_operator_policy_cannot_read_the_claim_or_resize_a_manager_group(
+def test_the_operator_iam_policy_cannot_read_the_claim_or_resize_a_manager_group(
     shared: Witness, operator: Operator
 ) -> None:
     table = operator.aws("dynamodb")

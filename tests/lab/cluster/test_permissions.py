@@ -93,7 +93,7 @@ def test_nodes_join_and_leave_without_denials_under_the_default_permissions(smal
         pytest.param("manager", "autoscaling:DescribeAutoScalingGroups", marks=pytest.mark.part("mistakes")),
     ],
 )
-def test_a_missing_permission_blocks_a_new_worker_and_the_lab_names_it(
+def test_a_missing_iam_permission_blocks_a_new_worker_and_the_lab_names_it(
     small: Witness, role: str, action: str
 ) -> None:
     eventually(lambda: small.lab.status().healthy)
@@ -114,7 +114,7 @@ def test_a_missing_permission_blocks_a_new_worker_and_the_lab_names_it(
         eventually(lambda: len(small.nodes()) == 1)
 
 
-def test_a_termination_waits_while_the_leader_is_denied_its_epoch_write(small: Witness) -> None:
+def test_an_instance_is_not_terminated_while_iam_denies_the_leaders_epoch_write(small: Witness) -> None:
     set_workers(small, 1)
     eventually(lambda: active(small) == 1)
     with without(small, "manager", "dynamodb:PutItem"):

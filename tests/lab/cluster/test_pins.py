@@ -188,7 +188,7 @@ def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
         assert shop.rows() == ""
 
 
-def test_ecr_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tmp_path):
+def test_ecr_login_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tmp_path):
     with running_shop(tmp_path, ecr=True) as shop:
         ecr = Ecr(shop.site, token_seconds=16)
         shop.deployer.image = ecr.image("shop")
@@ -230,7 +230,7 @@ def test_ecr_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tmp_path
         assert (shop.rows(), finished(), len(runs)) == ("rows", runs, 2)
 
 
-def test_replacing_a_manager_with_delete_volumes_releases_its_pin(tmp_path):
+def test_replacing_a_manager_with_consent_to_delete_volumes_releases_its_pin(tmp_path):
     with running_shop(tmp_path, workers=1, managersSchedulable=True) as shop:
         (worker,) = shop.site.hosts("worker")
         shop.run("drain", worker.instance_id)

@@ -162,7 +162,7 @@ def test_volumes_of_a_global_service_are_deleted_only_with_consent(pool):
     assert len(pool.instances() - old) == len(pool.instances()) == 1
 
 
-def test_scale_spares_the_node_on_which_a_drain_left_a_volume(pool):
+def test_scale_in_keeps_the_node_on_which_a_drain_left_a_volume(pool):
     pool.create("db", "--mount source=db,target=/data")
     (home,) = (node for node in pool.workers() if node["ID"] in pool.witness.running("db"))
     assert "starts with an empty volume" in pool.run(f"drain {home['ID']} --interrupt")

@@ -84,7 +84,7 @@ def test_every_engine_is_configured_before_its_first_start(configured: Configure
         assert engine_api.ask(str(host.docker_host), "/info")["LoggingDriver"] == "local"
 
 
-def test_an_ecr_service_keeps_its_task_and_can_pull_after_its_first_token_expires(
+def test_an_ecr_service_keeps_its_task_and_can_pull_after_its_first_login_expires(
     configured: Configured,
 ) -> None:
     # Create a service without a login, on one of two nodes.

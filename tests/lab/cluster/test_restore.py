@@ -34,7 +34,7 @@ def volumes(site):
 
 
 @pytest.mark.every_engine
-def test_a_cluster_that_loses_all_managers_is_restored_twice(site):
+def test_a_cluster_is_restored_from_backup_twice_after_losing_all_managers(site):
     site.create_service("web", "--replicas=2")
     site.tasks("web", 2)
     site.docker(site.manager(), "node", "update", "--label-add=disk=fast", min(worker_specs(site)))

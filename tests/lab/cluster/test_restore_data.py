@@ -37,7 +37,7 @@ def start(site, workers, **keys):
     site.docker(site.manager(), "network", "create", "--driver=overlay", "inside")
 
 
-def test_tasks_that_fail_until_their_dependency_starts_keep_their_volumes(site):
+def test_after_a_restore_tasks_that_wait_for_a_dependency_keep_their_volumes(site):
     start(site, 2)
     delay_from = int(time.time()) + 20
     site.create_service("cache", f"--env=DELAY_FROM={delay_from}", command=CACHE)
@@ -76,7 +76,7 @@ def test_tasks_that_fail_until_their_dependency_starts_keep_their_volumes(site):
     assert site.docker(migrations.docker_host, *read_runs).split() == ["run", "run"]
 
 
-def test_an_anonymous_volume_kept_by_a_restore_counts_as_data_until_removed(site):
+def test_an_anonymous_volume_kept_by_a_restore_is_protected_as_data_until_removed(site):
     start(site, 1)
     site.back_up()
     site.create_service("late", "--mount=dst=/data")  # as from an image's VOLUME line

@@ -52,7 +52,7 @@ def failure_without_the_command(site, backup):
     return eventually(lambda: (progress := site.progress()).request == request.id and progress.code)
 
 
-def test_restore_refusals_and_storage_errors_leave_the_tasks_running(site):
+def test_a_refused_restore_or_an_s3_error_leaves_the_tasks_running(site):
     manifest, containers = site.back_up(), site.containers()
     damaged = site.store_variant(manifest, sha256="0" * 64)
     site.aws("ec2").stop_instances(InstanceIds=[manifest.instance])
@@ -94,7 +94,7 @@ def terminate(site, _instance):
 
 
 @pytest.mark.parametrize("kill", [cut_power, terminate])
-def test_a_restore_completes_after_command_and_manager_are_killed_in_each_phase(site, kill):
+def test_a_restore_completes_after_the_cli_or_manager_is_killed_in_any_phase(site, kill):
     objects, manifest, attempts = site.objects(), site.back_up(), set()
     site.lose_managers()
     phases = [phase for phase in Phase if phase is not Phase.FAILED]
@@ -127,7 +127,7 @@ def test_a_restore_completes_after_command_and_manager_are_killed_in_each_phase(
     assert site.objects() == objects
 
 
-def test_a_restore_waits_for_a_dead_worker_until_give_up_and_it_rejoins_later(site):
+def test_a_restore_waits_for_a_dead_worker_until_told_to_skip_it_and_it_can_rejoin(site):
     manifest, (worker,) = site.back_up(), site.hosts("worker")
     node = site.tasks("db", 1)[1]["NodeID"]
     (manager,) = site.lose_managers()

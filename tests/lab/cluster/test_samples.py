@@ -111,7 +111,7 @@ def test_sampled_cpu_memory_and_custom_metric_match_the_engine_statistics(
     eventually(agrees, pause=0.5, retry_on=[KeyError, ValueError])  # until the task is first sampled
 
 
-def test_a_container_cannot_read_the_samples_of_its_own_node(
+def test_a_container_cannot_read_load_samples_from_its_nodes_sampler(
     shared: Witness, measured: tuple[HostState, dict[str, Any]]
 ) -> None:
     host, task = measured
@@ -149,7 +149,9 @@ def advised(shared: Witness, operator: Operator, name: str, resource: str) -> di
 
 
 @pytest.mark.usefixtures("measured")
-def test_advise_recommends_more_memory_for_an_oom_killed_task(shared: Witness, operator: Operator) -> None:
+def test_the_advise_command_recommends_more_memory_for_an_oom_killed_task(
+    shared: Witness, operator: Operator
+) -> None:
     found = advised(shared, operator, "measured", "memory")
 
     assert (found["present"]["limit"], found["suggested"]["limit"]) == (32 * MIB, 48 * MIB)
@@ -195,7 +197,7 @@ def test_advise_raises_the_cpu_limit_of_throttled_tasks_without_downtime(
 
 
 @pytest.mark.part("autoscaling")
-def test_the_steward_completes_a_resize_whose_command_was_interrupted(
+def test_the_steward_completes_a_service_resize_whose_command_was_interrupted(
     shared: Witness, operator: Operator
 ) -> None:
     with service(shared, "killed", OUTGROWS, "--limit-memory=32M", "--update-delay=3s", replicas=3):
@@ -212,7 +214,7 @@ def test_the_steward_completes_a_resize_whose_command_was_interrupted(
 
 
 @pytest.mark.part("autoscaling")
-def test_a_resize_without_capacity_is_refused_and_rolled_back_if_forced(
+def test_a_service_resize_without_capacity_is_refused_and_rolled_back_if_forced(
     shared: Witness, operator: Operator
 ) -> None:
     with service(shared, "full", OUTGROWS, "--limit-memory=32M", "--replicas-max-per-node=1", replicas=3):

@@ -128,7 +128,7 @@ def test_a_pool_scales_from_two_to_four_nodes_and_back_without_a_failed_request(
     assert "quorate.moving" not in engine_api.ask(engine, "/services/web_web")["Spec"]["Labels"]
 
 
-def test_a_failed_launch_falls_back_to_the_next_pool_which_an_operator_can_hold(empty: Lab) -> None:
+def test_scale_out_uses_the_next_pool_if_launches_fail_and_an_operator_can_pause_it(empty: Lab) -> None:
     cheap = {**POOL, "name": "cheap", "min": 0, "zones": ["use1-az4"], "prices": {"t3.small": 0.001}}
     config = with_pools(cheap, {**POOL, "name": "general", "zones": ["use1-az1"]})
     empty.start()

@@ -74,7 +74,7 @@ def test_every_launch_hook_is_completed_and_every_group_is_at_its_size(shared: W
         assert states == ["InService"] * group["DesiredCapacity"], name
 
 
-def test_a_second_up_changes_nothing(shared: Witness):
+def test_a_second_pulumi_up_changes_nothing(shared: Witness):
     before = {instance["InstanceId"] for instance in shared.instances()}
     assert [c for c in shared.lab.preview() if c.custom and c.action != "same"] == []
     shared.lab.up()

@@ -63,7 +63,7 @@ def restore_pool(shared: Witness, before: set[str]) -> None:
     eventually(lambda: shared.lab.status().healthy)
 
 
-def test_no_join_token_is_in_state_table_user_data_tags_or_logs_after_a_refresh(shared: Witness):
+def test_no_join_token_is_in_pulumi_state_the_table_user_data_tags_or_logs(shared: Witness):
     engine = shared.manager()
     tokens = [shared.docker(engine, "swarm", "join-token", "-q", role) for role in ("worker", "manager")]
     stored = shared.aws("ssm").get_parameter(Name="/quorate-lab/worker-token", WithDecryption=True)
@@ -89,7 +89,7 @@ def test_no_join_token_is_in_state_table_user_data_tags_or_logs_after_a_refresh(
             assert token.split("-")[-1].encode() not in content, place
 
 
-def test_the_manager_token_is_not_stored_in_parameter_store(shared: Witness):
+def test_the_manager_join_token_is_not_stored_in_parameter_store(shared: Witness):
     token = shared.docker(shared.manager(), "swarm", "join-token", "-q", "manager")
     ssm = shared.aws("ssm")
     for parameter in ssm.describe_parameters()["Parameters"]:

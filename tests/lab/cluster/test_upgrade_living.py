@@ -14,7 +14,7 @@ RECORDED_IMAGE = "ami-785db401"
 
 
 @pytest.mark.part("replacements")
-def test_an_older_stack_is_upgraded_and_keeps_its_members() -> None:
+def test_a_pulumi_stack_from_an_older_release_is_upgraded_and_keeps_its_managers() -> None:
     with folder() as directory:
         lab = Lab(directory)
         lab.start()

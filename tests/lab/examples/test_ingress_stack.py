@@ -14,7 +14,7 @@ from .three_hosts import ThreeHosts
 pytestmark = pytest.mark.part("examples")
 
 
-def test_a_node_is_healthy_only_while_its_own_proxy_runs(hosts: ThreeHosts):
+def test_a_node_is_a_healthy_load_balancer_target_only_while_its_own_proxy_runs(hosts: ThreeHosts):
     hosts.deploy_ingress(hosts.lab.image("web"))
     worker = next(host for host in hosts.lab.hosts() if host.role == "worker")
     rule = f"node.hostname!={worker.name}"

@@ -42,7 +42,7 @@ def scale_and_wait_until_followed(hosts: ThreeHosts, replicas: int) -> None:
     eventually(lambda: serving_tasks(hosts) == 3 * [{task["ID"] for task in targets}])
 
 
-def test_the_local_proxy_tracks_its_targets_through_either_dns_or_events_alone(hosts: ThreeHosts):
+def test_the_example_proxy_tracks_its_backends_with_only_dns_or_only_docker_events(hosts: ThreeHosts):
     image = hosts.lab.image("all")
     hosts.deploy("local", FILE, PROXY_IMAGE=image, LOOKUP_SECONDS=2)
     for replicas in (1, 3, 1):

@@ -14,7 +14,7 @@ from .three_hosts import ThreeHosts
 pytestmark = pytest.mark.part("examples")
 
 
-def test_services_reach_each_declared_count_without_replacing_other_tasks(hosts: ThreeHosts):
+def test_example_services_reach_each_replica_count_without_replacing_other_tasks(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     create = "service create --detach --name bystander --replicas 2 --endpoint-mode dnsrr"
     docker(hosts.engine, *create.split(), image, "sleep", "1d")

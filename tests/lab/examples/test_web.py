@@ -35,11 +35,11 @@ def serving() -> Iterator[ThreeHosts]:
         yield hosts
 
 
-def test_the_service_sees_the_proxy_header_address_despite_a_forged_forwarded_for(serving: ThreeHosts):
+def test_a_forged_x_forwarded_for_does_not_override_the_proxy_protocol_address(serving: ThreeHosts):
     assert serving.page(**{"X-Forwarded-For": FORGED})["client"] == serving.site.client.address
 
 
-def test_a_proxy_header_forged_by_a_task_is_rejected(serving: ThreeHosts):
+def test_a_proxy_protocol_header_forged_by_a_task_is_rejected(serving: ThreeHosts):
     (task,) = serving.tasks("web_web")
     send = (
         "import socket, sys; link = socket.create_connection((sys.argv[1], int(sys.argv[2])), 60);"
@@ -78,7 +78,7 @@ def test_scaling_from_one_to_five_replicas_and_back_fails_no_request(serving: Th
 
 
 @pytest.mark.part("examples")
-def test_ab_has_no_failures_at_one_and_five_replicas_on_cpu_limited_hosts(hosts: ThreeHosts):
+def test_apachebench_has_no_failures_at_one_and_five_replicas_on_cpu_limited_hosts(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     hosts.deploy_ingress(image)
     for host in hosts.lab.hosts():

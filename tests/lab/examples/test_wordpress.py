@@ -139,7 +139,7 @@ def test_wordpress_waits_for_its_database_and_posts_survive_scaling_it(blog: Blo
     assert hosts.task_ids(FRONT) == {task["ID"] for task in fronts}
 
 
-def test_galera_bootstraps_only_on_the_marker_and_rejects_writes_without_quorum(blog: Blog):
+def test_galera_bootstraps_only_when_told_to_and_rejects_writes_without_quorum(blog: Blog):
     hosts = blog.hosts
     tasks = blog.deploy(3)
     assert [blog.log(task).count("member: ") for task in tasks if WAITING in blog.log(task)] == [1, 1, 1]

@@ -31,7 +31,7 @@ exec dockerd "$@"
     [(HANGS_ONCE, "did not respond within 8 s"), (FAILS_ONCE, "the engine exited with code 1")],
     ids=["hangs", "ends"],
 )
-def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, script, expected):
+def test_a_lab_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, script, expected):
     host, messages = ground.host(1), []
     host.power_on()
     (host.disk / "var/lib/engine").write_text(script)
@@ -48,7 +48,7 @@ def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, s
     assert "sleep 1000" not in ground.inside(host, "ps ax")
 
 
-def test_an_engine_that_is_killed_after_startup_is_restarted(ground, eventually):
+def test_a_lab_engine_that_is_killed_after_startup_is_restarted(ground, eventually):
     host = ground.host(1)
     [engine] = ground.engines(host)
 
@@ -67,7 +67,7 @@ def memory(tmp_path: Path) -> Iterator[Path]:
     subprocess.run(["umount", folder], check=True)
 
 
-def test_an_engine_starts_with_a_working_storage_driver_on_tmpfs(memory, new_ground):
+def test_a_lab_engine_starts_with_a_working_storage_driver_on_tmpfs(memory, new_ground):
     ground = new_ground(memory / "lab")
     driver = storage_driver(ground.names.hosts)
     host = ground.host(1)
@@ -78,7 +78,7 @@ def test_an_engine_starts_with_a_working_storage_driver_on_tmpfs(memory, new_gro
     assert ground.docker(host, "info", "--format", "{{.Driver}}") == driver
 
 
-def test_storage_falls_back_to_vfs_if_an_overlay_cannot_be_mounted(tmp_path, monkeypatch):
+def test_a_lab_engines_storage_falls_back_to_vfs_if_an_overlay_cannot_be_mounted(tmp_path, monkeypatch):
     monkeypatch.setattr("quorate_lab.hosts.dockerd.attempt", lambda _: False)
 
     assert storage_driver(tmp_path / "hosts") == "vfs"
@@ -133,7 +133,7 @@ def test_a_dynamically_linked_busybox_is_refused_with_the_package_to_install(tmp
         busybox_rootfs(dynamic)
 
 
-def test_the_test_image_contains_busybox_and_its_applet_links():
+def test_the_labs_test_image_contains_busybox_and_its_applet_links():
     with tarfile.open(fileobj=io.BytesIO(busybox_rootfs())) as archive:
         names = archive.getnames()
 

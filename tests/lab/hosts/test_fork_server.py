@@ -39,7 +39,7 @@ def server() -> Iterator[ForkServer]:
     started.close()
 
 
-def test_a_forked_program_sees_the_same_environment_as_a_normally_started_one(
+def test_a_preforked_lab_agent_sees_the_same_environment_as_a_normally_started_one(
     ground, server, tmp_path: Path
 ) -> None:
     host = ground.host(1)
@@ -61,7 +61,7 @@ def test_a_forked_program_sees_the_same_environment_as_a_normally_started_one(
     assert forked == started
 
 
-def test_a_forked_program_reports_sigkill_when_killed_or_when_its_host_loses_power(
+def test_a_preforked_lab_agent_exits_with_sigkill_if_killed_or_its_host_loses_power(
     ground, server, tmp_path: Path
 ) -> None:
     host = ground.host(1)

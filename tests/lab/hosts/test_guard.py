@@ -23,7 +23,7 @@ input()
 """
 
 
-def test_a_test_run_that_is_killed_leaves_no_lab(tmp_path: Path, eventually, left_behind) -> None:
+def test_a_killed_test_run_leaves_no_lab_running(tmp_path: Path, eventually, left_behind) -> None:
     folder = tmp_path / "lab"
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([*sys.path, str(Path(__file__).parents[2])])}
     command = [sys.executable, "-c", RUN.format(folder=str(folder))]

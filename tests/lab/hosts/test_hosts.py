@@ -16,7 +16,7 @@ from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.host import Host
 
 
-def test_hosts_in_different_subnets_form_a_swarm_over_the_fabric(ground, eventually):
+def test_lab_hosts_in_different_subnets_form_a_swarm_over_the_simulated_vpc(ground, eventually):
     first, second = ground.host(1, subnet=1), ground.host(2, subnet=2)
     ground.engines(first, second)
 
@@ -29,7 +29,7 @@ def test_hosts_in_different_subnets_form_a_swarm_over_the_fabric(ground, eventua
     eventually(lambda: sorted(ground.docker(first, *command).splitlines()) == expected)
 
 
-def test_a_subnet_router_keeps_its_mac_address_as_hosts_start_and_stop(ground):
+def test_a_lab_subnet_router_keeps_its_mac_address_as_hosts_start_and_stop(ground):
     """Otherwise neighbours would send to a stale address until their ARP entries expire."""
     hosts = [ground.host(number, subnet=1) for number in range(1, 6)]
 
@@ -49,7 +49,7 @@ def test_a_subnet_router_keeps_its_mac_address_as_hosts_start_and_stop(ground):
     assert len(seen) == 9 and len(set(seen)) == 1
 
 
-def test_a_power_cut_sends_no_packets_and_a_reboot_keeps_the_disk_but_clears_run(ground, eventually):
+def test_a_lab_host_loses_power_silently_and_reboots_with_its_disk_and_empty_run_dir(ground, eventually):
     # Start a swarm's only manager, and write to its disk and to /run.
     host, neighbour = ground.host(1, subnet=1), ground.host(2, subnet=1)
     neighbour.power_on()
@@ -73,7 +73,7 @@ def test_a_power_cut_sends_no_packets_and_a_reboot_keeps_the_disk_but_clears_run
     assert ground.inside(host, "cat /var/lib/kept; ls /run/lost 2>/dev/null || true") == "kept\n"
 
 
-def test_each_host_has_private_paths_and_cannot_see_the_disk_of_another(ground):
+def test_each_lab_host_has_private_paths_and_cannot_see_the_disk_of_another(ground):
     first, other = ground.host(1), ground.host(2)
     first.power_on()
     other.power_on()
@@ -88,7 +88,7 @@ def test_each_host_has_private_paths_and_cannot_see_the_disk_of_another(ground):
     assert int(ground.inside(first, "ls /proc | grep -c '^[0-9]'")) < 10
 
 
-def test_an_engine_is_reachable_even_if_its_socket_path_is_too_long(new_ground, tmp_path):
+def test_a_lab_engine_is_reachable_even_if_its_socket_path_is_too_long(new_ground, tmp_path):
     # The socket paths in this directory exceed the limit of a Unix socket address.
     ground = new_ground(tmp_path / ("deep-" * 12) / ("deeper-" * 12))
     host = ground.host(1)
@@ -99,14 +99,14 @@ def test_an_engine_is_reachable_even_if_its_socket_path_is_too_long(new_ground, 
     assert ground.docker(host, "info", "--format", "{{.Name}}") == "ip-10-20-0-11"
 
 
-def test_running_a_command_on_a_powered_off_host_gives_a_clear_error(ground):
+def test_running_a_command_on_a_powered_off_lab_host_gives_a_clear_error(ground):
     host = ground.host(1)
 
     with pytest.raises(Failed, match="host ip-10-20-0-11 is switched off"):
         host.start(["true"], subprocess.DEVNULL)
 
 
-def test_a_host_powers_on_even_if_a_mount_of_another_lab_disappears_meanwhile(ground, monkeypatch):
+def test_a_lab_host_powers_on_even_if_a_mount_of_another_lab_disappears_meanwhile(ground, monkeypatch):
     host = ground.host(1)
     listed = namespaces.mount_points()
     ended = f"/run/netns/{ground.names.prefix}-ended"
@@ -115,7 +115,7 @@ def test_a_host_powers_on_even_if_a_mount_of_another_lab_disappears_meanwhile(gr
     assert ground.inside(host, "hostname").strip() == "ip-10-20-0-11"
 
 
-def test_removing_a_host_deletes_its_disk_and_keeps_its_logs(ground):
+def test_removing_a_lab_host_deletes_its_disk_and_keeps_its_logs(ground):
     host = ground.host(1)
     ground.engines(host)
     assert Path(f"/run/netns/{host.netns}").exists()
@@ -130,7 +130,7 @@ def test_removing_a_host_deletes_its_disk_and_keeps_its_logs(ground):
     assert not Path(f"/run/netns/{host.netns}").exists()
 
 
-def test_a_subnet_bridge_is_deleted_with_its_last_host(ground):
+def test_a_lab_subnets_bridge_is_deleted_with_its_last_host(ground):
     hosts = [ground.host(1, subnet=1), ground.host(2, subnet=1)]
     for host in hosts:
         host.power_on()
@@ -146,7 +146,7 @@ def test_a_subnet_bridge_is_deleted_with_its_last_host(ground):
     assert bridges() == []
 
 
-def test_a_host_with_a_suspended_process_can_still_be_powered_off(ground, eventually):
+def test_a_lab_host_with_a_suspended_process_can_still_be_powered_off(ground, eventually):
     host = ground.host(1)
     host.power_on()
     process = host.start(["sleep", "1000"], subprocess.DEVNULL)

@@ -98,7 +98,7 @@ def test_starting_and_stopping_a_lab_are_idempotent(lab):
         lab.hosts()
 
 
-def test_a_launched_instance_gets_an_engine_and_a_terminated_one_is_replaced(lab, eventually):
+def test_a_launched_lab_instance_gets_an_engine_and_a_terminated_one_is_replaced(lab, eventually):
     lab.start()
     launch(lab, group=True)
     eventually(lambda: [host.state for host in lab.hosts()] == ["failed"] and engines(lab) == 1)
@@ -119,7 +119,7 @@ def test_a_launched_instance_gets_an_engine_and_a_terminated_one_is_replaced(lab
     assert (lab.names.logs / host.instance_id / "join.log").exists()
 
 
-def test_an_instance_that_is_stopped_and_started_keeps_its_disk(lab, eventually):
+def test_a_lab_instance_that_is_stopped_and_started_keeps_its_disk(lab, eventually):
     lab.start()
     launch(lab)
     eventually(lambda: engines(lab) == 1)
@@ -209,7 +209,7 @@ def test_a_concurrent_lab_command_is_refused_with_the_name_of_the_lock_holder(la
             lab.down()
 
 
-def test_a_non_empty_foreign_directory_is_refused_and_left_untouched(tmp_path):
+def test_a_lab_refuses_to_use_a_non_empty_directory_that_it_did_not_create(tmp_path):
     folder = tmp_path / "documents"
     folder.mkdir()
     (folder / "thesis.txt").write_text("two years of work")
@@ -238,7 +238,7 @@ def test_two_labs_run_side_by_side_and_stop_independently(lab, tmp_path, eventua
         other.down()
 
 
-def test_the_shell_environment_points_only_to_this_lab(lab):
+def test_lab_env_points_aws_tools_only_at_this_lab(lab):
     lab.start()
 
     environment = lab.environment()

@@ -25,7 +25,7 @@ from .trust import trust_certificate
 pytestmark = pytest.mark.part("https")
 
 
-def test_eight_commands_lead_to_a_verified_https_response(tmp_path):
+def test_the_eight_commands_of_the_https_tutorial_lead_to_a_verified_https_response(tmp_path):
     init, cd, login, doctor, build, up, deploy, curl = commands("https", "Create the site")
     project = tmp_path / cd.removeprefix("cd ")
     with folder() as directory:

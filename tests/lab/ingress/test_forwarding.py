@@ -60,7 +60,7 @@ def is_reset(connection: socket.socket) -> bool:
 
 @pytest.mark.parametrize("preserve", ["true", "false"])
 @pytest.mark.parametrize("proxy", ["true", "false"])
-def test_a_target_sees_the_client_address_only_if_preserved_or_in_a_proxy_header(
+def test_a_target_sees_the_client_ip_only_if_preserved_or_sent_by_proxy_protocol(
     plain: PlainSite, preserve: str, proxy: str
 ) -> None:
     way = plain.way({PRESERVE: preserve, PROXY: proxy})
@@ -109,7 +109,7 @@ def test_a_load_balancer_node_forwards_within_its_zone_unless_cross_zone_is_on(p
     assert everywhere.reached(1) == {"a1", "a2", "b"}
 
 
-def test_a_zone_without_a_healthy_target_leaves_dns_and_fails_open(plain: PlainSite) -> None:
+def test_a_load_balancer_zone_without_a_healthy_target_leaves_dns_and_fails_open(plain: PlainSite) -> None:
     way = plain.way()
 
     def listed() -> set[str]:
@@ -124,7 +124,7 @@ def test_a_zone_without_a_healthy_target_leaves_dns_and_fails_open(plain: PlainS
     assert plain.client.resolve("no-" + way.dns_name) == []
 
 
-def test_an_unhealthy_target_gets_new_connections_until_the_change_propagates(plain: PlainSite) -> None:
+def test_an_unhealthy_target_gets_new_connections_until_the_load_balancer_notices(plain: PlainSite) -> None:
     way = plain.way({CROSS_ZONE: "true"})
 
     plain.cloud.balancers.timing = replace(PROMPT, after_unhealthy=3600)
@@ -207,7 +207,7 @@ def test_security_groups_filter_traffic_to_the_load_balancer_and_to_its_targets(
     client.connect(plain.addresses["b"], way.target_port, 30).close()
 
 
-def test_a_port_scan_finds_the_listener_and_any_port_that_a_rule_exposes(plain: PlainSite) -> None:
+def test_a_port_scan_finds_only_the_listener_and_ports_opened_by_security_groups(plain: PlainSite) -> None:
     way = plain.way()
     client = OutsideClient(plain.fabric.names, "10.20.255.9")
     target, port = plain.addresses["b"], way.target_port
@@ -224,7 +224,7 @@ def test_a_port_scan_finds_the_listener_and_any_port_that_a_rule_exposes(plain: 
 
 
 @pytest.mark.part("ingress")
-def test_a_blocked_health_check_is_reported_with_the_missing_rule(plain: PlainSite) -> None:
+def test_a_blocked_health_check_is_reported_with_the_missing_security_group_rule(plain: PlainSite) -> None:
     way = plain.way()
     plain.elb.modify_target_group(TargetGroupArn=way.target_group, HealthCheckPort="9")
 
@@ -263,7 +263,7 @@ def test_the_load_balancer_node_of_a_lost_zone_goes_silent_and_leaves_dns(
     eventually(lambda: way.reached(0) == {"a1", "a2"})
 
 
-def test_a_steady_load_counts_every_request_and_lists_the_failures(plain: PlainSite) -> None:
+def test_the_load_generator_counts_every_request_and_lists_the_failures(plain: PlainSite) -> None:
     way = plain.way({"target_health_state.unhealthy.connection_termination.enabled": "false"})
     way.servers["b"].status = 302  # passes a health check, but is a failure for a client
 
@@ -278,6 +278,8 @@ def test_a_steady_load_counts_every_request_and_lists_the_failures(plain: PlainS
 
 
 @pytest.mark.parametrize("address", ["10.20.0.99", "127.0.0.1", "169.254.171.1", "somebody"])
-def test_an_outside_client_cannot_use_an_address_of_the_lab(plain: PlainSite, address: str) -> None:
+def test_a_simulated_external_client_cannot_use_an_address_reserved_by_the_lab(
+    plain: PlainSite, address: str
+) -> None:
     with pytest.raises(UsageError, match=address):
         OutsideClient(plain.fabric.names, address).open_socket()

@@ -18,7 +18,9 @@ pytestmark = pytest.mark.part("ingress")
 STAYING = {"name": "http", "port": 80}
 
 
-def test_adding_changing_and_removing_a_listener_loses_no_request_on_another(site: IngressSite) -> None:
+def test_adding_changing_or_removing_a_listener_loses_no_request_on_other_listeners(
+    site: IngressSite,
+) -> None:
     site.wait_healthy()
     nodes, hosts = site.client.resolve(site.dns_name), {host.instance_id for host in site.lab.hosts()}
     # A scan ends after a second of silence, so neither client may be the one that sends the load.

@@ -96,7 +96,7 @@ def test_lab_commands_show_the_load_balancer_and_query_it_from_outside(site: Ing
 
 
 @pytest.mark.part("ingress")
-def test_a_schedulable_manager_is_a_target_and_haproxy_reads_the_proxy_header() -> None:
+def test_a_manager_that_runs_tasks_is_a_load_balancer_target_behind_haproxy() -> None:
     listener = {"name": "http", "port": 80, "clientAddress": "proxy-protocol", "from": "198.51.100.0/24"}
     config = {
         "quorate:managersSchedulable": "true",

@@ -69,7 +69,7 @@ def last_line(cluster, service):
     return cluster.docker(cluster.manager(), "service", "logs", "--raw", "--tail=1", service).strip()
 
 
-def test_container_output_reaches_its_stream_and_service_logs(cluster):
+def test_container_output_reaches_cloudwatch_logs_and_docker_service_logs(cluster):
     stream = start(cluster, "web", "echo hello", "--env=PASSWORD=hunter2")
 
     assert wait(lambda: shipped(cluster.logs, "containers", stream)) == "hello"
@@ -93,7 +93,7 @@ def test_tasks_start_while_cloudwatch_is_down_and_buffered_lines_arrive_later(cl
     wait(lambda: commands() == [["sleep", "100000"]])
 
 
-def test_the_reason_for_a_failed_join_outlives_the_instance(cluster):
+def test_the_reason_for_a_failed_join_stays_in_cloudwatch_after_the_instance_is_gone(cluster):
     table, ec2 = cluster.aws("dynamodb"), cluster.aws("ec2")
     claim = table.get_item(TableName=CLUSTER, Key={"id": {"S": "claim"}})["Item"]
     table.put_item(TableName=CLUSTER, Item=claim | {"cluster_id": {"S": "another-swarm"}})
@@ -112,7 +112,7 @@ def test_the_reason_for_a_failed_join_outlives_the_instance(cluster):
     wait(lambda: events(cluster, action="resize", subject=POOL))
 
 
-def test_a_drain_completes_while_events_are_denied_and_is_recorded_later(cluster):
+def test_a_drain_completes_while_event_writes_are_denied_and_is_recorded_later(cluster):
     instance = next(host.instance_id for host in cluster.lab.hosts() if host.role == "manager")
     denied = {"kind": "error", "code": "AccessDeniedException", "status": 400}
     with cluster.fault(**denied, action="dynamodb:*", containing="report#events#"):

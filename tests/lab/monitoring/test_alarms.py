@@ -109,7 +109,9 @@ def test_failed_manager_launches_and_failed_backups_raise_their_alarms(site, ala
     alarms.become()
 
 
-def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometheus, tmp_path):
+def test_prometheus_scrapes_the_same_metric_values_that_cloudwatch_receives(
+    site, alarms, prometheus, tmp_path
+):
     managers, address = site.hosts("manager"), "127.0.0.1:9090"
     targets = [{"targets": [f"{host.address}:{SAMPLES_PORT}" for host in managers]}]
     job = {"job_name": "quorate", "scrape_interval": "5s", "static_configs": targets}
@@ -163,7 +165,7 @@ def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometh
             server.kill()
 
 
-def test_creation_a_drain_and_an_upgrade_raise_no_alarm(site, alarms):
+def test_creating_a_cluster_draining_a_node_and_upgrading_raise_no_alarm(site, alarms):
     assert site.raised_by_up == []
     alarms.set_delays(short=False)
     before, old = alarms.raised(), {host.instance_id for host in site.lab.hosts()}

@@ -43,7 +43,7 @@ def events(site, reason):
     return [event for event in found if event["reason"] == reason]
 
 
-def test_the_steward_restores_a_count_reduced_by_an_interrupted_redeploy(site):
+def test_the_steward_restores_a_replica_count_reduced_by_an_interrupted_redeploy(site):
     options = ("--detach", "--name=web", "--replicas=5", "--replicas-max-per-node=1", "--stop-signal=KILL")
     site.docker(site.manager(), "service", "create", *options, site.lab.image(), "sleep", "100000")
     engine = Engine(site.manager(), 30)
@@ -58,7 +58,7 @@ def test_the_steward_restores_a_count_reduced_by_an_interrupted_redeploy(site):
     site.docker(site.manager(), "service", "rm", "web")
 
 
-def test_a_failed_launch_appears_in_events(site):
+def test_a_failed_instance_launch_appears_in_the_cluster_events(site):
     group, groups = f"{CLUSTER}-worker-general", site.aws("autoscaling")
     with without_capacity(site, ZONES[0]):
         groups.set_desired_capacity(AutoScalingGroupName=group, DesiredCapacity=1)
@@ -69,7 +69,7 @@ def test_a_failed_launch_appears_in_events(site):
     assert event["subject"] == group and "capacity" in event["message"]
 
 
-def test_a_leader_that_cannot_read_the_table_publishes_an_aws_access_of_zero(site):
+def test_the_aws_access_metric_is_zero_if_the_leader_cannot_read_the_table(site):
     def becomes(value):
         began = datetime.now(UTC)
 

@@ -66,7 +66,9 @@ def test_packets_with_a_spoofed_source_address_are_dropped(five: OutageWitness):
 
 
 @pytest.mark.parametrize("side", ["egress", "ingress"])
-def test_a_removed_rule_blocks_a_worker_and_is_reported_until_it_is_restored(five: OutageWitness, side: str):
+def test_a_removed_security_group_rule_blocks_a_worker_and_is_reported_until_fixed(
+    five: OutageWitness, side: str
+):
     ec2 = five.aws("ec2")
     named = "quorate-lab-managers" if side == "ingress" else "quorate-lab-nodes"
     group = ec2.describe_security_groups(Filters=[{"Name": "group-name", "Values": [named]}])

@@ -63,7 +63,7 @@ def test_five_tasks_on_three_hosts_are_rescheduled_on_two_when_one_shuts_down(fi
         five.docker(five.manager(), "service", "rm", "figures")
 
 
-def test_an_unknown_zone_or_host_is_rejected_with_the_valid_names(five: OutageWitness):
+def test_lab_outage_commands_reject_an_unknown_zone_or_host_and_list_the_valid_ones(five: OutageWitness):
     zone = lab(five, "zone", "down", "use1-az9")
     assert (zone.returncode, zone.stdout) == (2, "")
     assert "use1-az9" in zone.stderr
@@ -76,7 +76,7 @@ def test_an_unknown_zone_or_host_is_rejected_with_the_valid_names(five: OutageWi
     five.wait_recovered()
 
 
-def test_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: OutageWitness):
+def test_lab_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: OutageWitness):
     worker = next(h for h in five.lab.hosts() if h.role == "worker" and h.zone == "use1-az2")
     down = lab(five, "zone", "down", "use1-az2")
     assert (down.returncode, worker.name in down.stdout) == (0, True)

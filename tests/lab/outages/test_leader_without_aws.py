@@ -18,7 +18,7 @@ def labels(five: OutageWitness, name: str) -> dict[str, str]:
 
 
 @pytest.mark.part("outages")
-def test_a_leader_without_aws_hands_over_only_once_another_manager_reaches_aws(
+def test_a_leader_without_aws_access_steps_down_only_if_another_manager_has_access(
     five: OutageWitness,
 ) -> None:
     """First AWS fails for every manager, and then only for the leader."""

@@ -134,7 +134,7 @@ def test_the_drain_runbook_moves_tasks_off_a_worker_and_back(five: OutageWitness
         five.docker(engine, "service", "rm", "moving")
 
 
-def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
+def test_a_manager_is_not_removed_while_its_zone_has_no_capacity_for_its_successor(
     five: OutageWitness, operator: Operator
 ) -> None:
     (inspect,) = commands("A zone has no capacity")
@@ -252,7 +252,7 @@ def test_a_cluster_whose_instances_were_all_stopped_is_restarted_and_recovers(
 
 
 @long
-def test_the_runbook_detects_a_leader_without_aws_and_hands_over_leadership(
+def test_the_runbook_detects_a_leader_without_aws_access_and_transfers_leadership(
     five: OutageWitness, operator: Operator
 ):
     inspect, hand_over = commands("The leader cannot reach AWS")

@@ -71,7 +71,7 @@ def need(swarm: OutageWitness, count: int, *, but: str = "") -> None:
     assert not jobs
 
 
-def test_only_addresses_in_metrics_from_can_scrape_a_worker(
+def test_only_addresses_in_the_metrics_from_setting_can_scrape_a_worker(
     swarm: OutageWitness,
 ) -> None:
     worker = next(host for host in swarm.lab.hosts() if host.role == "worker")

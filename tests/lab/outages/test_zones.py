@@ -51,7 +51,7 @@ def lose_second_zone_then_restore_first(five: OutageWitness, lost: str, other: s
 
 
 @pytest.mark.part("outages")
-def test_a_zone_drill_matches_its_prediction_and_leaves_the_cluster_healthy(five: OutageWitness):
+def test_a_simulated_zone_outage_has_its_predicted_result_and_the_cluster_recovers(five: OutageWitness):
     before = five.shape()
     eventually(lambda: five.lab.status().healthy)
     results = drill(five.lab, "zones", SilentListener())
@@ -64,7 +64,7 @@ def test_a_zone_drill_matches_its_prediction_and_leaves_the_cluster_healthy(five
     assert "quorate-drill" not in five.docker(five.manager(), "service", "ls", "--format", "{{.Name}}")
 
 
-def test_a_zone_without_power_fails_launches_and_queries_that_include_it(
+def test_a_zone_without_power_fails_launches_and_ec2_queries_that_include_it(
     five: OutageWitness,
 ):
     ec2 = five.aws("ec2")

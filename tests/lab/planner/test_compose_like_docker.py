@@ -49,7 +49,7 @@ def random_service(rng):
 
 
 @pytest.mark.parametrize("count", [1, 2, 3])
-def test_merging_and_interpolation_match_docker(tmp_path, monkeypatch, count):
+def test_the_planner_merges_and_interpolates_compose_files_as_docker_does(tmp_path, monkeypatch, count):
     monkeypatch.setenv("SET", "5")
     monkeypatch.setenv("EMPTY", "")
     monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/no")

@@ -137,7 +137,7 @@ def assert_matches_python(found, layout, zones):
     assert found["advice"] == list(expected.advice)
 
 
-def test_the_html_page_matches_python_for_every_small_layout(browsers, page):
+def test_the_planners_html_page_computes_the_same_as_python_for_every_small_layout(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "3-5"))
     layouts = [layout for layout in itertools.product(range(10), repeat=3) if 1 <= sum(layout) <= 9]
@@ -145,7 +145,7 @@ def test_the_html_page_matches_python_for_every_small_layout(browsers, page):
         assert_matches_python(found, layout, ZONES)
 
 
-def test_the_html_page_matches_python_for_large_layouts_and_random_outages(browsers, page):
+def test_the_planners_html_page_computes_the_same_as_python_for_large_layouts(browsers, page):
     rng = random.Random(20)
     zones = [Zone(f"z{number}", round(rng.uniform(0, 0.3), 4)) for number in range(7)]
     browser = browsers()
@@ -173,7 +173,7 @@ def test_the_html_page_matches_python_for_large_layouts_and_random_outages(brows
             assert now["fatalNodes"] == any(" " in name for name in fatal)
 
 
-def test_managers_can_be_moved_and_switched_off_with_the_keyboard(browsers, page):
+def test_the_planners_html_page_can_move_and_stop_managers_by_keyboard(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "5"))
     assert browser.text("#fact-layout") == "2,1,2"
@@ -203,7 +203,7 @@ def test_managers_can_be_moved_and_switched_off_with_the_keyboard(browsers, page
     assert browser.text("#fact-layout") == "2,1,2"
 
 
-def test_the_page_link_restores_its_state_and_its_command_gives_the_same_figures(browsers, page):
+def test_a_link_to_the_planner_page_restores_its_state_and_matches_the_cli_figures(browsers, page):
     browser = browsers()
     file = page("plan", "--managers", "5")
     browser.open(file)
@@ -222,14 +222,14 @@ def test_the_page_link_restores_its_state_and_its_command_gives_the_same_figures
     assert browser.text("#fact-no-quorum").split("(")[1] in ran.stdout
 
 
-def test_zone_names_that_look_like_markup_are_escaped(browsers, page):
+def test_the_planner_page_escapes_zone_names_that_look_like_html(browsers, page):
     browser = browsers()
     names = ["<!--<script>", "</script><b>", "'\"&amp;"]
     browser.open(page("check", "2,2,1", zones=[Zone(name) for name in names]))
     assert browser.run("return [...document.querySelectorAll('.zone h3')].map(e => e.textContent)") == names
 
 
-def test_the_page_does_not_scroll_horizontally_on_a_narrow_screen(browsers, page):
+def test_the_planner_page_does_not_scroll_horizontally_on_a_narrow_screen(browsers, page):
     browser = browsers()
     browser.command(
         "POST",
@@ -244,7 +244,7 @@ def test_the_page_does_not_scroll_horizontally_on_a_narrow_screen(browsers, page
         assert browser.run("return document.documentElement.scrollWidth") <= 400
 
 
-def test_the_page_shows_each_step_of_a_move(browsers, page):
+def test_the_planner_page_shows_each_step_of_a_layout_change(browsers, page):
     browser = browsers()
     browser.open(page("move", "1,1,1", "2,2,1", "--spare-zone"))
     rows = "return [...document.querySelectorAll('#steps tr')].map(row => row.cells[2].textContent)"
@@ -253,7 +253,7 @@ def test_the_page_shows_each_step_of_a_move(browsers, page):
     assert browser.text("#fact-layout") == "2,1,1,1"
 
 
-def test_the_page_loads_no_external_resources(browsers, page):
+def test_the_planner_page_loads_no_external_resources(browsers, page):
     file = page("plan", "--managers", "3-7")
     outside = r"""(src|href)=(?!"#)|@import|url\(|fetch\(|https?://(?!www\.w3\.org)"""
     assert not re.search(outside, file.read_text())
@@ -264,7 +264,7 @@ def test_the_page_loads_no_external_resources(browsers, page):
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_text_has_enough_contrast_in_light_and_dark_mode(browsers, page, scheme):
+def test_text_on_the_planner_page_has_enough_contrast_in_light_and_dark_mode(browsers, page, scheme):
     browser = browsers(*(["--force-dark-mode"] if scheme == "dark" else []))
     browser.open(page("plan", "--managers", "5"))
     browser.command(
@@ -300,7 +300,7 @@ def contrast(first, other):
     return (bright + 0.05) / (dark + 0.05)
 
 
-def test_the_printed_page_keeps_the_result_and_hides_the_controls(browsers, page):
+def test_the_printed_planner_page_keeps_the_result_and_hides_the_controls(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "5"))
     browser.command(
