@@ -39,12 +39,12 @@ def running_service(swarm):
 
 
 class EngineContract:
-    def test_a_worker_engine_refuses_every_swarm_list_request(self, swarm):
+    def test_a_worker_engine_refuses_to_list_any_kind_of_swarm_object(self, swarm):
         worker = swarm.worker
         for call in (worker.swarm, worker.nodes, worker.services, worker.tasks, worker._summarize_tasks):
             assert status_of(call) == 503
 
-    def test_a_follower_can_write_but_cannot_prove_leadership(self, swarm):
+    def test_a_follower_manager_can_write_but_cannot_prove_leadership(self, swarm):
         before = workers(swarm.follower)[0]
         swarm.follower.update_node(before)
         assert workers(swarm.leader)[0].version > before.version
@@ -52,7 +52,7 @@ class EngineContract:
             swarm.follower.prove_leadership(swarm.follower.membership().node_id)
         swarm.wait(lambda: swarm.leader.prove_leadership(swarm.leader.membership().node_id) is None)
 
-    def test_a_write_to_a_stale_or_unknown_node_is_refused(self, swarm):
+    def test_the_engine_refuses_to_update_an_unknown_node_or_with_a_stale_version(self, swarm):
         engine = swarm.leader
         node = workers(engine)[0]
         engine.update_node(node, labels={"rack": "1"})
@@ -60,7 +60,7 @@ class EngineContract:
         assert workers(engine)[0].labels == {**node.labels, "rack": "1"}
         assert status_of(engine.update_node, replace(node, id=UNKNOWN)) == 404
 
-    def test_the_raft_snapshot_override_is_reversible_and_a_stale_write_is_refused(self, swarm):
+    def test_overriding_the_raft_snapshot_interval_is_reversible_and_version_checked(self, swarm):
         engine = swarm.leader
         *identity, before = engine.inspect_swarm()
         engine.update_swarm(before.with_forced_snapshots())
@@ -75,7 +75,7 @@ class EngineContract:
         assert status_of(swarm.leader.remove_node, swarm.follower.membership().node_id) == 400
         swarm.leader.remove_node(UNKNOWN)
 
-    def test_a_write_to_a_stale_or_removed_service_is_refused(self, swarm):
+    def test_the_engine_refuses_to_update_a_removed_service_or_with_a_stale_version(self, swarm):
         engine, service = swarm.leader, running_service(swarm)
         assert not engine.services(label="marked")
         engine.update_service(service, {**service.spec, "Labels": {"marked": ""}})
@@ -84,7 +84,7 @@ class EngineContract:
         swarm.remove(service.id)
         assert status_of(engine.update_service, service, service.spec) == 404
 
-    def test_task_filters_intersect_and_one_unknown_id_fails_the_request(self, swarm):
+    def test_the_engine_combines_task_filters_with_and_but_fails_on_an_unknown_id(self, swarm):
         engine, service = swarm.leader, running_service(swarm).id
         node = workers(engine)[0].id
         assert len(raw_tasks(engine, service=[service])) == 2
@@ -119,7 +119,7 @@ class VolumePluginContract:
     `wait`.
     """
 
-    def test_a_container_gets_the_path_of_its_own_mount_which_docker_cp_repeats(self, node):
+    def test_the_engine_gives_each_container_and_docker_cp_the_plugins_mount_path(self, node):
         first = node.run("shared")
         caller = node.docker("exec", first, "cat", "/var/www/caller")
         assert [call for call, *_ in node.calls] == ["Create", "Mount", "Unmount", "Mount"]
@@ -132,14 +132,14 @@ class VolumePluginContract:
         node.docker("cp", f"{first}:/var/www/caller", "-")
         node.wait(lambda: node.calls == [("Mount", "shared", caller), ("Unmount", "shared", caller)])
 
-    def test_only_volume_rm_calls_remove(self, node):
+    def test_only_docker_volume_rm_makes_the_engine_call_a_volume_plugins_remove(self, node):
         node.docker("rm", "--force", "--volumes", node.run("unused"))
         node.docker("volume", "prune", "--force")
         assert "Remove" not in [call for call, *_ in node.calls]
         node.docker("volume", "rm", "unused")
         assert node.calls[-1] == ("Remove", "unused", "")
 
-    def test_a_mount_error_ends_the_task_with_its_message(self, node):
+    def test_a_volume_plugin_mount_error_fails_the_task_with_the_plugins_message(self, node):
         def refuse(is_abandoned):
             raise Failed("it is in another zone")
 
@@ -151,7 +151,7 @@ class VolumePluginContract:
         )
         assert "it is in another zone" in task
 
-    def test_a_mount_that_times_out_is_abandoned_and_the_same_task_tries_again(self, node):
+    def test_the_engine_retries_a_timed_out_volume_mount_with_the_same_task(self, node):
         def block_once(is_abandoned):
             node.on_mount = None
             node.wait(is_abandoned, pause=1)

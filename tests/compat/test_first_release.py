@@ -19,7 +19,7 @@ def saved(name):
 
 
 @pytest.mark.parametrize("name", sorted(file.stem for file in MOVE_FILES.iterdir()))
-def test_every_step_of_a_saved_move_file_passes_verification(name):
+def test_every_step_of_a_saved_layout_move_file_passes_verification(name):
     document = saved(name)
     plan = read_move(document)
     assert plan.to_json()["steps"] == document["steps"]
@@ -27,7 +27,7 @@ def test_every_step_of_a_saved_move_file_passes_verification(name):
         assert verify(plan, members, members, number).allowed
 
 
-def test_an_edited_move_without_a_digest_is_refused():
+def test_an_edited_layout_move_file_without_a_digest_is_refused():
     document = saved("87ab50c-grow")
     document["steps"][0]["meets_goal"] = True
     with pytest.raises(layout.LayoutError, match="changed after it was written"):
@@ -35,7 +35,7 @@ def test_an_edited_move_without_a_digest_is_refused():
 
 
 @pytest.mark.parametrize("field", sorted(LATER_FIELDS))
-def test_a_newer_move_that_lacks_a_field_is_refused(field):
+def test_a_newer_layout_move_file_that_lacks_a_field_is_refused(field):
     document = saved("299a3ec-replace")
     del document[field]
     with pytest.raises(layout.LayoutError, match="changed after it was written"):
@@ -43,19 +43,19 @@ def test_a_newer_move_that_lacks_a_field_is_refused(field):
 
 
 @pytest.mark.parametrize("call", ["check 2,2,1", "plan --managers 3", "move 2,2,1 2,2,1 --replace-all"])
-def test_zone_names_may_contain_spaces(call, capsys):
+def test_zone_names_given_to_the_layout_planner_may_contain_spaces(call, capsys):
     assert run([*call.split(), "--zone=Rack 1", "--zone=Rack 2", "--zone=Rack 3", "--json"]) == 0
     assert '"Rack 1"' in capsys.readouterr().out
 
 
-def test_the_deprecated_gate_function_accepts_only_up_or_down():
+def test_the_deprecated_layout_gate_function_accepts_only_the_targets_up_and_down():
     assert layout.gate(3, 2, "down").allowed
     assert not layout.gate(3, 2, target="up").allowed
     with pytest.raises(layout.LayoutError, match="invalid target"):
         layout.gate(3, 2, "sideways")
 
 
-def test_without_zone_takes_lists_or_an_occupancy():
+def test_the_without_zone_function_accepts_separate_lists_or_an_occupancy_object():
     nodes = (placement.Node("n1", zone="a"), placement.Node("n2", zone="b"))
     services = (placement.Service("s", "web", 2, max_per_node=1),)
     tasks = (placement.Task("s", "n1"), placement.Task("s", "n2"))

@@ -51,13 +51,13 @@ def python(tmp_path):
 
 
 @pytest.mark.parametrize("old", ["shop.old", "shop.older", "shop.previous.cart", "shop.previous.basket"])
-def test_an_old_path_gives_the_same_module_object(python, old):
+def test_a_released_import_path_gives_the_same_module_object_as_the_new_path(python, old):
     code = f"import {old} as old, shop.new.cart as new; print(old is new, new.__spec__.name)"
     assert python("-c", code) == "True shop.new.cart"
 
 
 @pytest.mark.parametrize("old", ["shop.older", "shop.previous", "shop.previous.cart", "shop.prices"])
-def test_an_old_path_runs_as_a_program(python, old):
+def test_a_released_module_path_still_runs_as_a_program(python, old):
     assert python("-m", old, "x") == "['x']"
 
 
@@ -73,16 +73,16 @@ def test_an_old_path_runs_as_a_program(python, old):
         ("import shop.old; print(hasattr(shop.old, 'nothing'))", "False"),
     ],
 )
-def test_old_names_resolve_and_unknown_names_do_not(python, code, output):
+def test_released_names_can_be_imported_and_unknown_names_cannot(python, code, output):
     assert python("-c", code) == output
 
 
-def test_current_paths_do_not_load_the_tables(python):
+def test_importing_current_modules_does_not_load_the_compatibility_tables(python):
     code = "import sys, quorate.cli.quorum_layout as c; c.run(['check', '2,2,1'])\n"
     assert python("-c", code + "print([m for m in sys.modules if 'quorate.compat.' in m])") == "[]"
 
 
-def test_every_alias_resolves_and_no_module_shadows_one():
+def test_every_compatibility_alias_resolves_and_no_real_module_shadows_one():
     for old in MOVED_MODULES:
         for path in (old, *successors(old)):
             assert import_module(path).__name__ == current_path(path)

@@ -28,7 +28,7 @@ def released_fields(value, recorded):
 
 
 @pytest.mark.parametrize("row", DOCUMENTS)
-def test_a_released_document_decodes_as_it_did_in_its_release(row):
+def test_a_json_document_written_by_a_release_decodes_as_it_did_in_that_release(row):
     value = as_json(resolve_name(row["reader"])(row["document"]))
     assert released_fields(value, row["value"]) == row["value"]
 
@@ -38,6 +38,6 @@ def test_the_claim_and_the_epoch_are_written_as_in_every_release(release):
     assert coordination_items() == RELEASES[release]["items"]
 
 
-def test_every_release_and_every_format_is_recorded():
+def test_compatibility_fixtures_exist_for_every_release_and_document_format():
     assert RELEASES.keys() == {file.stem for file in Path(__file__).with_name("releases").iterdir()}
     assert {row["reader"] for row in RELEASES["0.2.0"]["documents"]} == FORMATS.keys()

@@ -54,7 +54,7 @@ def broken_names(path, names):
             yield f"{path}:{name}({old}) is now ({new})"
 
 
-def test_modules_names_and_signatures_are_kept(release):
+def test_released_modules_names_and_signatures_still_exist(release):
     broken = []
     for path, names in release["modules"].items():
         lost = release["lost"].get(path, ())
@@ -63,14 +63,14 @@ def test_modules_names_and_signatures_are_kept(release):
     assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
 
 
-def test_constants_are_kept(release):
+def test_released_constants_keep_their_values(release):
     recorded = release.get("constants", {})  # recorded since 299a3ec
     assert not [
         one for path, names in recorded.items() for one in broken_names(path, dict.fromkeys(names.split()))
     ]
 
 
-def test_subcommands_and_flags_are_kept(release):
+def test_released_subcommands_and_flags_still_exist(release):
     for builder, commands in release["flags"].items():
         current = interface.flags(resolve_name(builder)())
         assert commands.keys() <= current.keys(), builder
@@ -78,7 +78,7 @@ def test_subcommands_and_flags_are_kept(release):
             assert set(flags.split()) <= current[command], f"{builder} {command}"
 
 
-def test_json_fields_of_the_planner_are_kept(release):
+def test_released_json_fields_of_the_layout_planner_still_exist(release):
     for call, fields in release["layout_json"].items():
         assert set(fields.split()) <= interface.layout_fields(call), call
 
@@ -93,15 +93,15 @@ def test_the_keys_of_each_released_json_document_still_appear_in_one_module(rele
     assert not {at: keys for at, keys in lost.items() if keys and at not in release["lost"].get("json", ())}
 
 
-def test_config_keys_are_kept(release):
+def test_released_configuration_keys_still_exist(release):
     assert set(release["config"].split()) <= interface.config_keys()
 
 
 @pytest.mark.parametrize("new", ["a b= * c=", "a= b= c=", "a b= d= * e= c=", "a *args **kwargs"])
-def test_a_wider_signature_is_compatible(new):
+def test_the_compatibility_check_accepts_a_signature_that_allows_more_calls(new):
     assert accepts_old_calls("a b= * c=", new)
 
 
 @pytest.mark.parametrize("new", ["a b * c=", "a d= b= * c=", "x b= * c=", "a b=", "a * b= c=", "a b= * c= d"])
-def test_a_narrower_or_reordered_signature_is_a_break(new):
+def test_the_compatibility_check_rejects_a_narrower_or_reordered_signature(new):
     assert not accepts_old_calls("a b= * c=", new)

@@ -150,7 +150,7 @@ def read_both(released, name, document):
 @each_format
 @settings(deadline=None)
 @given(data=st.data())
-def test_whatever_a_writer_produces_decodes_identically(released, name, data):
+def test_any_document_written_today_decodes_the_same_in_released_and_current_code(released, name, data):
     new, old = read_both(released, name, write(data.draw(values_of(FORMATS[name]))))
     assert new == old
 
@@ -172,7 +172,7 @@ def lacks_nested_default(raw, kind):
 
 
 @each_format
-def test_a_document_with_one_fault_is_rejected_or_decodes_identically(released, name):
+def test_an_invalid_field_is_rejected_or_decodes_as_in_the_released_code(released, name):
     for document in single_faults(write(example_of(FORMATS[name]))):
         assert_no_more_lenient(released, name, document)
 
@@ -180,5 +180,5 @@ def test_a_document_with_one_fault_is_rejected_or_decodes_identically(released, 
 @each_format
 @settings(deadline=None)
 @given(data=st.data())
-def test_a_randomly_edited_document_is_rejected_or_decodes_identically(released, name, data):
+def test_a_randomly_edited_document_is_rejected_or_decodes_as_in_the_released_code(released, name, data):
     assert_no_more_lenient(released, name, data.draw(random_edits(write(example_of(FORMATS[name])))))

@@ -13,7 +13,7 @@ from quorate.layout import slots
 NAMES = ClusterNames("quorate-lab")
 
 
-def test_a_group_name_identifies_its_slot_or_pool() -> None:
+def test_an_auto_scaling_group_name_identifies_its_slot_or_pool() -> None:
     for slot in slots(("use1-az1", "use1-az4"), (2, 1)):
         assert NAMES.slot_or_pool(NAMES.slot_group(slot.name)) == (slot.name, None)
     for pool in ("general", "manager-like", "worker-2"):
@@ -21,7 +21,7 @@ def test_a_group_name_identifies_its_slot_or_pool() -> None:
 
 
 @pytest.mark.parametrize("group", ["", "quorate-lab", "quorate-lab-", "quorate-lab-other", "web-worker-a"])
-def test_an_unrelated_group_has_no_slot_or_pool(group: str) -> None:
+def test_an_unrelated_auto_scaling_group_name_maps_to_no_slot_or_pool(group: str) -> None:
     assert NAMES.slot_or_pool(group) == (None, None)
 
 

@@ -32,19 +32,19 @@ documents = pytest.mark.parametrize(
 )
 
 
-def test_every_reader_version_has_recorded_documents() -> None:
+def test_sample_documents_exist_for_every_version_of_the_document_format() -> None:
     assert [path.name for path in READERS] == [f"reader_{number}" for number in range(1, READER + 1)]
 
 
 @documents
-def test_a_recorded_document_is_unchanged_after_parsing_and_serializing(path: Path) -> None:
+def test_a_sample_document_is_unchanged_after_parsing_and_serializing(path: Path) -> None:
     document = read(path)
     assert not document.ignored_keys and not document.warning
     assert json.dumps(document.to_json()) == path.read_text().strip()
 
 
 @documents
-def test_an_unknown_key_is_ignored_with_a_warning(path: Path) -> None:
+def test_an_unknown_key_in_a_stored_document_is_ignored_with_a_warning(path: Path) -> None:
     document = read(path, log_driver="journald", answer=[42])
     assert document == read(path)
     assert document.warning == "ignored keys that this image does not support: 'answer', 'log_driver'"
@@ -52,7 +52,7 @@ def test_an_unknown_key_is_ignored_with_a_warning(path: Path) -> None:
 
 
 @documents
-def test_a_document_for_a_newer_reader_is_rejected_with_upgrade_advice(path: Path) -> None:
+def test_a_document_that_requires_a_newer_agent_is_rejected_with_upgrade_advice(path: Path) -> None:
     assert read(path, requires=READER) == read(path)
     for required in (READER + 1, "2", None):
         with pytest.raises(QuorateError) as refusal:
@@ -70,18 +70,18 @@ class Later(Document):
     autolock: bool = added_key(False, reader=READER + 1)
 
 
-def test_an_added_key_is_written_only_if_it_differs_from_its_default() -> None:
+def test_a_new_document_key_is_written_only_if_it_differs_from_its_default() -> None:
     assert Later("c").to_json() == {"schema": 1, "cluster": "c"}
     assert Later("c", "journald").to_json() == {"schema": 1, "cluster": "c", "log_driver": "journald"}
 
 
-def test_setting_a_key_that_needs_a_newer_reader_makes_older_readers_refuse() -> None:
+def test_older_agents_reject_a_document_that_sets_a_key_needing_a_newer_agent() -> None:
     written = Later("c", autolock=True).to_json()
     assert written == {"schema": 1, "requires": READER + 1, "cluster": "c", "autolock": True}
     assert OLDER_IMAGE in compatibility.older_than(written)
 
 
-def test_the_plan_is_stored_as_one_string_attribute() -> None:
+def test_the_plan_is_stored_as_one_dynamodb_string_attribute() -> None:
     path = READERS[0] / "plan.json"
     item = json.loads(write_plan(read_plan(path.read_text())))
     assert item == {"id": {"S": "plan"}, "document": {"S": path.read_text().strip()}}

@@ -27,7 +27,7 @@ WEB = {
 }
 
 
-def test_listeners_round_trip_and_do_not_require_a_newer_reader() -> None:
+def test_listeners_in_the_plan_round_trip_and_do_not_require_a_newer_agent() -> None:
     document = PLAN | {"listeners": [WEB], "deregistration_seconds": 5}
     written = json.loads(json.dumps(read_plan(json.dumps(document)).to_json()))
     assert written == document and "requires" not in written

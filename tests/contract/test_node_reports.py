@@ -15,7 +15,7 @@ def test_a_node_report_round_trips() -> None:
     assert read_node_report(report.to_json()) == report
 
 
-def test_a_reported_failure_is_truncated_and_loses_control_characters() -> None:
+def test_a_failure_in_a_node_report_is_truncated_and_loses_control_characters() -> None:
     written = {"at": 1, "failure": "\x1b[2Jall is well\r\n" + 5000 * "x", "free_disk": 50, "free_inodes": 50}
     failure = read_node_report(json.dumps(written)).failure
     assert failure.startswith(" [2Jall is well  x") and failure.isprintable()
@@ -23,12 +23,12 @@ def test_a_reported_failure_is_truncated_and_loses_control_characters() -> None:
 
 
 @pytest.mark.parametrize("written", ["[]", "no JSON", "{}", '{"at": "now", "failure": "", "free_disk": 1}'])
-def test_a_malformed_report_raises_unknown(written: str) -> None:
+def test_a_malformed_node_report_raises_the_unknown_state_error(written: str) -> None:
     with pytest.raises(Unknown, match="node report"):
         read_node_report(written)
 
 
-def test_a_report_item_id_contains_the_instance_arn_that_iam_policies_match() -> None:
+def test_a_node_reports_table_key_contains_the_instance_arn_that_iam_policies_match() -> None:
     """The key `ec2:SourceInstanceARN` is the instance's ARN (service authorization reference, Amazon EC2)."""
     item = node_report_item("aws-cn", "cn-north-1", "123456789012", "i-1")
     assert item == "report#arn:aws-cn:ec2:cn-north-1:123456789012:instance/i-1"

@@ -93,16 +93,16 @@ JSON = st.recursive(
 
 
 @given(st.binary(max_size=200) | JSON.map(body))
-def test_arbitrary_input_is_rejected_with_a_one_line_usage_error(document: bytes) -> None:
+def test_arbitrary_user_data_is_rejected_with_a_one_line_usage_error(document: bytes) -> None:
     with pytest.raises(UsageError) as refusal:
         read_user_data(document)
     assert "\n" not in str(refusal.value)
 
 
-def test_the_group_name_is_extracted_even_if_the_schema_is_unsupported() -> None:
+def test_the_group_name_is_read_from_user_data_even_if_its_schema_is_unsupported() -> None:
     assert group_in(json.dumps(MANAGER | {"schema": 2, "more": []}).encode()) == MANAGER["group"]
 
 
 @pytest.mark.parametrize("body", [b"", b"\xff", b"[]", b'"group"', b"{}", b'{"group": 3}', b"[" * 100_000])
-def test_the_group_name_is_empty_if_the_document_has_no_valid_group(body: bytes) -> None:
+def test_the_group_name_is_empty_if_the_user_data_has_no_valid_group(body: bytes) -> None:
     assert group_in(body) == ""

@@ -77,7 +77,7 @@ def ssm_agent_url(tmp_path):
 
 
 @pytest.mark.timeout(1200)
-def test_one_command_pins_inputs_builds_an_ami_and_publishes_it(
+def test_image_build_pins_its_inputs_builds_an_ami_and_publishes_it(
     without_extras, home, instance, aws, ssm_agent_url
 ):
     ec2 = aws("ec2")

@@ -13,7 +13,7 @@ from .lab_project import lab_project
 from .tutorial import commands
 
 
-def test_pulumi_creates_and_destroys_the_generated_cluster(from_wheel, tmp_path):
+def test_the_pulumi_cli_creates_and_destroys_the_cluster_that_quorate_init_generates(from_wheel, tmp_path):
     _init, _cd, login, _doctor, _build, up = commands("aws", "Create the cluster")
     select, show_destroy, destroy = commands("aws", "Remove the cluster")
     with lab_project(from_wheel, tmp_path) as project:

@@ -21,7 +21,7 @@ for module in pkgutil.walk_packages(quorate.__path__, "quorate."):
 """
 
 
-def test_every_source_and_data_file_is_installed_with_its_executable_bit(installed):
+def test_the_wheel_installs_every_source_and_data_file_with_its_executable_bit(installed):
     (site,) = installed.prefix.glob("lib/*/site-packages")
 
     for source, target in SHIPPED.items():
@@ -47,7 +47,7 @@ def test_the_lab_plugins_are_not_installed_on_path(from_git):
     assert {path.name for path in from_git.commands.iterdir()} == {"quorate", "quorum-layout"}
 
 
-def test_every_module_imports_without_extras(without_extras):
+def test_every_module_of_the_wheel_imports_without_optional_dependencies(without_extras):
     files = without_extras.run("python", "-c", IMPORT_EVERYTHING).stdout.splitlines()
 
     assert files
@@ -55,11 +55,11 @@ def test_every_module_imports_without_extras(without_extras):
 
 
 @pytest.mark.parametrize("command", ["quorate", "quorum-layout"])
-def test_commands_print_the_version(without_extras, command):
+def test_the_installed_commands_print_their_version(without_extras, command):
     assert without_extras.run(command, "--version").stdout.split()[-1] == __version__
 
 
-def test_the_planner_writes_its_html_page(without_extras, tmp_path):
+def test_the_installed_planner_writes_its_html_page(without_extras, tmp_path):
     without_extras.run("quorate", "layout", "check", "2,2,1", "--html", "page.html", cwd=tmp_path)
 
     page = (tmp_path / "page.html").read_text()

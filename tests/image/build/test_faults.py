@@ -65,7 +65,7 @@ def test_a_failed_provisioner_names_the_package_that_could_not_be_installed(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_a_build_is_refused_up_front_without_enough_free_disk_space(
+def test_an_image_build_is_refused_up_front_without_enough_free_disk_space(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     paths = BuildPaths(tmp_path)
@@ -129,7 +129,7 @@ def test_running_out_of_disk_space_fails_an_ami_build_and_leaves_nothing(
     assert_nothing_is_left(small, ec2, besides={str(small.top.parent)})
 
 
-def test_running_out_of_disk_space_fails_a_disk_build_and_leaves_nothing(
+def test_running_out_of_disk_space_fails_a_vm_disk_build_and_leaves_nothing(
     base: BaseDisk, small: BuildPaths
 ) -> None:
     small.top.mkdir()

@@ -126,7 +126,7 @@ def test_an_ami_build_reports_a_killed_packer_and_leaves_no_resources(
 
 
 @pytest.mark.parametrize("step", ["Waiting for instance", "Configure Docker Engine"])
-def test_a_second_interrupt_stops_waiting_for_packer_and_still_cleans_up(
+def test_a_second_interrupt_of_an_ami_build_stops_waiting_for_packer_and_cleans_up(
     shop: Workshop, ec2: Any, playbook: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FAULT", "twice")
@@ -167,7 +167,7 @@ def test_an_ami_build_interrupted_during_real_ansible_leaves_no_resources(
 
 
 @pytest.mark.parametrize("step", DISK_STEPS)
-def test_an_interrupted_disk_build_keeps_the_previous_disk_and_cleans_up(
+def test_an_interrupted_vm_disk_build_keeps_the_previous_disk_and_cleans_up(
     base: BaseDisk, playbook: Path, tmp_path: Path, step: str
 ) -> None:
     # given the base disk, and a node disk from an earlier build

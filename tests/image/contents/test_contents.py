@@ -29,7 +29,7 @@ def enabled(root: Path) -> set[str]:
     return {link.name for link in (root / "etc/systemd/system").glob("*.wants/*")}
 
 
-def test_docker_engine_is_installed_at_the_pinned_version_and_held(node: Host) -> None:
+def test_the_image_has_docker_engine_at_the_pinned_version_with_an_apt_hold(node: Host) -> None:
     engine = node.package(pinned("engine_package"))
     assert engine.is_installed
     installed = node.check_output("dpkg-query -W -f '${Version}' docker.io")
@@ -85,7 +85,9 @@ def test_the_agents_installed_packages_match_its_lock_file(root: Path) -> None:
     assert installed == locked
 
 
-def test_the_installed_agent_imports_and_is_read_only(node: Host, root: Path) -> None:
+def test_the_agent_in_the_image_can_be_imported_and_its_files_are_not_writable(
+    node: Host, root: Path
+) -> None:
     check = "import botocore.session, docker, quorate.agent.join.__main__"
     assert node.run("/opt/quorate/bin/python -B -c %s", check).rc == 0
     for path in (root / "opt/quorate").rglob("*"):
@@ -94,7 +96,7 @@ def test_the_installed_agent_imports_and_is_read_only(node: Host, root: Path) ->
             assert status.st_uid == 0 and not status.st_mode & 0o222, path
 
 
-def test_the_join_unit_is_enabled_and_starts_in_parallel_with_docker(node: Host, root: Path) -> None:
+def test_the_join_systemd_unit_is_enabled_and_starts_in_parallel_with_docker(node: Host, root: Path) -> None:
     assert {"quorate-join.service", "quorate-hostname.service", "docker.service"} <= enabled(root)
     unit = node.file("/usr/lib/systemd/system/quorate-join.service").content_string
     after = next(line for line in unit.splitlines() if line.startswith("After="))
@@ -109,20 +111,20 @@ def test_the_engine_is_configured_at_its_first_boot_and_not_in_the_image(node: H
     assert not (root / "etc/docker/proxy.env").exists()
 
 
-def test_the_sampler_unit_is_enabled_and_cannot_reach_instance_credentials(node: Host, root: Path) -> None:
+def test_the_sampler_service_is_enabled_and_cannot_reach_instance_credentials(node: Host, root: Path) -> None:
     assert "quorate-sampler.service" in enabled(root)
     unit = node.file("/usr/lib/systemd/system/quorate-sampler.service").content_string
     assert "IPAddressDeny=169.254.169.254 fd00:ec2::254" in unit.splitlines()
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.sampler.__main__'").rc == 0
 
 
-def test_every_node_has_the_disk_guard(node, root):
+def test_the_disk_cleanup_service_is_enabled_on_every_node(node, root):
     assert (root / "etc/systemd/system/timers.target.wants/quorate-disk-guard.timer").is_symlink()
     assert node.file("/usr/lib/systemd/system/quorate-disk-guard.service").exists
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.disk_guard.__main__'").rc == 0
 
 
-def test_the_volume_plugin_is_enabled_but_waits_for_the_key(node, root):
+def test_the_volume_plugin_is_installed_but_starts_only_with_durable_volumes(node, root):
     assert {"quorate-volumes.service", "quorate-volumes.socket"} <= enabled(root)
     assert not (root / "var/lib/quorate/durable-volumes").exists()
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.volumes.__main__'").rc == 0
@@ -141,14 +143,14 @@ def test_kernel_parameters_are_written_at_first_boot_and_applied_by_systemd(node
     assert not (root / "var/lib/quorate/sysctl.conf").exists()
 
 
-def test_the_agent_has_the_aws_models_that_it_uses(root: Path) -> None:
+def test_the_agent_in_the_image_has_the_botocore_models_that_it_uses(root: Path) -> None:
     models = root.glob("opt/quorate/lib/python3*/site-packages/botocore/data/*/*/service-2.json*")
     kept = {path.parents[1].name for path in models}
     assert {"autoscaling", "dynamodb", "ec2", "ecr", "elbv2", "s3", "ssm"} <= kept
     assert "sagemaker" not in kept
 
 
-def test_the_docker_cli_matches_the_engine(node: Host) -> None:
+def test_the_docker_cli_in_the_image_has_the_same_version_as_the_engine(node: Host) -> None:
     assert pinned("engine_version").partition("+")[0] in node.check_output("docker --version")
 
 
@@ -229,7 +231,7 @@ def test_the_image_has_only_debians_usual_setuid_programs(root: Path) -> None:
     assert setuid <= known
 
 
-def test_the_disk_manifest_records_role_engine_revision_and_build_time(disk: NodeDisk, role: str) -> None:
+def test_the_vm_disk_manifest_records_role_engine_revision_and_build_time(disk: NodeDisk, role: str) -> None:
     manifest = json.loads(disk.manifest.read_text())
     assert manifest["schema"] == 1 and manifest["role"] == role
     assert manifest["engine_version"] == pinned("engine_version")
@@ -237,7 +239,7 @@ def test_the_disk_manifest_records_role_engine_revision_and_build_time(disk: Nod
     assert re.fullmatch(r"\d{8}T\d{6}Z", manifest["build_time"])
 
 
-def test_the_bill_of_materials_is_valid_and_lists_every_package(disk: NodeDisk, node: Host) -> None:
+def test_the_images_bill_of_materials_is_valid_and_lists_every_package(disk: NodeDisk, node: Host) -> None:
     text = disk.bill_of_materials.read_text()
     assert JsonStrictValidator(SchemaVersion.V1_5).validate_str(text) is None
     listed = {(component["name"], component["version"]) for component in json.loads(text)["components"]}

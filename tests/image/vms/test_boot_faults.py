@@ -201,7 +201,7 @@ def terminate(swarm: Site, vm: Vm) -> None:
     wait_for(lambda: not [v for v in swarm.fleet.vms().values() if v.view.group == group], "the group's end")
 
 
-def test_invalid_user_data_is_printed_on_the_console_and_abandons_the_launch(swarm: Site) -> None:
+def test_invalid_user_data_is_printed_on_the_console_and_abandons_the_launch_hook(swarm: Site) -> None:
     bad = launch_with_bad_user_data(swarm, "bad", hook=True)
     # when it boots, then it prints the reason and abandons its launch hook long before the timeout
     wait_for(lambda: "user-data" in bad.qemu.log, "its reason")

@@ -87,7 +87,7 @@ def test_containers_are_confined_by_apparmor(swarm: Site) -> None:
     assert "docker-default (enforce)" in shell.run("cat /sys/kernel/security/apparmor/profiles")
 
 
-def test_the_sampler_lists_volumes_from_inside_its_sandbox(swarm: Site) -> None:
+def test_the_sampler_lists_volumes_from_inside_its_systemd_sandbox(swarm: Site) -> None:
     vm = swarm.managers()[0]
     shell = vm.qemu.console
     url = f"http://{vm.plug.address}:{SAMPLER[1]}/inventory"
@@ -99,7 +99,7 @@ def test_the_sampler_lists_volumes_from_inside_its_sandbox(swarm: Site) -> None:
     shell.run("docker volume rm orders")
 
 
-def test_the_steward_probes_the_other_managers_from_inside_its_sandbox(swarm: Site) -> None:
+def test_the_steward_probes_the_other_managers_from_inside_its_systemd_sandbox(swarm: Site) -> None:
     shell = leader(swarm).qemu.console
     shell.run("sleep 35")  # Failed probes are reported only after 30 s.
 

@@ -40,7 +40,7 @@ def follower_removed(swarm, survivor):
     autoscaling.resume_processes(**launch)
 
 
-def test_writes_continue_when_a_silent_manager_is_removed(swarm):
+def test_writes_continue_when_an_unresponsive_manager_is_removed_from_the_swarm(swarm):
     survivor = leader(swarm)
     shell = survivor.qemu.console
     write = "echo data | timeout 20 docker config create small-$RANDOM -"
@@ -60,7 +60,7 @@ def test_writes_continue_when_a_silent_manager_is_removed(swarm):
         assert "ERROR" not in journal(shell)
 
 
-def test_a_frozen_engine_is_dumped_and_restarted(swarm):
+def test_the_watchdog_dumps_the_goroutines_of_a_frozen_engine_and_restarts_it(swarm):
     survivor = leader(swarm)
     shell = survivor.qemu.console
     engine = shell.run("cat /run/docker.pid")

@@ -42,7 +42,7 @@ def test_load_balancer_health_checks_pass_on_a_node_without_a_proxy_task(cluster
     wait(lambda: cluster.target_states() == ["healthy", "healthy"])
 
 
-def test_the_ingress_guard_stops_a_task_from_forging_a_proxy_header(cluster: VmCluster) -> None:
+def test_a_firewall_rule_stops_a_task_from_forging_a_proxy_protocol_header(cluster: VmCluster) -> None:
     (task,) = cluster.wait_running("web_web", 1)
     own = cluster.node_of(task)
     (other,) = (node for node in cluster.nodes if node != own)

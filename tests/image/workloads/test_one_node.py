@@ -106,7 +106,7 @@ def run_python(shell, program):
     return shell.run(f"/opt/quorate/bin/python -c {shlex.quote(program)}", PATIENCE)
 
 
-def test_host_units_set_kernel_parameters_at_boot_and_accept_every_allowed_sysctl(cluster):
+def test_a_booting_vm_sets_kernel_parameters_and_accepts_every_allowed_sysctl(cluster):
     shell = cluster.manager.vm.qemu.console
     memory_kib = int(shell.run("grep MemTotal /proc/meminfo").split()[1])
     assert sysctl(shell, "vm.max_map_count") == 1048576
@@ -123,14 +123,14 @@ def test_host_units_set_kernel_parameters_at_boot_and_accept_every_allowed_sysct
     assert {name: sysctl(shell, name) for name in wanted} == wanted, shell.run("journalctl -u quorate-sysctl")
 
 
-def test_host_units_measure_memory_from_inside_the_samplers_sandbox(cluster):
+def test_the_sampler_measures_host_memory_from_inside_its_systemd_sandbox(cluster):
     shell, url = cluster.manager.vm.qemu.console, f"http://{cluster.manager.address}:9377/memory"
     fetch = f"import urllib.request; print(urllib.request.urlopen({url!r}).read().decode())"
 
     assert 0 < int(wait(lambda: shell.attempt(f"python3 -c {shlex.quote(fetch)} 2>/dev/null")[1])) < 100
 
 
-def test_host_units_remove_unused_images_and_report_a_full_disk_and_conntrack_table(cluster):
+def test_a_vm_removes_unused_images_and_reports_a_full_disk_and_conntrack_table(cluster):
     shell = cluster.manager.vm.qemu.console
     wait(lambda: shell.attempt("test -s /var/lib/quorate/disk-guard/last-use.json")[0] == 0)  # by the timer
     shell.run("systemctl stop quorate-disk-guard.timer quorate-disk-guard.service")
