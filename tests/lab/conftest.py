@@ -18,7 +18,7 @@ from .diagnostics import dump_diagnostics
 from .folder_labs import end_labs_of_folder
 from .guard import watch
 
-LONG = {"outages", "test_traces", "test_boots", "test_silent_deaths"}
+LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss"}
 CLUSTER_FOLDERS = {"agent", "cluster", "ingress", "outages"}
 IMAGE_ENGINE_PARTS = {None, "drains", "frozen-engines", "leaders", "outages", "replacements", "silent-deaths"}
 """In these parts and in CI, tests in CLUSTER_FOLDERS run the default image's engine."""

@@ -12,7 +12,7 @@ from quorate.operations.cluster import image_ages as ages_module
 from quorate.operations.cluster.image_ages import image_ages
 from quorate.operations.cluster.pools import group_states
 
-from .test_scripts_cluster import CLUSTER, REGION, _aws, cluster
+from .test_cluster_commands import CLUSTER, REGION, _aws, cluster
 
 __all__ = ["_aws"]
 DAY = 86400

@@ -73,7 +73,7 @@ def test_scale_in_removes_nodes_in_an_order_that_always_tolerates_a_zone_loss() 
 
 
 def test_scale_in_drains_and_removes_a_node_before_its_instance_terminates() -> None:
-    """Guards against the failure in oSPARC issue 5827."""
+    """The scenario comes from the upstream report osparc#5827."""
     cluster = half_empty()
     cluster.swarm.deploy("logs", None)  # even an idle node holds overlay network addresses
     states: dict[str, list[str]] = {node.id: [] for node in cluster.workers()}
@@ -117,7 +117,7 @@ def protect_all(cluster: PlayedPools) -> None:
 def test_scale_in_does_not_drain_a_node_that_auto_scaling_cannot_terminate(
     forbid: Callable[[PlayedPools], None], expected: str
 ) -> None:
-    """Guards against the failure in Nomad Autoscaler issue 911."""
+    """The scenario comes from the upstream report nomad#911."""
     cluster = half_empty(Fleet(desired=6, unneeded=30))
     forbid(cluster)
     cluster.run(90, lambda: is_unchanged(cluster) or pytest.fail("a drain has begun"))
@@ -129,7 +129,7 @@ def test_scale_in_does_not_drain_a_node_that_auto_scaling_cannot_terminate(
 
 
 def test_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
-    """Guards against the failure in Nomad Autoscaler issue 672."""
+    """The scenario comes from the upstream report nomad#672."""
     cluster = PlayedPools(Fleet("batch", 1, autoscale=False), Fleet(desired=6, unneeded=10))
     held = {"quorate.drain": "hold"}
     cluster.swarm.deploy("job", 1, constraint="node.labels.quorate.pool==batch", labels=held)
@@ -144,7 +144,7 @@ def test_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
 
 
 def test_scale_in_and_scale_out_do_not_delay_each_other() -> None:
-    """Guards against the failure in Nomad Autoscaler issue 272."""
+    """The scenario comes from the upstream report nomad#272."""
     cluster = PlayedPools(Fleet("gpu", 0, labels={"gpu": "yes"}, price=3), Fleet(desired=6))
     cluster.swarm.deploy("shop", 4, cpus=1, constraint="node.labels.gpu!=yes")
     cluster.run(630)

@@ -156,7 +156,7 @@ def test_a_pool_at_its_max_is_reported_and_the_next_pool_takes_the_rest() -> Non
 
 
 def test_scale_out_is_not_repeated_while_nodes_boot_or_aws_responses_are_stale() -> None:
-    """Guards against the failure in Nomad Autoscaler issue 610."""
+    """The scenario comes from the upstream report nomad#610."""
     cluster = warmed_up()
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.stale_groups = cluster.groups()
@@ -235,7 +235,7 @@ def test_scale_out_skips_a_pool_whose_launches_are_suspended() -> None:
 
 
 def test_a_new_node_that_never_gets_its_labels_is_replaced() -> None:
-    """Guards against the failure in oSPARC issue 6141."""
+    """The scenario comes from the upstream report osparc#6141."""
     cluster = warmed_up(Fleet(fault="no label"))
     cluster.swarm.deploy("shop", 6, cpus=1)
     cluster.run(BOOT_SECONDS + 20)

@@ -13,7 +13,7 @@ from quorate.errors import Failed, UsageError
 from quorate.operations.cluster import playbook_task
 from quorate.operations.cluster.pools.scale import Scaling
 
-from ..test_scripts_cluster import (
+from ..test_cluster_commands import (
     CLUSTER,
     REGION,
     _aws,  # noqa: F401 - a fixture
