@@ -22,7 +22,7 @@ class DesiredCluster:
 
     @classmethod
     def of(cls, document: Mapping[str, Any]) -> DesiredCluster | None:
-        """Parse the result of `read_documents`. Return None if no cluster is provisioned."""
+        """Build the desired cluster state from its plan and group sizes, or return None without a plan."""
         if document["plan"] is None:
             return None
         plan = read_plan(document["plan"])

@@ -1,4 +1,4 @@
-"""Mark, lock and clean up a lab's state directory."""
+"""Create, lock and clean up a lab's state directory, which a marker file identifies."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ REMAINING = frozenset({MARK, LOCK, "log"})
 
 
 def claim(directory: Path) -> None:
-    """Create and mark a lab directory. Raises Refused if the path is a file or has other contents."""
+    """Create a lab's directory and its marker file. Raises Refused if the path holds anything else."""
     if directory.exists() and not directory.is_dir():
         raise Refused(
             str(directory),
@@ -44,7 +44,10 @@ def is_lab(directory: Path) -> bool:
 
 
 def erase(directory: Path) -> None:
-    """Delete a lab directory's contents, except `REMAINING`. Does nothing in an unmarked directory."""
+    """Delete a lab directory's contents, except its marker file, lock file and logs.
+
+    Does nothing if the directory lacks the marker file that identifies a lab.
+    """
     if not is_lab(directory):
         return
     for entry in directory.iterdir():
@@ -62,7 +65,7 @@ LOCK_SECONDS = 1.0
 
 @contextmanager
 def exclusive(directory: Path, verb: str) -> Iterator[None]:
-    """Lock the lab directory for the subcommand `verb`.
+    """Lock the lab's directory during the block, on behalf of the `quorate lab` subcommand `verb`.
 
     Raises Refused if another command holds the lock. The lock is released if its holder is killed.
     """

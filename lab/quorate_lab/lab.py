@@ -179,7 +179,7 @@ class Lab(DaemonClient):
             self._run(None, progress).destroy()
 
     def _request_dissolve(self) -> None:
-        """Write the dissolve request for a cluster without pools, as the `destroy` stack output does."""
+        """Ask the steward to dissolve a cluster without pools, as the documented destroy commands do."""
         desired = self.desired()
         if desired is None or desired.plan.pools:
             return
@@ -325,7 +325,7 @@ class Lab(DaemonClient):
         )
 
     def _spawn(self, progress: ProgressListener) -> StartingDaemon:
-        """Start the daemon, if needed, without waiting for it. First clean up after a crashed lab."""
+        """Start the lab's daemon, if needed, without waiting for it. First clean up after a crashed lab."""
         process = self.daemon
         if process is not None:
             return StartingDaemon(process)
@@ -449,7 +449,7 @@ class Lab(DaemonClient):
 
 
 def refuse_stack_of_cli(backend: Path) -> None:
-    """Raise Refused if the Pulumi CLI provisioned the stack, because it keeps a separate state."""
+    """Raise Refused if the Pulumi CLI deployed this stack, because the lab cannot use the CLI's state."""
     for file in backend.glob(f".pulumi/stacks/*/{STACK}.json"):
         latest = json.loads(file.read_text())["checkpoint"].get("latest") or {}
         if any(resource["custom"] for resource in latest.get("resources") or ()):
@@ -470,13 +470,13 @@ PROGRAM_MODULES = (
 
 
 def _load_program() -> None:
-    """Import the program's dependencies, while the daemon starts in another process."""
+    """Import the Pulumi program's dependencies, while the lab's daemon starts in another process."""
     for module in PROGRAM_MODULES:
         importlib.import_module(module)
 
 
 def _summary(changes: Sequence[ResourceChange]) -> str:
-    """Summarize changes by action, such as `12 created, 85 unchanged`."""
+    """Summarize resource changes by action, such as `12 created, 85 unchanged`."""
     labels = {"create": "created", "adopt": "adopted", "update": "updated", "replace": "replaced"}
     labels |= {"delete": "deleted", "same": "unchanged"}
     counts = Counter(labels[change.action] for change in changes if change.custom and change.action in labels)
@@ -484,7 +484,7 @@ def _summary(changes: Sequence[ResourceChange]) -> str:
 
 
 def _report_milestones(status: Status, reached: list[str], progress: ProgressListener) -> None:
-    """Report each milestone as a step, in order. `reached` tracks those already reported."""
+    """Show each stage of cluster startup as a progress step. `reached` tracks those already shown."""
     if status.desired is None:
         return
     for name, (count, total) in status.milestones.items():

@@ -20,7 +20,7 @@ PYTHON_ARGUMENTS = {
 
 
 def write_plugins(directory: Path) -> Path:
-    """Create or update the launchers in `directory`, and return it. Safe while a launcher is running."""
+    """Write the lab's plugin launcher scripts to `directory`, and return it. Safe while one is running."""
     directory.mkdir(exist_ok=True)
     for name, arguments in PYTHON_ARGUMENTS.items():
         script = f'#!/bin/sh\nexec {shlex.join([sys.executable, *arguments])} "$@"\n'

@@ -11,16 +11,16 @@ class ProgressListener(Protocol):
     """Receives the progress of one step at a time. `quorate.cli.progress` has the terminal display."""
 
     def begin(self, step: str) -> None:
-        """Start a step with this name."""
+        """Report that a progress step with this name has started."""
 
     def tell(self, detail: str) -> None:
-        """Replace the current step's status text."""
+        """Replace the status text shown for the current progress step."""
 
     def done(self) -> None:
-        """Mark the current step as successfully completed."""
+        """Mark the current progress step as successfully completed."""
 
     def note(self, line: str) -> None:
-        """Report a standalone message, independent of the current step."""
+        """Show a message that is not part of the current progress step."""
 
 
 class SilentListener:
@@ -41,7 +41,7 @@ class SilentListener:
 
 @contextmanager
 def step(progress: ProgressListener, name: str) -> Iterator[None]:
-    """Report the `with` block as a step. It is marked as done unless the block raises an exception."""
+    """Show the `with` block as a progress step, which is marked as done unless the block raises."""
     progress.begin(name)
     yield
     progress.done()

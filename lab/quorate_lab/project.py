@@ -21,13 +21,13 @@ def current_project() -> Path | None:
 
 
 def owning_project(directory: Path) -> Path | None:
-    """Return the project whose default state directory this is, if any."""
+    """Return the Pulumi project whose default lab state directory is this directory, if any."""
     owned = directory.name == STATE_DIRECTORY and _is_lab_project(directory.parent)
     return directory.parent if owned else None
 
 
 def require_project(project: Path | None) -> Path:
-    """Return `project`, or raise UsageError if there is none."""
+    """Return the given Pulumi project directory, or raise UsageError if it is None."""
     if project is None:
         raise UsageError(
             f"not in a lab project: no Pulumi.{STACK}.yaml in this directory or its parents. "

@@ -23,7 +23,7 @@ VERSION = "1.2.764.0"
 
 
 def main(words: Sequence[str]) -> str | None:
-    """Relay one session until it closes. Return an error message, or None on success."""
+    """Relay one Session Manager session until it closes. Return an error message, or None on success."""
     if list(words) == ["--version"]:
         sys.stdout.write(f"{VERSION}\n")
         return None

@@ -170,7 +170,7 @@ class StatusReader:
     def read(
         self, hosts: Sequence[HostState], desired: DesiredCluster | None, known_trouble: Sequence[str] = ()
     ) -> Status:
-        """Query the engines for the current status. An unresponsive engine is skipped after a timeout.
+        """Query the Docker Engines for the cluster's status, skipping any that time out.
 
         `known_trouble` holds the problems that the daemon has found, which are listed first.
         """
@@ -192,7 +192,7 @@ class StatusReader:
         return Status(desired, tuple(hosts), nodes, clusters, tuple(dict.fromkeys(trouble)), notes)
 
     def _locks_managers(self, hosts: Sequence[HostState]) -> bool:
-        """Return whether autolock is on, or False if the queried manager does not respond."""
+        """Return whether Swarm's autolock is on, or False if the queried manager does not respond."""
         from quorate.swarm.docker.local_socket import ask
 
         manager = next((host for host in hosts if host.role == MANAGER and host.state == "running"), None)
@@ -227,7 +227,7 @@ class StatusReader:
         return (), reasons[:1] or ["no manager's engine is responding yet"]
 
     def _lost_managers(self, hosts: Sequence[HostState], nodes: Sequence[Node]) -> list[str]:
-        """Explain why each unreachable manager's engine is out of the swarm, if the engine reports it."""
+        """Return the reasons that unreachable managers' engines give for being out of the swarm."""
         lost = {node.address for node in nodes if node.reachability is not None and not node.reachable}
         reasons = [(host.name, self._reason(host)) for host in hosts if host.engine and host.address in lost]
         return [f"{name}: {reason}" for name, reason in reasons if reason]
@@ -293,12 +293,12 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
 
 
 def several(clusters: Sequence[str]) -> list[str]:
-    """Return a problem line if the hosts' certificates belong to more than one cluster."""
+    """Return a status message if the hosts' certificates show that they belong to different swarms."""
     return [f"more than one cluster: {', '.join(clusters)}"] if len(clusters) > 1 else []
 
 
 def powerless(desired: DesiredCluster, hosts: Sequence[HostState]) -> list[str]:
-    """Describe quorum from the hosts' power states, for when no manager can list the nodes."""
+    """Describe how many managers are running and how many quorum needs, for when none can list nodes."""
     managers = [host for host in hosts if host.role == MANAGER]
     running = sum(host.state not in {"off", CUT_OFF} for host in managers)
     planned = len(desired.plan.slots)
@@ -322,7 +322,7 @@ def outage_lines(
 
 
 def denial_lines(denials: Iterable[PacketDenial]) -> Iterator[str]:
-    """Describe the recently denied packets, each with the missing security group rule."""
+    """Describe the packets that were recently blocked, each with the missing security group rule."""
     for denial in denials:
         if denial.recent:
             yield f"denied: {denial.text} ({denial.count} packets)"

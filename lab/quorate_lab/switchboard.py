@@ -1,4 +1,4 @@
-"""Start and end zone and host outages. Each call returns a one-line summary."""
+"""Start and end simulated zone and host outages. Each call returns a one-line summary."""
 
 from __future__ import annotations
 
@@ -138,7 +138,7 @@ class Switchboard:
         return tuple(sorted({*planned, *(host.zone for host in self._lab.hosts())}))
 
     def _hosts_in(self, zone: str) -> list[HostState]:
-        """Return a zone's hosts. Raises UsageError, listing the available zones, for an unknown one."""
+        """Return a zone's hosts. An unknown zone raises UsageError, which lists the available zones."""
         known = self.zones()
         if zone not in known:
             available = ", ".join(known) or "none yet: nothing is provisioned"

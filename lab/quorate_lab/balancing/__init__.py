@@ -7,6 +7,6 @@ forwarding_rules.py  kernel forwarding
 relay.py             TLS termination and the PROXY protocol
 name_server.py       DNS
 
-Each load balancer node is a pair of addresses on the fabric. Quoted titles in this package refer to the User
-Guide for Network Load Balancers.
+Each load balancer node is a pair of addresses in the simulated VPC. Quoted titles in this package refer to
+the User Guide for Network Load Balancers.
 """

@@ -1,4 +1,4 @@
-"""Run load balancers on the fabric and keep them in sync with the cloud."""
+"""Run load balancers in the simulated VPC, and keep them in sync with the simulated AWS API."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ log = logging.getLogger(__name__)
 
 
 class BalancerService:
-    """Runs all of a cloud's load balancers, in a thread inside the lab's network namespace (the fabric).
+    """Runs all simulated load balancers, in a thread inside the simulated VPC's network namespace.
 
     `lost_zones` returns the IDs of the failed zones, whose load balancer nodes drop all traffic.
     """
@@ -61,11 +61,14 @@ class BalancerService:
         )
 
     def start(self) -> None:
-        """Start syncing with the cloud. No iptables rules are added until a load balancer exists."""
+        """Start running the simulated load balancers. No iptables rules are added until one exists."""
         self._thread.start()
 
     def close(self) -> None:
-        """Stop the health checks, relays and DNS server. The iptables rules are deleted with the fabric."""
+        """Stop the load balancers' health checks, TCP relays and DNS server.
+
+        Their iptables rules are deleted with the simulated VPC's network namespace.
+        """
         self._closed = True
         self._thread.join()
 

@@ -36,7 +36,7 @@ COMMIT
 
 @dataclass(frozen=True)
 class InstanceClient:
-    """An instance as a load balancer client. Its security groups must allow the outbound connection."""
+    """An EC2 instance that connects to a load balancer. Its security groups must allow the egress."""
 
     address: str
     groups: tuple[str, ...]
@@ -54,7 +54,10 @@ def render_forwarding(
     instances: Sequence[InstanceClient],
     lost_zones: Collection[str],
 ) -> str:
-    """Render the full contents of the chains in `HOOKS`. Established connections are not affected."""
+    """Return the load balancers' complete iptables chains as text.
+
+    Established connections are not affected.
+    """
     ports = [port for balancer in balancers for port in node_ports(balancer)]
     admit = [rule for balancer in balancers for rule in _admit(balancer, groups, instances, lost_zones)]
     if any(port.relayed and port.listener.preserves_address for port in ports):
@@ -97,7 +100,7 @@ def _clients(
     groups: SecurityGroups,
     instances: Sequence[InstanceClient],
 ) -> tuple[list[str], list[str]]:
-    """Return the instance addresses whose egress rules block a port, and the sources that it allows."""
+    """Return the instances whose egress rules block a listener port, and the sources allowed to reach it."""
     number, address = port.listener.port, port.node.address
     # A rule that references a security group applies only between private addresses.
     private = address == port.node.private_address

@@ -16,17 +16,17 @@ _Target = tuple[str, str, int]
 
 
 class HealthChecker:
-    """Runs the health checks of all targets, in an event loop inside the fabric's network namespace."""
+    """Runs all load balancer health checks, in an event loop in the simulated VPC's network namespace."""
 
     def __init__(self, balancers: BalancerAccess, checked: Callable[[], None]) -> None:
-        """`checked` is called in the event loop after each result has been recorded in the cloud."""
+        """Create a health checker that calls `checked` in the event loop after recording each result."""
         self._balancers = balancers
         self._checked = checked
         self._wanted: dict[_Target, tuple[NodePort, TargetView]] = {}
         self._tasks: dict[_Target, asyncio.Task[None]] = {}
 
     def follow(self, balancers: Iterable[BalancerView], lost_zones: Collection[str]) -> None:
-        """Start checking the targets that these load balancers' nodes know, and stop checking all others."""
+        """Run health checks on the targets of these load balancers, and stop checking all other targets."""
         self._wanted = {}
         for balancer in balancers:
             nodes = [node for node in balancer.nodes if node.zone_id not in lost_zones] or balancer.nodes

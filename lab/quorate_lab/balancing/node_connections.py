@@ -1,4 +1,4 @@
-"""Connect from a load balancer node to a target. The calling thread must be in the fabric's namespace."""
+"""Connect from a load balancer node to a target. Call this in the simulated VPC's network namespace."""
 
 from __future__ import annotations
 

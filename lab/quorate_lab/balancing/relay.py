@@ -25,7 +25,7 @@ _Binding = tuple[str, int, bytes | None]
 
 
 class Relays:
-    """The TCP relays of all load balancer nodes. Runs in an event loop inside the fabric's namespace."""
+    """The TCP proxies of all load balancer nodes. They run in the simulated VPC's network namespace."""
 
     def __init__(self) -> None:
         self._ports: dict[_Binding, NodePort] = {}

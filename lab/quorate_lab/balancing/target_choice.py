@@ -13,33 +13,33 @@ from quorate_lab.cloud.balancer_views import BalancerNode, BalancerView, Listene
 
 @dataclass(frozen=True)
 class NodePort:
-    """One listener on one node."""
+    """One listener's port on one load balancer node, which is the load balancer's presence in a zone."""
 
     node: BalancerNode
     listener: ListenerView
 
     @property
     def relayed(self) -> bool:
-        """Whether TCP connections need the relay, for TLS, a PROXY header or source address translation."""
+        """Whether this listener needs a userspace TCP proxy, for TLS, the PROXY protocol or source NAT."""
         listener = self.listener
         changed = listener.protocol == "TLS" or listener.proxy_protocol or not listener.preserves_address
         return changed and "tcp" in listener.transports
 
     @property
     def reachable(self) -> tuple[TargetView, ...]:
-        """The targets in this node's zone, or in all zones with cross-zone load balancing."""
+        """The targets that this load balancer node can use: its zone's, or all with cross-zone balancing."""
         targets, cross_zone = self.listener.targets, self.listener.cross_zone
         return tuple(target for target in targets if cross_zone or target.zone_id == self.node.zone_id)
 
     @property
     def receivers(self) -> tuple[TargetView, ...]:
-        """The targets that get new connections: the healthy ones, or all if none is (fail open)."""
+        """The load balancer targets that get new connections: the healthy ones, or all if none is healthy."""
         known = tuple(target for target in self.reachable if target.known)
         return tuple(target for target in known if target.trusted) or known
 
     @property
     def to_reset(self) -> tuple[TargetView, ...]:
-        """The targets whose connections must be reset. Excludes targets that still receive new ones."""
+        """The load balancer targets whose connections must be reset, except those that still get new ones."""
         receivers = self.receivers
         return tuple(
             target for target in self.reachable if target.ends_connections and target not in receivers
@@ -51,7 +51,10 @@ def node_ports(balancer: BalancerView) -> list[NodePort]:
 
 
 def addresses_in_dns(balancer: BalancerView, lost_zones: Collection[str]) -> tuple[str, ...]:
-    """Return the addresses of nodes with a healthy target for every listener, or of all if there are none."""
+    """Return the addresses that a load balancer's DNS name resolves to.
+
+    These are its nodes with a healthy target for every listener, or all nodes if there are none.
+    """
 
     def healthy(port: NodePort) -> bool:
         # A failed node leaves DNS when its own zone's targets become unhealthy, even with cross-zone

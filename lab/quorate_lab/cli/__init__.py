@@ -1,1 +1,4 @@
-"""`quorate lab`: one module per subcommand, each a thin layer over `Lab`. `__main__` registers them."""
+"""The `quorate lab` subcommands, one per module.
+
+Each calls the `Lab` class, and `__main__` registers them.
+"""

@@ -1,4 +1,4 @@
-"""`quorate lab`: the table of subcommands."""
+"""The entry point of `quorate lab`, which lists its subcommands and runs the selected one."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def build_parser() -> Parser:
 
 
 def main() -> NoReturn:
-    """Run the command line of this process and exit with its exit code."""
+    """Run `quorate lab` with this process's arguments, and exit with the subcommand's exit code."""
     run_command("lab", run, "Completed steps are kept. Run the command again to continue")
 
 

@@ -78,7 +78,7 @@ def drill(lab: Lab, arguments: argparse.Namespace) -> int:
 
 
 def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
-    """Return a header row and one row per result."""
+    """Return the results of simulated outages as a table: a header row and one row per outage."""
     rows: list[tuple[str, ...]] = [
         ("LOST", "PREDICTED", "SEEN", "LEADER AFTER", "FULL COUNT AFTER", "FAILED REQUESTS")
     ]

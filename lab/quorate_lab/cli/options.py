@@ -16,7 +16,7 @@ LONGEST_SECONDS = 36_500 * UNITS["d"]
 
 
 def lab_parser(name: str, description: str, examples: str) -> Parser:
-    """Return a subcommand's parser, with --directory."""
+    """Return an argument parser for a `quorate lab` subcommand, with the shared --directory option."""
     return add_directory(new_parser(f"{PROGRAM} {name}", description, examples))
 
 

@@ -10,7 +10,7 @@ from quorate.cli.output import table
 
 
 def print_json(document: Any) -> None:
-    """Prints one JSON document."""
+    """Print a value to standard output as one JSON document."""
     print(json.dumps(document, indent=2))
 
 

@@ -31,7 +31,10 @@ COMPARISONS = {
 
 
 def next_state(points: Sequence[bool | None], periods: int, needed: int, missing: str, state: str) -> str:
-    """`points` tells whether each period of the range breaches, newest first. None is a missing point."""
+    """Return a CloudWatch alarm's next state, given its recent data points.
+
+    `points` tells whether each period of the range breaches, newest first. None is a missing point.
+    """
     real = [point for point in points if point is not None][:periods]
     breaching = sum(real) + (periods - len(real) if missing == "breaching" else 0)
     if breaching >= needed:
@@ -48,7 +51,7 @@ def next_state(points: Sequence[bool | None], periods: int, needed: int, missing
 
 @dataclass
 class Evaluation:
-    """An alarm's state over time. `alarm` has the parameters of PutMetricAlarm."""
+    """Tracks a CloudWatch alarm's state over time. `alarm` has the parameters of PutMetricAlarm."""
 
     alarm: Mapping[str, Any]
     created: float
@@ -59,7 +62,7 @@ class Evaluation:
     _warm: bool = False
 
     def advance(self, samples: Sequence[tuple[float, float]], now: float) -> None:
-        """Run the evaluations that were due until `now`. `samples` are pairs of time and value."""
+        """Update the alarm's state with all evaluations due by `now`. `samples` are (time, value) pairs."""
         alarm, periods = self.alarm, self.alarm["EvaluationPeriods"]
         step = 10 if alarm["Period"] < 60 else 60
         warm_up = alarm.get("WarmUpConfiguration", {})

@@ -1,4 +1,4 @@
-"""Expose load balancers to the data plane and record its health check results."""
+"""Give the lab's traffic forwarding access to the simulated load balancers and their target health."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate_lab.cloud.timing import BalancerTiming
 
 
 class BalancerAccess:
-    """Thread-safe access to the load balancers of a running cloud."""
+    """Thread-safe access to the load balancers of the simulated AWS."""
 
     def __init__(self, lock: RLock) -> None:
         self._lock = lock
@@ -40,7 +40,7 @@ class BalancerAccess:
 
     @property
     def timing(self) -> BalancerTiming:
-        """The delays that apply to future changes in target state."""
+        """The simulated delays with which load balancers react to future changes in target state."""
         from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 
         return InstanceTargetGroup.timing.balancer

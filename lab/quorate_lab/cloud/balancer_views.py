@@ -1,4 +1,4 @@
-"""Snapshots of load balancers for the rest of the lab."""
+"""Read-only descriptions of load balancers, which the lab uses to forward traffic and check health."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class BalancerNode:
 
 @dataclass(frozen=True)
 class TargetView:
-    """A running instance that is or was registered in a target group."""
+    """A read-only description of a running instance that is or was registered in a target group."""
 
     instance_id: str
     zone_id: str
@@ -72,7 +72,7 @@ class ListenerView:
 
 @dataclass(frozen=True)
 class BalancerView:
-    """One Network Load Balancer."""
+    """A read-only description of one Network Load Balancer, with its nodes and listeners."""
 
     name: str
     dns_name: str

@@ -48,12 +48,12 @@ class Call:
 
     @property
     def name(self) -> str:
-        """The service and action in IAM policy format, such as `ssm:GetParameter`."""
+        """The AWS call's service and action in IAM policy format, such as `ssm:GetParameter`."""
         return f"{self.service}:{self.action}"
 
     @property
     def reads(self) -> bool:
-        """Whether the call is read-only, based on its action name."""
+        """Whether this AWS call is read-only, judging by its action name."""
         return self.action.startswith(_QUERY_READS)
 
 
@@ -121,7 +121,7 @@ def _json_object(body: bytes) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Answer:
-    """An HTTP response."""
+    """An HTTP response from the simulated AWS."""
 
     status: int
     body: bytes
@@ -156,7 +156,7 @@ def error(call: Call | None, code: str, message: str, status: int = 400) -> Answ
 
 
 def denied(call: Call, message: str) -> Answer:
-    """Build an access-denied response, with the error code of the call's protocol."""
+    """Build an AWS access-denied response, with the error code that the call's protocol uses."""
     code, status = {
         "ec2": ("UnauthorizedOperation", 403),
         "query": ("AccessDenied", 403),
@@ -166,7 +166,7 @@ def denied(call: Call, message: str) -> Answer:
 
 
 def throttled(call: Call) -> Answer:
-    """Build a throttling response, with the error code of the call's protocol."""
+    """Build an AWS throttling response, with the error code that the call's protocol uses."""
     code, status = {
         "ec2": ("RequestLimitExceeded", 503),
         "query": ("Throttling", 400),
@@ -217,7 +217,7 @@ def unusable_credentials(call: Call, code: str) -> Answer:
 
 
 def empty(call: Call) -> Answer:
-    """Build a successful response with an empty result."""
+    """Build a successful AWS response with an empty result."""
     request_id = str(uuid4())
     if call.protocol == "json":
         return Answer(200, b"{}", "application/x-amz-json-1.1", (("x-amzn-RequestId", request_id),))

@@ -25,7 +25,10 @@ _ERROR = DenormalizedStructureBuilder().with_members({"__type": _TEXT, "message"
 
 
 def serve(environ: dict[str, Any], body: bytes, application: Callable[..., Iterable[bytes]]) -> Answer:
-    """Respond through `application`, which takes the environment, the body and `start_response`."""
+    """Handle a CloudWatch request in CBOR by converting it to JSON for `application`, and back.
+
+    `application` takes the WSGI environment, the body and `start_response`.
+    """
     operation = operation_model("cloudwatch", environ["PATH_INFO"].removeprefix(PATH))
     if operation is None:
         return Answer(404, b"", "text/plain")

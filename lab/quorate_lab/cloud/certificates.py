@@ -15,13 +15,13 @@ from quorate_lab.cloud.hosted_zones import public_records
 
 
 class CertificateInUse(AWSError):
-    """A listener still uses the certificate."""
+    """The ACM error for deleting a certificate that a load balancer listener still uses."""
 
     TYPE = "ResourceInUseException"
 
 
 class ValidatedCertificate(moto_acm.CertBundle):
-    """A certificate that is issued only once public DNS has all of its validation records."""
+    """An ACM certificate that is issued only once public DNS has all of its validation records."""
 
     def check(self) -> None:
         if self.status != "PENDING_VALIDATION":
@@ -39,7 +39,7 @@ class ValidatedCertificate(moto_acm.CertBundle):
 
 
 class CertificateBackend(moto_acm.AWSCertificateManagerBackend):
-    """Rejects invalid domains and the deletion of a certificate that is in use."""
+    """moto's ACM backend, extended to reject invalid domains and the deletion of a certificate in use."""
 
     @property
     def _url_module(self) -> Any:
@@ -60,6 +60,6 @@ class CertificateBackend(moto_acm.AWSCertificateManagerBackend):
 
 
 def install() -> None:
-    """Replace moto's backend and certificate class."""
+    """Replace moto's ACM backend and certificate class with the lab's, which require DNS validation."""
     moto_acm.CertBundle = ValidatedCertificate  # type: ignore[misc]
     moto_acm.acm_backends.backend = CertificateBackend

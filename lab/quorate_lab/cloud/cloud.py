@@ -95,7 +95,7 @@ class Cloud:
 
     @property
     def port(self) -> int:
-        """The port on loopback. Raises Failed before `start`."""
+        """The loopback port of the simulated AWS APIs. Raises Failed before `start`."""
         if self._port is None:
             raise Failed("the lab's cloud is not started")
         return self._port
@@ -106,7 +106,9 @@ class Cloud:
         return f"http://{LOOPBACK}:{self.port}"
 
     def start(self, listeners: Sequence[socket.socket] = ()) -> None:
-        """Start serving on loopback and on these bound sockets, which may be in other network namespaces.
+        """Start serving the simulated AWS APIs on loopback and on these bound sockets.
+
+        The sockets may be in other network namespaces.
 
         Returns once the cloud is ready for calls. Raises Failed if the port is in use or this process already
         runs a cloud.
@@ -181,7 +183,7 @@ class Cloud:
         return denial
 
     def stop(self) -> None:
-        """Close all connections and delete all resources. Does nothing if the cloud is already stopped."""
+        """Stop the simulated AWS, closing its connections and deleting its resources. Safe to repeat."""
         if self._pipeline is not None:
             self._end()
 
@@ -214,11 +216,11 @@ class Cloud:
 
     @property
     def version(self) -> int:
-        """A counter that increases whenever `instances()` changes."""
+        """A counter that increases whenever the list of simulated EC2 instances or their state changes."""
         return self._version
 
     def instances(self) -> tuple[InstanceView, ...]:
-        """Return all instances in launch order, including recently terminated ones. Never blocks."""
+        """Return all EC2 instances in launch order, including recently terminated ones. Never blocks."""
         return self._instances
 
     def instance(self, instance_id: str) -> InstanceView | None:
@@ -226,7 +228,10 @@ class Cloud:
         return next((i for i in self._instances if i.id == instance_id), None)
 
     def wait_for_change(self, since: int, timeout: float | None = None) -> int:
-        """Waits until `version` is greater than `since` or `timeout` seconds have passed, and returns it."""
+        """Wait until the EC2 instances change or `timeout` seconds pass, and return the new change counter.
+
+        `since` is the value of `version` that the caller last saw.
+        """
         with self._changed:
             self._changed.wait_for(lambda: self._version > since, timeout)
             return self._version
@@ -363,7 +368,10 @@ class Cloud:
         self.wake()
 
     def _publish(self) -> None:
-        """Update the snapshot of instances and notify waiters. The caller must hold the cloud's lock."""
+        """Refresh the cached instance list and wake threads that wait for a change.
+
+        Needs the cloud's lock.
+        """
         if self._instance_reader is None:
             return
         instances = self._instance_reader.instances()

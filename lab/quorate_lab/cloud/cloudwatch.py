@@ -18,7 +18,7 @@ from quorate_lab.cloud.moto_backends import ACCOUNT
 
 
 def answer(call: Call) -> Answer | None:
-    """Bring the alarms up to date. Return None if moto should respond."""
+    """Evaluate the CloudWatch alarms, and respond to a call about them. Return None to let moto respond."""
     if "Alarm" not in call.action:
         return None
     from moto.cloudwatch.models import cloudwatch_backends

@@ -1,4 +1,4 @@
-"""Eventual consistency on request: stale reads, unlisted new instances, short pages and throttling."""
+"""Optionally simulate eventual consistency: stale reads, unlisted instances, short pages and throttling."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _STALE_READS = (
 
 @dataclass(frozen=True)
 class Mode:
-    """How inconsistent the cloud is."""
+    """The settings for simulated eventual consistency: stale reads, short pages and throttling."""
 
     seconds: float = 2.0
     """How long reads can be stale after a write, and how long EC2 does not list a new instance."""
@@ -46,7 +46,7 @@ class Mode:
 
 @dataclass
 class _Read:
-    """A response, and the time of the first write that may have outdated it."""
+    """A cached AWS response to serve as a stale read, and when a write may first have outdated it."""
 
     answer: Answer
     at: float
@@ -55,7 +55,7 @@ class _Read:
 
 
 class Consistency:
-    """Applies a `Mode` to responses. `serve` must be called under the cloud's lock."""
+    """Makes AWS responses eventually consistent. `serve` must be called under the cloud's lock."""
 
     def __init__(self) -> None:
         self._mode: Mode | None = None
@@ -64,7 +64,7 @@ class Consistency:
         self._random = random.Random(0)  # noqa: S311
 
     def set(self, mode: Mode | None) -> None:
-        """Switch a running cloud to this mode. None makes it consistent again."""
+        """Set how eventually consistent the simulated AWS is. None makes it fully consistent again."""
         from quorate_lab.cloud.ec2 import ComputeBackend
         from quorate_lab.cloud.short_pages import ShortPages
 
@@ -73,7 +73,7 @@ class Consistency:
         self._mode, self._reads = mode, {}
 
     def serve(self, call: Call, execute: Callable[[], Answer]) -> Answer:
-        """Return the response to a call. `execute` runs it against the current state."""
+        """Return a possibly stale or throttled response to an AWS call. `execute` gets the current one."""
         mode, pages = self._mode, self._pages
         if mode and self._random.random() < mode.throttle:
             return calls.throttled(call)

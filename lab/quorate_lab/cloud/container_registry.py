@@ -59,7 +59,7 @@ class ContainerRegistry:
         return Answer(200, json.dumps({"authorizationData": [data]}).encode(), "application/x-amz-json-1.1")
 
     def gate(self, images: str) -> Callable[[dict[str, Any], Any], Iterable[bytes]]:
-        """Return a WSGI application that authorizes pulls and redirects them to the registry at `images`."""
+        """Return a WSGI application that authorizes ECR pulls and redirects them to the registry `images`."""
 
         def serve(environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
             request = environ["REQUEST_METHOD"], environ["PATH_INFO"], environ.get("HTTP_AUTHORIZATION", "")

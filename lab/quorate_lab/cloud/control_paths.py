@@ -39,7 +39,7 @@ from quorate_lab.cloud.views import InstanceView
 
 
 class ControlledCloud(Protocol):
-    """The parts of `Cloud` that the control API reads and changes."""
+    """The interface through which the lab's HTTP control API reads and changes the simulated AWS."""
 
     @property
     def nonce(self) -> str: ...
@@ -64,7 +64,7 @@ class ControlledCloud(Protocol):
 
 
 class Control:
-    """Handles requests to a cloud's control API, given their method, path and body."""
+    """Handles requests to the lab's HTTP control API, which injects faults into the simulated AWS."""
 
     def __init__(self, cloud: ControlledCloud) -> None:
         self._cloud = cloud

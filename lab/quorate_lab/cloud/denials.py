@@ -1,4 +1,4 @@
-"""Record denied calls and their reasons for `quorate lab status`."""
+"""Record denied AWS calls and their reasons for `quorate lab status`."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class CallDenial:
 
 @dataclass(frozen=True)
 class CountedDenial:
-    """A denial of one principal's call, with its count and the times of its first and last occurrence."""
+    """One principal's denied AWS call, with how often it occurred and its first and last time."""
 
     principal: str
     call: str
@@ -53,14 +53,14 @@ class CountedDenial:
 
 
 class Denials:
-    """A cloud's denied calls, ordered by last occurrence. Each is logged once and then counted."""
+    """The AWS calls that were denied, ordered by last occurrence. Each is logged once and then counted."""
 
     def __init__(self) -> None:
         self._lock = Lock()
         self._seen: OrderedDict[tuple[str, str, CallDenial], CountedDenial] = OrderedDict()
 
     def record(self, principal: str, call: str, denial: CallDenial) -> None:
-        """Add a denial, or increment its count."""
+        """Record a denied AWS call, or increment its count if it was denied before."""
         now = datetime.now(UTC)
         with self._lock:
             before = self._seen.pop((principal, call, denial), None)
@@ -78,7 +78,7 @@ class Denials:
             return tuple(self._seen.values())
 
     def news(self) -> list[str]:
-        """Return one line per reason for which calls were recently denied, excluding invalid credentials."""
+        """Return one line per reason why AWS calls were recently denied, except for invalid credentials."""
         since = datetime.now(UTC) - RECENT
         recent: Counter[str] = Counter()
         for counted in self.all():

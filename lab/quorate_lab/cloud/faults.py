@@ -57,7 +57,7 @@ class Fault:
             raise UsageError(f"invalid seconds {self.seconds}: the delay cannot be negative")
 
     def matches(self, principal: Principal, call: Call) -> bool:
-        """Return whether the fault applies to this call."""
+        """Return whether this injected fault applies to an AWS call."""
         if call.service == METADATA and not self.action.startswith(f"{METADATA}:"):
             return False
         return (
@@ -68,7 +68,7 @@ class Fault:
         )
 
     def answer(self, call: Call) -> Answer | None:
-        """Return the response to send instead of AWS's, or None if the call should still be executed."""
+        """Return the injected fault's response to an AWS call, or None if the call should still run."""
         if self.kind == "error":
             return calls.error(call, self.code, self.message, self.status)
         if self.kind == "throttle":
@@ -93,7 +93,7 @@ def parse(document: object) -> Fault:
 
 
 class Faults:
-    """The active faults, in the order in which they were added."""
+    """The faults being injected into AWS calls, in the order in which they were added."""
 
     def __init__(self, seed: int | None = None) -> None:
         self._lock = Lock()
@@ -102,14 +102,14 @@ class Faults:
         self._random = random.Random(seed)  # noqa: S311
 
     def add(self, fault: Fault) -> int:
-        """Add a fault, and return its ID for `remove`."""
+        """Start injecting a fault into AWS calls, and return its ID for `remove`."""
         with self._lock:
             number = next(self._ids)
             self._faults[number] = fault
             return number
 
     def remove(self, number: int) -> bool:
-        """Remove a fault by its ID. Return whether it existed."""
+        """Stop injecting the fault with this ID. Return whether it existed."""
         with self._lock:
             return self._faults.pop(number, None) is not None
 
@@ -125,7 +125,7 @@ class Faults:
             }
 
     def strike(self, principal: Principal, call: Call) -> Fault | None:
-        """Return the first matching fault that fires, given its probability, and decrement its `times`."""
+        """Return the first injected fault that fires for an AWS call, if any, and count the occurrence."""
         if not self._faults:
             return None
         with self._lock:

@@ -17,7 +17,7 @@ _LAB_ZONE_ID = "Z0LABEXAMPLECOM0000000"  # Fixed, because recorded stacks refer 
 
 
 class ZoneBackend(Route53Backend):
-    """Unlike moto, this rejects conflicting records, inexact deletions and aliases without a target."""
+    """moto's Route 53, extended to reject conflicting records, inexact deletions and dangling aliases."""
 
     def __init__(self, region_name: str, account_id: str) -> None:
         super().__init__(region_name, account_id)
@@ -43,7 +43,7 @@ class ZoneBackend(Route53Backend):
         return super().list_resource_record_sets(zone_id, start_type, start, max_items)
 
     def change_resource_record_sets(self, zoneid: str, change_list: list[dict[str, Any]]) -> None:
-        """Apply all changes or none."""
+        """Apply a batch of Route 53 record changes atomically: all of them, or none if one is invalid."""
         zone = self.get_hosted_zone(zoneid)
         records = {(record.name, record.type, record.set_identifier): record for record in zone.rrsets}
         for change in change_list:
@@ -120,5 +120,5 @@ def _invalid(message: str) -> Route53ClientError:
 
 
 def install() -> None:
-    """Replace moto's backend."""
+    """Replace moto's Route 53 backend with the lab's, which validates record changes as AWS does."""
     route53_backends.backend = ZoneBackend

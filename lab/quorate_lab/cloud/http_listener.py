@@ -57,7 +57,7 @@ class Server(ThreadedWSGIServer):
         super().shutdown_request(request)
 
     def stop(self) -> None:
-        """Stop accepting connections and close the open ones. This also shuts down the caller's socket."""
+        """Stop the HTTP server and close its connections. This also shuts down the listening socket."""
         with contextlib.suppress(OSError):
             self.socket.shutdown(socket.SHUT_RDWR)
         self.socket.close()

@@ -1,4 +1,4 @@
-"""Read the current instances from moto's backends."""
+"""Read the simulated EC2 instances from moto, the library that mocks AWS."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate_lab.cloud.views import InstanceView, MetadataOptions
 
 
 class InstanceReader:
-    """Reads all instances, and remembers the order in which they were launched."""
+    """Reads all simulated EC2 instances, and remembers the order in which they were launched."""
 
     def __init__(self) -> None:
         self._launch_order: dict[str, int] = {}

@@ -38,7 +38,7 @@ _SSH_KEYS = "meta-data/managed-ssh-keys/active-keys/"
 
 
 class InstanceSource(Protocol):
-    """The part of `Cloud` that the service reads."""
+    """The interface through which the instance metadata service reads the simulated AWS."""
 
     def instance(self, instance_id: str) -> InstanceView | None: ...
     def credentials(self, instance_id: str) -> Credentials | None: ...
@@ -80,7 +80,7 @@ class MetadataService:
         self._thread.start()
 
     def close(self) -> None:
-        """Stop serving and close open connections. Safe to call more than once."""
+        """Stop the instance metadata service and close its connections. Safe to call more than once."""
         with contextlib.suppress(OSError):
             self._listener.shutdown(socket.SHUT_RDWR)
         self._listener.close()
@@ -91,11 +91,11 @@ class MetadataService:
                 connection.shutdown(socket.SHUT_RDWR)
 
     def view(self) -> InstanceView | None:
-        """Return the instance's current state."""
+        """Return the current state of the EC2 instance whose metadata this service serves."""
         return self._source.instance(self._instance_id)
 
     def fault(self, method: str, path: str) -> Fault | None:
-        """Return the fault that applies to this request, if any, after sleeping for its delay."""
+        """Return the injected fault for this metadata request, if any, after sleeping for its delay."""
         view = self.view()
         role = view.role_name if view is not None else None
         call = Call(METADATA, f"{method} {path}", view.region if view else "", "", METADATA)
@@ -105,7 +105,7 @@ class MetadataService:
         return fault
 
     def issue_token(self, ttl: int) -> str:
-        """Creates a session token that is valid for `ttl` seconds."""
+        """Create an IMDSv2 session token that is valid for `ttl` seconds."""
         token = token_urlsafe(32)
         now = self._clock()
         with self._lock:
@@ -114,12 +114,12 @@ class MetadataService:
         return token
 
     def accepts(self, token: str | None) -> bool:
-        """Return whether a request's session token is valid."""
+        """Return whether a request's IMDSv2 session token is valid."""
         with self._lock:
             return token is not None and self._tokens.get(token, 0.0) > self._clock()
 
     def read(self, path: str) -> str | None:
-        """Returns the content of a metadata path, None for a path that does not exist."""
+        """Return the value at an instance metadata path, or None if the path does not exist."""
         view = self.view()
         version, _, rest = path.strip("/").partition("/")
         if view is None or version not in _VERSIONS:
@@ -203,7 +203,7 @@ class _Handler(BaseHTTPRequestHandler):
     do_HEAD = do_GET
 
     def _apply_fault(self) -> bool:
-        """Apply any matching fault. Return True if it replaced the normal response."""
+        """Apply any injected fault to this metadata request. Return True if it replaced the response."""
         fault = self._service.fault(self.command, self.path)
         match fault.kind if fault is not None else None:
             case None | "latency":
@@ -229,7 +229,7 @@ class _Handler(BaseHTTPRequestHandler):
         return True
 
     def _hops(self, view: InstanceView) -> int:
-        """Counts the hops to the caller: 1 for the instance itself, 2 for a container behind its bridge."""
+        """Count the network hops to a metadata client: 1 for the instance, 2 for a bridged container."""
         return 1 if self.client_address[0] in (ADDRESS, "127.0.0.1", view.private_ip) else 2
 
     def _respond(self, status: int, content: str, headers: tuple[tuple[str, str], ...] = ()) -> None:

@@ -1,4 +1,4 @@
-"""Create, reset and access moto's backends."""
+"""Create, reset and access the per-service state (backends) of moto, the library that mocks AWS."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def _application() -> DomainDispatcherApplication:
 
 
 def clear() -> None:
-    """Delete all resources."""
+    """Delete all resources of the simulated AWS."""
     BackendDict.reset()
     # Resetting Auto Scaling creates a new EC2 backend that moto does not track as in use.
     ec2_backends.clear()
@@ -87,7 +87,7 @@ def clear() -> None:
 
 
 def preload(application: DomainDispatcherApplication, lock: RLock) -> None:
-    """Load the common services in advance, so that their first calls are fast."""
+    """Load moto's commonly used AWS services in advance, so that their first calls are fast."""
     for service in (name for name in AWS_SERVICES if name not in RARE_SERVICES):
         scope = f"AWS4-HMAC-SHA256 Credential=none/20000101/us-east-1/{service}/aws4_request"
         with lock:

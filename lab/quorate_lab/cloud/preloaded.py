@@ -1,4 +1,4 @@
-"""Preload the cloud's dependencies in a process that forks lab daemons."""
+"""Import the simulated AWS's libraries in advance, so that forked lab daemons start faster."""
 
 from __future__ import annotations
 

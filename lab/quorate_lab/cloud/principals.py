@@ -1,4 +1,4 @@
-"""Identify the caller: an instance with temporary role credentials, or the lab's operator."""
+"""Identify who made an AWS call: an instance with temporary role credentials, or the lab's user."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Principal:
 
     @property
     def name(self) -> str:
-        """The name in counts and denials: `role/instance`, or `operator`."""
+        """The caller's name in call counts and denial messages: `role/instance`, or `operator`."""
         return f"{self.role_name}/{self.instance_id}" if self.is_instance else "operator"
 
 
@@ -52,7 +52,7 @@ Judge = Callable[[Principal, Call], CallDenial | None]
 
 
 def allow(_principal: Principal, _call: Call) -> CallDenial | None:
-    """Allow every call."""
+    """Allow every AWS call. Use this in place of IAM policy evaluation."""
     return None
 
 
@@ -95,7 +95,7 @@ class IssuedCredentials:
         return issued.principal if issued else Principal(access_key_id)
 
     def refuses(self, call: Call) -> str | None:
-        """Return AWS's error code if an instance's credentials have expired or have the wrong token."""
+        """Return AWS's error code if an instance's credentials have expired or have a wrong session token."""
         with self._lock:
             issued = self._by_key.get(call.access_key_id)
         if issued is None:

@@ -60,7 +60,7 @@ class Reconciler:
                     return
 
     def _pass(self, now: float) -> float | None:
-        """Terminate Spot Instances whose notice has expired, advance EBS, then reconcile every group once.
+        """Terminate interrupted Spot Instances, finish due EBS operations and reconcile Auto Scaling groups.
 
         Returns when the next pass is due, or None if no pass is needed until something changes.
         """

@@ -45,7 +45,7 @@ _NOT_SERVED = ("/moto-api", "/latest/", "/favicon.ico")
 
 
 class RequestPipeline:
-    """The cloud's two WSGI applications: `for_operator` on loopback, and `for_hosts` for the nodes."""
+    """Handles all requests to the simulated AWS, with one WSGI application for the user and one for hosts."""
 
     def __init__(
         self,
@@ -91,7 +91,7 @@ class RequestPipeline:
         return self._aws(environ, body, start_response, any_key=False)
 
     def for_operator(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serve AWS and the control API under /quorate-lab to the operator. Accepts any access key."""
+        """Serve the AWS APIs and the lab's control API (/quorate-lab) on loopback. Accepts any access key."""
         body = _body(environ)
         path = environ.get("PATH_INFO", "/")
         if path.startswith(CONTROL_PATH):
@@ -144,7 +144,7 @@ class RequestPipeline:
         return calls.error(None, "MissingAuthenticationToken", text, 403)
 
     def _check_clock_skew(self, principal: Principal, call: Call, environ: dict[str, Any]) -> Answer | None:
-        """Return an error response if an instance signed the call with too much clock skew."""
+        """Return an AWS error response if an instance signed the call with too much clock skew."""
         skew = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_instance else 0.0
         if abs(skew) <= calls.SIGNATURE_SECONDS:
             return None

@@ -29,7 +29,7 @@ def _backends() -> Any:
 
 
 def find_bucket(name: str) -> Any:
-    """Return moto's bucket, or None."""
+    """Return the simulated S3 bucket with this name, or None if it does not exist."""
     return _backends()[ACCOUNT][PARTITION].buckets.get(name)
 
 
@@ -41,7 +41,7 @@ def default_key(bucket: Any) -> str | None:
 
 
 def answer(call: Call) -> Answer | None:
-    """Respond to the calls that moto handles differently from S3. Return None for all others."""
+    """Respond to an S3 call that moto handles differently from AWS. Return None for any other call."""
     bucket = find_bucket(call.parameters["Bucket"])
     checksum = call.parameters["ChecksumSHA256"]
     if checksum and checksum != base64.b64encode(hashlib.sha256(call.body).digest()).decode():

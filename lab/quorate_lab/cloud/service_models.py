@@ -1,4 +1,4 @@
-"""Find botocore's model of a call. moto has already loaded the models."""
+"""Look up the API definition (botocore's service model) of an AWS call. moto has already loaded them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _MODEL_NAMES = {
 
 @cache
 def service_model(signing_name: str) -> Any:
-    """Return the model of the service in a signature's credential scope, or None if there is none."""
+    """Return botocore's API model for a service's signing name, or None if there is none."""
     try:
         return get_service_model(_MODEL_NAMES.get(signing_name, signing_name))
     except UnknownServiceError:
@@ -25,6 +25,6 @@ def service_model(signing_name: str) -> Any:
 
 
 def operation_model(signing_name: str, action: str) -> Any:
-    """Return the model of an action, or None if there is none."""
+    """Return botocore's API model for an AWS action, or None if there is none."""
     service = service_model(signing_name)
     return service.operation_model(action) if service and action in service.operation_names else None

@@ -25,7 +25,7 @@ APPLIED = {"L-1216C47A": 1152, "L-34B43A08": 1152}
 
 
 class QuotaBackend(ServiceQuotasBackend):
-    """The quotas of one region. They are reported and not enforced."""
+    """The EC2 service quotas of one region. The lab reports them, but does not enforce them."""
 
     def __init__(self, region_name: str, account_id: str) -> None:
         super().__init__(region_name, account_id)

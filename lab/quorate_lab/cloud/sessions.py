@@ -37,10 +37,10 @@ KEY_TYPES = ("ssh-ed25519 ", "ssh-rsa ")
 
 
 class SsmAgents(Protocol):
-    """The SSM agents on the lab's hosts."""
+    """The interface through which the simulated Session Manager reaches the lab's hosts."""
 
     def stream_url(self, instance_id: str) -> str | None:
-        """Return the stream URL for a session to this instance, or None if its agent cannot reach AWS."""
+        """Return the Session Manager stream URL for an instance, or None if it cannot reach AWS."""
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,10 @@ class Sessions:
         self._started: dict[str, tuple[str, int]] = {}
 
     def answer(self, call: Call) -> Answer | None:
-        """Handle an authorized SendSSHPublicKey or StartSession, or return None. Needs the cloud's lock."""
+        """Respond to SendSSHPublicKey or StartSession, or return None for other calls.
+
+        Needs the cloud's lock.
+        """
         if call.name == SEND_KEY:
             return self._send_key(call)
         return self._start(call) if call.name == START_SESSION else None
@@ -81,7 +84,7 @@ class Sessions:
         return "".join(entries) or None
 
     def redeem(self, token: str) -> tuple[str, int] | None:
-        """Consume a session token, and return its instance ID and port. Return None for an unknown token."""
+        """Consume a Session Manager token, and return its instance ID and port, or None if it is unknown."""
         with self._lock:
             return self._started.pop(token, None)
 

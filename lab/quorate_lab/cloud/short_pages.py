@@ -1,4 +1,4 @@
-"""Split a response into an empty page followed by one page per item, as a paginated API may."""
+"""Split an AWS response into an empty page followed by one page per item, as a paginated API may."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ MAX_PAGES = 5000  # Older tokens expire.
 
 @dataclass(frozen=True)
 class _Paging:
-    """The wire names of an action's pagination fields."""
+    """The names of an AWS action's pagination fields, as they appear in requests and responses."""
 
     input_token: str
     output_token: str
@@ -31,18 +31,18 @@ class _Paging:
 
 
 class ShortPages:
-    """Holds the remaining pages of split responses by token."""
+    """Splits AWS list responses into very short pages, and stores the later pages by pagination token."""
 
     def __init__(self) -> None:
         self._pages: dict[str, Answer] = {}
 
     def continuation(self, call: Call) -> Answer | None:
-        """Return the page that the call's token refers to, if this object issued the token."""
+        """Return the stored page for an AWS call's pagination token, or None if the token is not ours."""
         paging = _paging(call.service, call.action) if self._pages else None
         return self._pages.get(call.parameters.get(paging.input_token, "")) if paging else None
 
     def split(self, call: Call, answer: Answer) -> Answer:
-        """Return the first page. The last page keeps the response's own token."""
+        """Split an AWS list response into pages, and return the first. The last keeps the original token."""
         paging = _paging(call.service, call.action)
         if paging is None or answer.status != 200 or call.protocol not in {"json", "query", "ec2"}:
             return answer
@@ -89,7 +89,7 @@ def _child(parent: ET.Element, tag: str) -> ET.Element:
 
 @cache
 def _paging(service: str, action: str) -> _Paging | None:
-    """Return the fields of an action that pages through one list with a string token, or None."""
+    """Return an AWS action's pagination fields, or None unless it pages one list with a string token."""
     operation = operation_model(service, action)
     if operation is None or operation.service_model.protocol.startswith("rest-"):
         return None

@@ -1,4 +1,4 @@
-"""The cloud's clock and simulated delays."""
+"""Define the clock of the simulated AWS, and how long its operations take."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class EbsTiming:
 
 @dataclass(frozen=True)
 class Timing:
-    """The cloud's clock and its simulated delays in seconds, which are shorter than on AWS."""
+    """The clock of the simulated AWS, and how many seconds its operations take (less than on AWS)."""
 
     health_check: float = 0.5
     """How long Auto Scaling takes to notice that an instance is no longer running."""

@@ -1,4 +1,4 @@
-"""Snapshots of instances for the rest of the lab."""
+"""Read-only descriptions of the simulated EC2 instances, for use outside the simulated AWS."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class MetadataOptions:
 
 @dataclass(frozen=True)
 class InstanceView:
-    """One EC2 instance.
+    """A read-only description of one simulated EC2 instance.
 
     `private_ip` is None after termination. The zone and subnet remain those of the launch.
     """

@@ -32,14 +32,14 @@ def detach() -> None:
 
 
 def fork_server(names: Names, descriptor: int | None) -> ForkServer:
-    """Return the fork server for the lab's agents: the caller's if `descriptor` is given, or a new one."""
+    """Return the process that forks preloaded agents: the caller's if `descriptor` is given, or a new one."""
     if descriptor is not None:
         return ForkServer(socket.socket(fileno=descriptor))
     return ForkServer.start(AGENTS, {LAB_VARIABLE: names.lab_id})
 
 
 def main() -> None:
-    """Starts the lab and serves until the process is killed.
+    """Start the lab's daemon, and serve requests until the process is killed.
 
     Writes one JSON object to the `--ready` descriptor: the `DaemonProcess` fields, or `error` with the
     reason.

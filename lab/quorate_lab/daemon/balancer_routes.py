@@ -1,4 +1,4 @@
-"""Daemon routes for `quorate lab balancer`: list load balancers and set their delays."""
+"""The lab daemon's handlers for `quorate lab balancer`: list load balancers and set their delays."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Query the daemon for hosts, their problems and the provisioned cluster.
+"""Query the lab's daemon for hosts, their problems and the provisioned cluster.
 
 `Lab` extends this client to start and stop the daemon. The switchboard needs only the client.
 """
@@ -39,7 +39,7 @@ class DaemonClient:
 
     @property
     def daemon(self) -> DaemonProcess | None:
-        """The running daemon's process details, or None if the lab is not running."""
+        """The lab daemon's process details, or None if the lab is not running."""
         process = DaemonProcess.read(self.directory)
         return process if process is not None and process.alive else None
 
@@ -80,7 +80,7 @@ class DaemonClient:
         raise Failed(f"no lab is running in {self.directory}. Start one with `{self.command('up')}`")
 
     def hosts(self) -> tuple[HostState, ...]:
-        """Return all hosts, including powered-off ones, sorted by role (managers first), zone and address."""
+        """Return all lab hosts, even powered-off ones, sorted by role (managers first), zone and address."""
         return self.hosts_and_trouble()[0]
 
     def hosts_and_trouble(self) -> tuple[tuple[HostState, ...], list[str]]:
@@ -97,7 +97,7 @@ class DaemonClient:
         return hosts, [*trouble, *response["denied_calls"]]
 
     def host(self, word: str) -> HostState:
-        """Look up a host.
+        """Return the lab host with this name, address or instance ID.
 
         Args:
             word: The host's name, address or instance ID.

@@ -1,4 +1,4 @@
-"""The daemon's control protocol: JSON over HTTP on a Unix socket in the lab's directory."""
+"""The lab daemon's control protocol: JSON over HTTP on a Unix socket in the lab's directory."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ Route = Callable[[Mapping[str, Any]], Mapping[str, Any]]
 
 @contextlib.contextmanager
 def short_path(directory: Path) -> Iterator[str]:
-    """Yield a path to the socket through /proc/self/fd, to stay within the Unix socket path limit."""
+    """Yield a short path to the daemon's socket via /proc/self/fd, to fit the Unix socket path limit."""
     handle = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         yield f"/proc/self/fd/{handle}/{SOCKET}"
@@ -80,7 +80,7 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 class ControlServer:
-    """Serves the routes on the lab directory's socket, with one thread per request, until it is stopped.
+    """Serves the lab daemon's control requests on a Unix socket, with one thread per request.
 
     A route that raises QuorateError returns status 409 with the message. Any other exception returns 500.
     """
@@ -103,7 +103,7 @@ class ControlServer:
 
 
 def _connect(directory: Path, timeout: float) -> UnixHTTPConnection:
-    """Connect to the daemon, retrying while its listen queue is full."""
+    """Connect to the lab's daemon, retrying while its listen queue is full."""
     deadline = time.monotonic() + timeout
     with short_path(directory) as path:
         connection = UnixHTTPConnection(path, timeout)
@@ -124,7 +124,7 @@ def _connect(directory: Path, timeout: float) -> UnixHTTPConnection:
 def ask(
     directory: Path, method: str, path: str, document: Mapping[str, Any] | None = None, timeout: float = 30.0
 ) -> dict[str, Any]:
-    """Send a request to the daemon and return its JSON response.
+    """Send a request to the lab's daemon and return its JSON response.
 
     Raises Unknown if it does not respond within `timeout` seconds, and Failed if it returns an error.
     """

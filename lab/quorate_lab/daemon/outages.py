@@ -1,4 +1,4 @@
-"""Daemon routes for `quorate lab zone` and `quorate lab host`.
+"""The lab daemon's handlers for the outage commands, `quorate lab zone` and `quorate lab host`.
 
 In a power outage, the zone's hosts are off, and launches and EC2 calls that name its instances or volumes
 fail. So does DescribeInstances without instance IDs. In a partition, the hosts keep running but no packets
@@ -33,7 +33,7 @@ ZONE_LOST = Fault(
 
 
 def disrupt_ec2(cloud: Cloud, zone: ZoneId) -> list[int]:
-    """Fail EC2 calls as the DescribeInstances reference describes for a zone outage. Return the fault IDs."""
+    """Make EC2 calls about a zone fail, as AWS documents for an outage. Return the injected faults' IDs."""
     faults = [
         replace(ZONE_LOST, containing=instance.id)
         for instance in cloud.instances()
@@ -50,7 +50,7 @@ def disrupt_ec2(cloud: Cloud, zone: ZoneId) -> list[int]:
 
 
 class OutageController:
-    """Applies outages, one at a time, to the cloud, the hosts and the packet filters."""
+    """Starts and ends simulated zone and host outages, one at a time."""
 
     def __init__(self, cloud: Cloud, inventory: Inventory, update_filters: Callable[[], None]) -> None:
         self._cloud = cloud
@@ -144,7 +144,7 @@ class OutageController:
         return True
 
     def _known(self) -> frozenset[str]:
-        """Return the IDs of instances that still have a host, so that deleted ones leave `switched_off`."""
+        """Return the IDs of the instances that still have a lab host, to forget outages of deleted ones."""
         return frozenset(host.instance_id for host in self._inventory.states())
 
     def to_json(self) -> dict[str, list[str]]:

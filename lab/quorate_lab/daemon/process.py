@@ -13,7 +13,7 @@ FILE = "daemon.json"
 
 @dataclass(frozen=True)
 class DaemonProcess:
-    """Identifies the daemon's process, even if its PID is reused, and the cloud that it serves."""
+    """Identifies the lab daemon's process, even if its PID is reused, and the simulated AWS it serves."""
 
     lab_id: str
     pid: int
@@ -28,7 +28,7 @@ class DaemonProcess:
 
     @classmethod
     def own(cls, lab_id: str, port: int, nonce: str) -> DaemonProcess:
-        """Describe the calling process."""
+        """Return the identity (PID, start time and boot ID) of the calling process, as the lab's daemon."""
         pid = os.getpid()
         started = start_ticks(pid)
         assert started is not None
@@ -36,14 +36,17 @@ class DaemonProcess:
 
     @property
     def alive(self) -> bool:
-        """Whether this process is still running. A later process with the same PID does not count."""
+        """Whether the lab's daemon is still running. A later process with the same PID does not count."""
         return self.boot == boot_id() and start_ticks(self.pid) == self.started
 
     def to_json(self) -> dict[str, Any]:
         return {"schema": 1, **asdict(self)}
 
     def write(self, directory: Path) -> None:
-        """Write daemon.json atomically. Only its owner can read it, as the nonce unlocks the provider."""
+        """Save the daemon's identity to daemon.json atomically, readable only by its owner.
+
+        The file holds the nonce that lets the lab's Pulumi provider use this lab.
+        """
         draft = directory / f"{FILE}.new"
         draft.touch(mode=0o600)
         draft.write_text(json.dumps(self.to_json(), indent=2) + "\n")
@@ -51,7 +54,7 @@ class DaemonProcess:
 
     @classmethod
     def read(cls, directory: Path) -> DaemonProcess | None:
-        """Read daemon.json. Return None if it is missing or invalid."""
+        """Read the lab daemon's identity from daemon.json. Return None if the file is missing or invalid."""
         try:
             document = json.loads((directory / FILE).read_text())
             return cls(**{key: document[key] for key in cls.__dataclass_fields__})

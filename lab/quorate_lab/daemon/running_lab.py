@@ -1,4 +1,4 @@
-"""Run the cloud, fabric, registry, hosts and load balancers inside the daemon.
+"""Run the simulated AWS, VPC network, image registry, hosts and load balancers in the lab's daemon.
 
 A thread keeps hosts and packet filters in sync with the cloud. It waits for instance changes and polls
 security groups twice a second.
@@ -50,7 +50,7 @@ class RunningLab:
     """Starts and connects a lab's components, which run in threads of the daemon process."""
 
     def __init__(self, names: Names, port: int, fork_server: ForkServer) -> None:
-        """`port` is the loopback port for the AWS endpoint, or 0 for any free port."""
+        """Prepare a lab without starting it. `port` is the AWS endpoint's loopback port, or 0 for any."""
         self.names = names
         self._fork_server = fork_server
         self._wanted_port = port
@@ -63,7 +63,7 @@ class RunningLab:
         self.outages: OutageController | None = None
 
     def start(self) -> DaemonProcess:
-        """Start all components, without launching instances. Return the details that clients need."""
+        """Start the simulated AWS, network and registry, but no instances. Return how to connect to them."""
         self.fabric.create()
         self.filters.install()
         self.registry.start()
@@ -99,7 +99,7 @@ class RunningLab:
         return process
 
     def _start_cloud(self) -> Cloud:
-        """Start the cloud, falling back to a free port if the requested one is in use."""
+        """Start the simulated AWS, falling back to a free port if the requested one is in use."""
         from quorate_lab.cloud import Cloud, Timing
 
         # As on AWS, the launch hook is not yet waiting right after a launch. No host boots faster than this.
@@ -136,7 +136,7 @@ class RunningLab:
                 log.exception("failed to sync the hosts with the cloud's instances")
 
     def _update_filters(self) -> None:
-        """Apply the current security groups and zone partitions."""
+        """Update the lab's firewall rules to match the current security groups and zone partitions."""
         assert self.cloud is not None and self.inventory is not None
         self.filters.follow(
             self.cloud.instances(), self.inventory.outages.cut_off, self.cloud.balancers.views()

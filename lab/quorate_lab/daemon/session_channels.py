@@ -41,7 +41,7 @@ class SessionChannels:
         self._starting = threading.Lock()
 
     def stream_url(self, instance_id: str) -> str | None:
-        """Return the URL for the plugin, or None if the host is off or partitioned. Not thread-safe."""
+        """Return the Session Manager URL for a host, or None if it is off or partitioned. Not thread-safe."""
         if self._reachable(instance_id) is None:
             return None
         if self._listener is None:
@@ -76,7 +76,7 @@ class SessionChannels:
             plugin.shutdown(socket.SHUT_RDWR)
 
     def _relay(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
-        """Copy data in both directions until either side closes or the host becomes unreachable."""
+        """Copy a Session Manager session's data both ways, until one side closes or the host is lost."""
         for side in (plugin, node):
             side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 

@@ -1,4 +1,4 @@
-"""Start the daemon and read its startup result."""
+"""Start the lab's background daemon, and read whether it started successfully."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ fork_server: ForkServer | None = None
 
 
 def spawn(names: Names, port: int) -> StartingDaemon:
-    """Clear the logs and start the daemon without waiting for it. `port` 0 selects a free port."""
+    """Clear the logs and start the lab's daemon without waiting for it. `port` 0 selects a free port."""
     shutil.rmtree(names.logs, ignore_errors=True)
     names.logs.mkdir(parents=True)
     reader, writer = os.pipe()
@@ -65,14 +65,17 @@ def spawn(names: Names, port: int) -> StartingDaemon:
 
 @dataclass
 class StartingDaemon:
-    """A daemon that is already running, or that will write its startup result to the descriptor `reader`."""
+    """A handle for waiting until the lab's daemon has started. The daemon may already be running.
+
+    Otherwise it writes its startup result to the file descriptor `reader`.
+    """
 
     process: DaemonProcess | None = None
     reader: int = -1
     log: Path = Path()
 
     def wait(self) -> DaemonProcess:
-        """Wait for startup and return the daemon's process. Raises Failed if the daemon cannot start."""
+        """Wait for the lab's daemon to start, and return its process. Raises Failed if it cannot start."""
         if self.process is None:
             self.process = self._read_result()
         return self.process

@@ -1,4 +1,4 @@
-"""List a drill's outages, each with the outcome that `quorate.layout` predicts."""
+"""List the outages for `quorate lab drill` to simulate, each with its predicted effect on quorum."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Loss:
     """The prediction. If true, a leader is elected and the service recovers; if false, there is no leader."""
 
     def takes(self, host: HostState) -> bool:
-        """Return whether this outage powers off the host."""
+        """Return whether this outage powers off the given host."""
         return host.zone in self.zones or host.instance_id == self.host
 
 
@@ -48,7 +48,7 @@ def _zones_at_once(spread: dict[str, int], number: int) -> Iterator[Loss]:
 
 
 def host_losses(spread: dict[str, int], hosts: Sequence[HostState]) -> Iterator[Loss]:
-    """Yield an outage for each host."""
+    """Yield one simulated outage per host, each of which powers off only that host."""
     counts = tuple(spread.values())
     for host in hosts:
         lost = int(host.role == MANAGER)

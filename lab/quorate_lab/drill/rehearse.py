@@ -46,7 +46,7 @@ class DrillResult:
 
     @property
     def as_predicted(self) -> bool:
-        """Whether the leader outcome was as predicted and, if there is a leader, the service recovered."""
+        """Whether a leader survived the outage as predicted and, if so, the test service recovered."""
         if self.predicted != self.seen:
             return False
         return self.seen == NO_LEADER or self.seconds_to_full_count is not None
@@ -89,14 +89,14 @@ def drill(lab: Lab, only: str, progress: ProgressListener) -> Iterator[DrillResu
 
 
 def role_that_runs_tasks(status: Status) -> str | None:
-    """Return the node role that runs the drill's service, or None if no node can run tasks."""
+    """Return the node role that runs the outage drill's test service, or None if no node runs tasks."""
     if status.workers:
         return WORKER
     return MANAGER if status.desired and status.desired.plan.managers_schedulable else None
 
 
 class Rehearsal:
-    """Runs outages on a cluster whose drill service has `replicas` tasks on nodes of one role.
+    """Simulates outages on a cluster that runs a test service with `replicas` tasks on nodes of one role.
 
     If no node can run tasks, there is no service, `replicas` is 0, and only quorum is tested.
     """
@@ -108,7 +108,7 @@ class Rehearsal:
         self._progress = progress
 
     def wait_whole(self) -> None:
-        """Wait until the cluster is healthy, all replicas are running and every client gets responses."""
+        """Wait until the cluster is healthy and all replicas of the test service respond to every client."""
         self._lab.wait_healthy()
         hosts = self._lab.hosts()
         if self._wait_for(lambda: self._at_full_count(hosts, frozenset())) is None:
@@ -176,11 +176,11 @@ class Rehearsal:
         )
 
     def _runners(self, hosts: Sequence[HostState]) -> list[HostState]:
-        """Return the hosts that run the service and its clients."""
+        """Return the hosts that run the outage drill's test service and its clients."""
         return [host for host in hosts if host.role == self._role]
 
     def _leader(self, survivors: Sequence[HostState], lost: frozenset[str]) -> str | None:
-        """Return the Docker address of a manager that sees a surviving leader and quorum, or None."""
+        """Return the Docker address of a surviving manager that sees a leader and quorum, or None."""
         from quorate.swarm.docker.client import Engine
 
         for host in survivors:

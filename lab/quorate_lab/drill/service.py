@@ -1,4 +1,4 @@
-"""The drill's replicated service on an overlay network, with a client on each node that runs tasks.
+"""Run the test service for outage drills: replicas on an overlay network, and a client on each node.
 
 Tasks run on workers, or on schedulable managers if there are no workers.
 """
@@ -41,7 +41,7 @@ def client(docker_host: str) -> Any:
 def running(
     manager: Callable[[], str], image: str, replicas: int, role: str, *, patience: int = 1
 ) -> Iterator[None]:
-    """Run the service and its clients on `manager` or `worker` nodes, and remove them after the block.
+    """Run the outage drill's test service and clients during the block, on `manager` or `worker` nodes.
 
     `manager` returns the Docker address of a responsive manager, and is called again for the removal.
     `patience` is the clients' response timeout in seconds.
@@ -81,7 +81,7 @@ def running(
 
 
 def remove(docker_host: str, seconds: float = 30) -> None:
-    """Remove the drill's services, and then its network once their last task has stopped.
+    """Remove the outage drill's test services, and then their network once the last task has stopped.
 
     Raises Failed if they still exist after `seconds`.
     """
@@ -106,13 +106,13 @@ def remove(docker_host: str, seconds: float = 30) -> None:
 
 
 def count(docker_host: str, lost_nodes: frozenset[str]) -> int:
-    """Count the service's running tasks outside `lost_nodes`, as listed by this manager."""
+    """Count the test service's running tasks that are not on `lost_nodes`, as this manager lists them."""
     tasks = client(docker_host).tasks(filters={"service": WEB, "desired-state": "running"})
     return sum(t["Status"]["State"] == "running" and t.get("NodeID") not in lost_nodes for t in tasks)
 
 
 class RequestSummary(NamedTuple):
-    """The clients' requests during a period: the number sent, the failures, and the tasks that responded.
+    """A summary of the test clients' requests in a period: how many, which failed and which tasks responded.
 
     Each entry of `failed` gives the time, the client's host and the task's address. `answering` holds task
     addresses.
@@ -124,7 +124,7 @@ class RequestSummary(NamedTuple):
 
 
 def requests(hosts: Sequence[HostState], since: float, until: float) -> RequestSummary:
-    """Returns the requests of the clients on these hosts between two times (epoch seconds)."""
+    """Summarize the requests that the test clients on these hosts sent between two epoch times."""
     sent, failed, answering = 0, [], set()
     for host in hosts:
         if host.docker_host is None:
@@ -141,7 +141,7 @@ def requests(hosts: Sequence[HostState], since: float, until: float) -> RequestS
 
 
 def answered(hosts: Sequence[HostState], since: float, replicas: int) -> bool:
-    """Return whether each client has reached every task, and has had no failure for three seconds.
+    """Return whether each test client has reached every task, with no failure in the last three seconds.
 
     `since` is in epoch seconds. A task's DNS record and route reach each node a few seconds after it starts,
     in any order. Until then, that node's requests to it fail.

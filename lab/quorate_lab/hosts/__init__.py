@@ -5,7 +5,7 @@ host.py         one host's disk, namespaces and power
 units.py        the boot sequence
 dockerd.py      configures and supervises Docker Engine
 engines.py      other versions of Docker Engine
-fabric.py       the fabric: a network namespace that simulates the VPC
+fabric.py       a network namespace that simulates the VPC
 registry.py     the image registry
 fork_server.py  starts agents from a preloaded process
 sweep.py        removes a lab's resources from the machine

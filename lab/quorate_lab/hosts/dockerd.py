@@ -62,7 +62,10 @@ def engine_settings(cgroup: str, storage_driver: str) -> str:
 
 
 def unit_variables(disk: Path) -> dict[str, str]:
-    """Return the variables that the image's unit sets, directly or from files on the host's disk."""
+    """Return the environment variables that the node image's Docker systemd unit sets for this host.
+
+    The unit sets them directly, or from files on the host's disk.
+    """
     unit = IMAGE_UNIT.read_text()
     lines = re.findall(r"^Environment=(.+)$", unit, re.MULTILINE)
     for name in re.findall(r"^EnvironmentFile=-/(.+)$", unit, re.MULTILINE):
@@ -108,7 +111,7 @@ class Dockerd:
         self._process: subprocess.Popen[bytes] | None = None
 
     def run(self, off: threading.Event) -> None:
-        """Run the engine, restarting it as needed, until `off` is set or the host loses power."""
+        """Run the Docker Engine and restart it as needed, until the `off` event is set or power is lost."""
         while not off.is_set() and self.host.is_on:
             self.starts += 1
             with (self.host.log / "engine.log").open("ab") as log:

@@ -1,4 +1,4 @@
-"""Give the hosts of a lab image the Docker Engine of another Debian release.
+"""Let lab hosts run the Docker Engine version of another Debian release.
 
 The packages are downloaded with this machine's apt configuration and unpacked into a cache. Nothing is
 installed. The engines use this machine's runc and iptables.
@@ -27,7 +27,7 @@ CACHE = (Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quo
 
 
 def requested_engine() -> str | None:
-    """Return the engine that the environment selects for new hosts, or None for this machine's own."""
+    """Return the Docker Engine version that the environment selects, or None for this machine's own."""
     version = os.environ.get(ENGINE_VARIABLE) or None
     if version is not None and version not in SUITES:
         raise UsageError(f"invalid {ENGINE_VARIABLE} {version!r:.40}: expected one of {', '.join(SUITES)}")
@@ -35,7 +35,7 @@ def requested_engine() -> str | None:
 
 
 def engine_note(versions: Iterable[str]) -> str | None:
-    """Return a note if any of the hosts' engine versions differs from the default image's."""
+    """Return a message if a host's Docker Engine version differs from that of the default node image."""
     releases = {".".join(map(str, engine_release(version)[:2])) for version in versions}
     others = sorted(releases - {"", IMAGE_ENGINE})
     if not others:
@@ -47,7 +47,7 @@ def engine_note(versions: Iterable[str]) -> str | None:
 
 
 def install_engine(image: Path, version: str) -> None:
-    """Make hosts that are launched from `image` (see `Names.image`) run this engine."""
+    """Make lab hosts that launch from the AMI directory `image` run this Docker Engine version."""
     root = quote(str(engine_root(version)))
     program = image / "usr/local/sbin/dockerd"
     program.parent.mkdir(parents=True, exist_ok=True)
@@ -88,7 +88,7 @@ def _unpack(version: str, work: Path) -> Path:
 
 
 def _download(suite: str, packages: list[str], work: Path) -> list[Path]:
-    """Download packages into `work`, using separate package lists so that the machine's do not change."""
+    """Download Debian packages into `work`, with separate apt lists so the machine's do not change."""
     (work / "lists/partial").mkdir(parents=True)
     (work / "sources.list").write_text(f"{SOURCE} {suite} main\n")
     options = {

@@ -19,7 +19,7 @@ BUILD_SECONDS = 1800.0
 
 
 def example_rootfs(name: str) -> Path:
-    """Return the root filesystem archive of `web` or `all`, building it if it is not cached.
+    """Return the root filesystem archive of the example image `web` or `all`, building it if not cached.
 
     Raises Failed if Debian's packages cannot be downloaded.
     """
@@ -35,7 +35,7 @@ def example_rootfs(name: str) -> Path:
 
 
 def push_example_image(docker_host: str, name: str, version: str = "1") -> str:
-    """Push `web` or `all` to the registry through an engine. Return the image's name with its digest.
+    """Push the example image `web` or `all` to the lab's registry. Return its name with its digest.
 
     Each `version` is a distinct image with the same files, and sets the VERSION variable. Raises Failed.
     """

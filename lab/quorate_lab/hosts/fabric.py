@@ -1,6 +1,6 @@
 """Simulate the VPC as a network namespace that routes between one bridge per subnet.
 
-The root namespace is not modified: bridges, routes and veth pairs exist only in the fabric and host
+The root namespace is not modified: bridges, routes and veth pairs exist only in the VPC's and the hosts'
 namespaces. The AWS APIs, registry and metadata service use link-local addresses, which cannot overlap a VPC.
 """
 
@@ -34,7 +34,7 @@ Docker would route metadata requests to a service that does.
 NAME_SERVER_ADDRESS = "169.254.171.3"
 """The DNS server that resolves load balancer names for external clients. It is also their gateway."""
 OUTSIDE_LINK = "o-"
-"""The name prefix of the fabric's end of each external client's veth pair."""
+"""The name prefix of the simulated VPC's end of each external client's veth pair."""
 
 BRIDGED = {"bridge-nf-call-iptables": "1", "bridge-nf-call-ip6tables": "1", "bridge-nf-call-arptables": "0"}
 """Settings that apply packet filters to traffic within a subnet too, as security groups do."""
@@ -56,12 +56,12 @@ class NetworkAttachment:
 
     @property
     def cable(self) -> str:
-        """The name of the fabric's end of the host's veth pair or tap device."""
+        """The name of the host's network interface (veth or tap) in the simulated VPC's namespace."""
         return self.links(self.subnet_id, self.instance_id)[1]
 
     @staticmethod
     def links(subnet_id: str, instance_id: str) -> tuple[str, str]:
-        """Return the interface names of a subnet's bridge and of a host's link in the fabric."""
+        """Return the interface names of a subnet's bridge and a host's link in the simulated VPC."""
         return f"s-{short(subnet_id)}", f"h-{short(instance_id)}"
 
     @property
@@ -88,7 +88,7 @@ class Fabric:
         self._lock = threading.Lock()
 
     def create(self) -> None:
-        """Create an empty fabric. Raises Failed if this lab already has one."""
+        """Create the simulated VPC's network namespace. Raises Failed if this lab already has one."""
         add(self.netns)
         self._batch(
             "link set lo up",
@@ -146,7 +146,7 @@ class Fabric:
             )
 
     def unplug(self, plug: NetworkAttachment) -> None:
-        """Delete a host's link and namespace, and the subnet's bridge if no other host uses it."""
+        """Delete a host's network link and namespace, and the subnet's bridge if no other host uses it."""
         with self._lock:
             attempt(["ip", "-n", self.netns, "link", "del", plug.cable])
             if self._has(plug.bridge) and not self._ports(plug.bridge):
@@ -167,7 +167,7 @@ class Fabric:
 
 
 def _route_between_bridges() -> None:
-    """Enable routing and bridge filtering. Must run inside the fabric's namespace."""
+    """Enable routing and bridge filtering. Must run in the simulated VPC's network namespace."""
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     bridge = Path("/proc/sys/net/bridge")  # Absent here on kernels where these settings are global.
     for key, value in BRIDGED.items():

@@ -65,14 +65,14 @@ _libc = ctypes.CDLL(None, use_errno=True)
 
 
 class ForkServer:
-    """A handle to the fork server process, which exits once every copy of its channel is closed."""
+    """A handle to the process that forks preloaded agents. It exits once all its clients disconnect."""
 
     def __init__(self, channel: socket.socket) -> None:
         self._channel = channel
 
     @classmethod
     def start(cls, modules: Sequence[str], environment: Mapping[str, str] | None = None) -> ForkServer:
-        """Start a server that preloads these modules. Only the first `run` waits for the imports."""
+        """Start a fork server that preloads these modules. Only the first `run` waits for the imports."""
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         with theirs:
             subprocess.Popen(
@@ -92,11 +92,11 @@ class ForkServer:
         return cls(ours)
 
     def fileno(self) -> int:
-        """Return the channel's file descriptor, so that another process can use the same server."""
+        """Return the file descriptor of the fork server's socket, so that another process can share it."""
         return self._channel.fileno()
 
     def close(self) -> None:
-        """Close the channel. The server exits after its last user does so; forked programs keep running."""
+        """Disconnect from the fork server. It exits after its last client; forked programs keep running."""
         self._channel.close()
 
     def run(
@@ -108,7 +108,7 @@ class ForkServer:
         pid: int | None = None,
         descriptors: Mapping[str, int] | None = None,
     ) -> ForkedProgram:
-        """Run `python -m module words…` with exactly this environment.
+        """Fork a process that runs `python -m module` with the arguments `words` and only this environment.
 
         Args:
             log: The file descriptor that receives the program's output.
@@ -160,7 +160,7 @@ class ForkedProgram:
 
 @dataclass(frozen=True)
 class ForkRequest:
-    """A request to run a program, as seen by the first process forked for it."""
+    """A request to the fork server to run a Python module, as its forked child process receives it."""
 
     module: str
     words: Sequence[str]
@@ -178,7 +178,7 @@ class ForkRequest:
         return cls(**fields, report=report, log=log, descriptors=named)
 
     def detach(self) -> None:
-        """Enter the host and fork the program. The parent waits and exits; only the child returns."""
+        """Enter the host's namespaces and fork again. The parent waits and exits; only the child returns."""
         signal.signal(signal.SIGCHLD, signal.SIG_DFL)
         os.setsid()
         os.write(self.report, str(os.getpid()).encode().ljust(16))
@@ -231,7 +231,7 @@ class ForkRequest:
         return [*self.words, *named]
 
     def _show(self) -> None:
-        """Overwrite this process's command line and environment in /proc with the program's.
+        """Make /proc show the forked program's command line and environment instead of the fork server's.
 
         The lab uses /proc to find its processes after a crash, and tests find an agent by its module name.
         Text longer than the server's original is truncated, so the lab's ID comes first.
@@ -265,7 +265,7 @@ def enter(pid: int) -> None:
 
 
 def serve(channel: socket.socket) -> ForkRequest | None:
-    """Fork for each request. Returns the request in the child, or None when the channel is closed."""
+    """Run the fork server's loop. Return the request in each forked child, or None when clients are gone."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # Let the kernel reap the children.
     while True:
         message, descriptors, _, _ = socket.recv_fds(channel, MESSAGE_BYTES, 8)

@@ -1,4 +1,4 @@
-"""One host's disk, namespaces and power state.
+"""Manage one lab host's disk, Linux namespaces and power state.
 
 The disk is a subdirectory of the lab and survives power loss. Namespaces exist only while the host is on. The
 outermost process is `unshare`, whose only child is the host's PID 1. Killing that child kills every process
@@ -50,7 +50,7 @@ class HostSpec:
 
 
 class Host:
-    """Powers a host on and off, and starts programs on it. `units.py` decides which run, and when."""
+    """A simulated EC2 instance: powers it on and off, and starts programs on it. `units.py` chooses them."""
 
     def __init__(self, names: Names, fabric: Fabric, spec: HostSpec) -> None:
         self.names = names
@@ -75,7 +75,7 @@ class Host:
 
     @property
     def pid(self) -> int:
-        """The PID of the host's outermost process, in the root namespace. Raises Failed if it is off."""
+        """The PID of the `unshare` process that holds the host's namespaces. Raises Failed if it is off."""
         process = self._outermost
         if process is None or process.poll() is not None:
             raise Failed(f"host {self.spec.name} is switched off")
@@ -91,7 +91,7 @@ class Host:
         return path if len(os.fsencode(path)) <= UNIX_PATH_LIMIT else f"/proc/{self.pid}/root/run/docker.sock"
 
     def write_etc(self, files: Mapping[str, str]) -> None:
-        """Write files to the disk's etc/ directory. Keys are paths relative to it."""
+        """Write files to the host's /etc directory. Keys are paths relative to it."""
         for path, text in files.items():
             target = self.disk / "etc" / path
             target.parent.mkdir(parents=True, exist_ok=True)
@@ -118,7 +118,7 @@ class Host:
         self.fabric.cut([self.spec.plug])
 
     def power_off(self) -> None:
-        """Cut the power. Safe to call more than once.
+        """Power off the host abruptly. Safe to call more than once.
 
         The network link goes down first, so that the engine's peers see no connection close.
         """
@@ -144,7 +144,7 @@ class Host:
         self._started.clear()
 
     def remove(self) -> None:
-        """Cut the power and delete the disk. The logs move to the lab's log directory."""
+        """Power off the host and delete its disk. Its logs move to the lab's log directory."""
         self.power_off()
         keep_logs(self.names, self.spec.instance_id)
         shutil.rmtree(self.folder, ignore_errors=True)
@@ -167,7 +167,7 @@ class Host:
     def fork(
         self, server: ForkServer, module: str, log: IO[Any], environment: Mapping[str, str]
     ) -> ForkedProgram:
-        """Run `python -m module` on the host like `start`, but forked from a preloaded server."""
+        """Run `python -m module` on the host, forked from a process that has preloaded its imports."""
         return server.run(
             module,
             log=log.fileno(),
@@ -176,18 +176,18 @@ class Host:
         )
 
     def stop(self, process: subprocess.Popen[bytes], number: signal.Signals = signal.SIGKILL) -> None:
-        """Send a signal to a program from `start`, and wait for it to exit."""
+        """Send a signal to a program running on the host, and wait for it to exit."""
         self.signal(process, number)
         process.wait()
 
     def signal(self, process: subprocess.Popen[bytes] | ForkedProgram, number: signal.Signals) -> None:
-        """Signals a program that `start` or `fork` started."""
+        """Send a signal to a program running on the host, without waiting for it."""
         for pid in namespaces.children(process.pid) or [process.pid]:
             with suppress(ProcessLookupError):
                 os.kill(pid, number)
 
     def _make_folders(self) -> None:
-        """Create any missing directories on the disk, and an empty /run, as on every boot."""
+        """Create any missing directories on the host's disk, and an empty /run, as on every boot."""
         shutil.rmtree(self.run, ignore_errors=True)
         for folder in ("etc/docker", "etc/quorate", "var/lib/docker", "opt", "tmp"):
             (self.disk / folder).mkdir(parents=True, exist_ok=True)
@@ -269,7 +269,7 @@ def _drop(point: str) -> str:
 
 
 def _shown_folders() -> list[Path]:
-    """Return the source and interpreter directories that a host's private mounts would hide."""
+    """Return the source and Python directories to mount into a host, whose own mounts would hide them."""
     needed = {ROOT, Path(sys.prefix).resolve(), Path(sys.base_prefix).resolve()}
     if engines.CACHE.exists():
         needed.add(engines.CACHE)

@@ -1,4 +1,4 @@
-"""Keep hosts in sync with the cloud's instances and active outages, using one thread per host."""
+"""Keep lab hosts in sync with the simulated EC2 instances and outages, using one thread per host."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class HostedInstance(Protocol):
 
 
 class Inventory:
-    """All hosts of a lab. The daemon calls `follow` whenever the cloud's instances have changed."""
+    """All hosts of a lab. The daemon calls `follow` to update them whenever the EC2 instances change."""
 
     def __init__(
         self,
@@ -76,7 +76,7 @@ class Inventory:
         self._threads = ThreadPoolExecutor(max_workers=64, thread_name_prefix="host")
 
     def follow(self, instances: Iterable[HostedInstance]) -> None:
-        """Start powering hosts on and off to match these instances. Hosts of absent ones are removed."""
+        """Start powering hosts on and off to match these EC2 instances, and remove hosts without one."""
         with self._lock:
             self._seen = {instance.id: instance for instance in instances}
             self._switch_all()
@@ -132,7 +132,7 @@ class Inventory:
         power.set_clock(seconds)
 
     def reachable(self, instance_id: str) -> Host | None:
-        """Return an instance's host, or None if it is powered off or its zone is partitioned."""
+        """Return an instance's lab host, or None if it is powered off or its zone is partitioned."""
         with self._lock:
             power = self._hosts.get(instance_id)
             if power is None or power.host.spec.zone_id in self.outages.cut_off:
@@ -140,7 +140,7 @@ class Inventory:
         return power.host if power.wanted is PowerState.ON and power.host.is_on else None
 
     def states(self) -> list[HostState]:
-        """Return the state of every host that is not being removed."""
+        """Return the state of every lab host that is not being removed."""
         with self._lock:
             present = [power for power in self._hosts.values() if power.wanted is not PowerState.GONE]
             cut = self.outages.cut_off

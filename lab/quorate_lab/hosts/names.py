@@ -1,4 +1,4 @@
-"""Derive a lab's resource names from the real path of its directory."""
+"""Derive the names of a lab's namespaces and files from the real path of its directory."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class Names:
 
     @property
     def base_image(self) -> Path:
-        """Files that every new host gets before those of its own image. The directory need not exist."""
+        """The directory of files that every new host gets before its AMI's files. It need not exist."""
         return self.image("base")
 
     @property
@@ -77,7 +77,7 @@ class Names:
 
     @property
     def daemon_log(self) -> Path:
-        """The daemon's standard output and error."""
+        """The path of the file that receives the lab daemon's standard output and error."""
         return self.logs / "daemon.log"
 
 

@@ -113,7 +113,9 @@ def listen(netns: str, address: str, port: int, backlog: int = 128) -> socket.so
 
 
 def enter(pid: int, argv: Sequence[str], directory: str = "/") -> list[str]:
-    """Returns the argv that runs a program in all namespaces of a host, given its outermost process.
+    """Return the command line that runs a program in all of a host's namespaces.
+
+    The host is identified by the PID of its `unshare` process.
 
     That process is in all of the host's namespaces except the PID namespace, which only its children join.
     """

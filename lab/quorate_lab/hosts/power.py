@@ -1,4 +1,4 @@
-"""Track a host's desired power state and its current boot."""
+"""Track whether each lab host should be on or off, and power it on or off accordingly."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def power_of(instance_state: str) -> PowerState:
 
 
 class HostPower:
-    """Moves one host to its desired power state."""
+    """Powers one lab host on or off, or deletes it, to match its desired power state."""
 
     def __init__(self, host: Host, new_boot: Callable[[], HostBoot]) -> None:
         self.host = host
@@ -49,7 +49,7 @@ class HostPower:
         self._applying = threading.Lock()
 
     def apply(self) -> None:
-        """Apply the desired power state. Call this after every change to `wanted`."""
+        """Power the host on or off, or delete it, to match `wanted`. Call this whenever that changes."""
         with self._applying:
             if self.wanted is PowerState.ON:
                 self._power_on()
@@ -89,7 +89,7 @@ class HostPower:
         boot.set_clock(seconds)
 
     def state(self) -> HostState:
-        """Return a snapshot of the host's state."""
+        """Return a read-only description of the lab host's current state."""
         spec, boot = self.host.spec, self._boot
         waiting = "failed" if self.fault else "starting"
         state = "off" if self.wanted is not PowerState.ON else boot.state if boot is not None else waiting

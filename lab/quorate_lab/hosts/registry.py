@@ -1,4 +1,4 @@
-"""A real image registry for the lab's engines, inside the fabric, and a small image for tests."""
+"""Run a real image registry in the simulated VPC, and build a small container image for tests."""
 
 from __future__ import annotations
 
@@ -56,7 +56,10 @@ class Registry:
         self._thread.join(timeout=5)
 
     def _settings(self) -> dict[str, object]:
-        """Returns the configuration (distribution's docs, Configuring a registry); JSON is YAML too."""
+        """Return the image registry's configuration as JSON, which is also valid YAML.
+
+        Source: distribution's docs, "Configuring a registry".
+        """
         return {
             "version": "0.1",
             "log": {"level": "warn", "accesslog": {"disabled": True}},

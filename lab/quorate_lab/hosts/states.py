@@ -1,4 +1,4 @@
-"""Host and outage states, as reported by the daemon."""
+"""Data classes for the states of lab hosts and simulated outages, as the lab's daemon reports them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Find and remove a lab's resources using only its ID.
+"""Find and remove a lab's processes, namespaces, mounts and control groups, using only its ID.
 
 This works after a partial start, after any process was killed, and after the directory was deleted.
 """
@@ -24,7 +24,7 @@ CGROUPS = Path("/sys/fs/cgroup")
 
 @dataclass(frozen=True)
 class Remains:
-    """A lab's resources on this machine. An empty result is false.
+    """The processes, namespaces, mounts and devices that a lab has on this machine. False if there are none.
 
     Attributes:
         processes: The process IDs.
@@ -57,7 +57,7 @@ class Remains:
 
 
 def find(names: Names) -> Remains:
-    """Find the resources that have this lab's ID, or are in its namespaces or under its directory."""
+    """Return the processes, namespaces, mounts, control groups and loop devices that belong to a lab."""
     spaces = _namespaces(names)
     return Remains(
         processes=tuple(_processes(names, spaces)),
@@ -69,7 +69,7 @@ def find(names: Names) -> Remains:
 
 
 def sweep(names: Names, patience: float = 15.0) -> None:
-    """Remove a lab's resources, processes first. Raises Failed if any remain after `patience` seconds."""
+    """Remove a lab's processes, then its other resources. Raises Failed after `patience` seconds."""
     deadline = time.monotonic() + patience
     while remains := find(names):
         for pid in remains.processes:
@@ -137,7 +137,7 @@ def _cgroups(names: Names) -> Iterator[Path]:
 
 
 def _remove_cgroup(group: Path) -> None:
-    """Remove a control group, deepest first. Busy ones are retried in the next round."""
+    """Remove a control group and its children, deepest first. Busy ones are left for the caller to retry."""
     for folder, _, _ in os.walk(group, topdown=False):
         with suppress(OSError):
             Path(folder).rmdir()

@@ -1,4 +1,4 @@
-"""Boot a host as the image's systemd units do: the engine and `join` in parallel, then the steward.
+"""Boot a lab host as the node image's systemd units do: Docker and the join agent, then the steward.
 
 Join restarts if it is killed, but not if it fails. After it succeeds, the sampler starts, as does the steward
 on managers and `rejoin` on workers. A manager's watchdog does not wait for join. They restart whenever they
@@ -57,7 +57,7 @@ def agent_environment(aws_endpoint: str) -> dict[str, str]:
 
 
 def role_in(user_data: str) -> str | None:
-    """Return the role in the user data, or None. The lab uses it only to select which units run."""
+    """Return the node role in the user data, or None. The lab uses it only to choose which agents run."""
     try:
         document = json.loads(user_data)
     except ValueError:
@@ -67,7 +67,7 @@ def role_in(user_data: str) -> str | None:
 
 
 def sets_engine(user_data: str) -> bool:
-    """Return whether `configure_engine` has settings to write. If not, the lab does not run it."""
+    """Return whether the user data has Docker Engine settings, so that the lab must apply them at boot."""
     try:
         return read_user_data(user_data.encode()).sets_engine
     except UsageError:
@@ -83,7 +83,7 @@ def has_durable_volumes(user_data: str) -> bool:
 
 
 class HostBoot:
-    """One boot of one host, from power on to power off."""
+    """Runs a lab host's Docker Engine and agents for one boot, from power on to power off."""
 
     def __init__(
         self,
@@ -120,7 +120,10 @@ class HostBoot:
 
     @property
     def state(self) -> str:
-        """`starting`, `running` (joined, with a responsive engine), `failed` (join gave up) or `off`."""
+        """The host's boot state: `starting`, `running`, `failed` or `off`.
+
+        `running` means joined, with a responsive engine. `failed` means that it gave up joining the swarm.
+        """
         if self._off.is_set() or not self.host.is_on:
             return "off"
         if self.joined is False:
@@ -128,7 +131,7 @@ class HostBoot:
         return "running" if self.joined and self.dockerd.up.is_set() else "starting"
 
     def start(self) -> None:
-        """Power on the host and start its units. Does not wait for the engine to respond."""
+        """Power on the host and start its Docker Engine and agents, without waiting for them."""
         lines = "".join(f"{name}={value}\n" for name, value in self._environment.items())
         self.host.write_etc({"quorate/environment": lines})
         self.host.power_on()
@@ -145,7 +148,7 @@ class HostBoot:
             self._start_thread("watchdog", lambda: self._keep_running("watchdog"))
 
     def power_off(self) -> None:
-        """Cut the power, and wait until nothing runs on the host."""
+        """Power off the host abruptly, and wait until none of its processes remain."""
         self._off.set()
         self.host.cut()
         if self._metadata is not None:
@@ -161,7 +164,7 @@ class HostBoot:
         self.dockerd.shut_down()
 
     def set_clock(self, seconds: float) -> None:
-        """Offset the agents' wall clock by `seconds`, and restart the running join or steward.
+        """Offset the wall clock of the host's agents by `seconds`, and restart its join agent or steward.
 
         The engine's clock is not affected, because the offset works only in Python programs.
         """
@@ -216,7 +219,7 @@ class HostBoot:
             self._report(f"{self.host.spec.name}: the steward exited with code {code}; restarting")
 
     def _has_program(self, module: str) -> bool:
-        """Return False if the image has its own agent, and that agent predates this program."""
+        """Return whether the host's agent includes this program. An image with an older agent may not."""
         path = f"{IMAGE_PRODUCT}/quorate/agent/{module}"
         return not self._has(IMAGE_PRODUCT) or self._has(path) or self._has(f"{path}.py")
 
@@ -268,7 +271,7 @@ class HostBoot:
 
 
 def failure_in(path: Path) -> str:
-    """Return the failure reason from a unit's log, or its last line, or an empty string."""
+    """Return the failure reason from an agent's log, or else its last line, or an empty string."""
     try:
         lines = path.read_text(errors="replace").strip().splitlines()
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""An external client: a network namespace that is routed to the fabric but belongs to no subnet.
+"""Simulate a client outside the cluster, as a network namespace that is routed to the simulated VPC.
 
 Unlike an internet client, it has routes to private addresses. Only security groups keep it from a node.
 """
@@ -29,7 +29,9 @@ _WITH_RESOLVER = 'mount --bind "$0" /etc/resolv.conf && exec "$@"'
 
 
 class OutsideClient:
-    """An external client with one IP address. Its namespace is created on first use and lasts until `down`.
+    """A simulated client outside the cluster, with one IP address and its own network namespace.
+
+    The namespace is created on first use, and lasts until the lab is stopped.
 
     A public address represents the internet, and a private one a peered network or another part of the VPC.
     Raises UsageError for an invalid or unroutable address.
@@ -52,7 +54,7 @@ class OutsideClient:
 
     @cached_property
     def netns(self) -> str:
-        """The name of the client's network namespace, which is created if necessary."""
+        """The name of this simulated external client's network namespace, which is created if necessary."""
         netns = f"{self._names.prefix}-{self._link}"
         with self._resolver.open("a+") as resolver:
             fcntl.flock(resolver, fcntl.LOCK_EX)
@@ -89,7 +91,7 @@ class OutsideClient:
         run([*fabric, "route", "add", f"{self.address}/32", "dev", self._link])
 
     def argv(self, argv: Sequence[str]) -> list[str]:
-        """Return the argv that runs a local program as this client, using the lab's DNS server."""
+        """Return the command line that runs a program as this external client, using the lab's DNS server."""
         enter = [
             "nsenter",
             f"--net={RUN_NETNS / self.netns}",
@@ -101,7 +103,7 @@ class OutsideClient:
         return [*enter, "sh", "-c", _WITH_RESOLVER, str(self._resolver), "env", "no_proxy=*", *argv]
 
     def run(self, argv: Sequence[str], timeout: float = 60) -> subprocess.CompletedProcess[str]:
-        """Run a program as this client and wait for it. A nonzero exit code does not raise an error."""
+        """Run a program as this external client and wait for it. A nonzero exit code raises no error."""
         return subprocess.run(self.argv(argv), capture_output=True, text=True, timeout=timeout, check=False)
 
     def resolve(self, name: str) -> list[str]:
@@ -110,7 +112,10 @@ class OutsideClient:
         return list(dict.fromkeys(line.split()[0] for line in lines))
 
     def open_socket(self, kind: socket.SocketKind = socket.SOCK_STREAM) -> socket.socket:
-        """Return a socket in this client's namespace. Any thread of the process may use it."""
+        """Return a socket in this external client's network namespace.
+
+        Any thread of the process may use it.
+        """
         return namespaces.inside(self.netns, lambda: socket.socket(socket.AF_INET, kind))
 
     def connect(self, host: str, port: int, timeout: float = 5.0) -> socket.socket:
@@ -144,6 +149,6 @@ class OutsideClient:
 
 
 def remove_outside_clients(names: Names) -> None:
-    """Delete the namespaces of a lab's external clients, for callers that do not run the full sweep."""
+    """Delete the network namespaces of a lab's simulated external clients, and nothing else."""
     for path in RUN_NETNS.glob(f"{names.prefix}-{OUTSIDE_LINK}*"):
         attempt(["ip", "netns", "del", path.name])

@@ -25,7 +25,7 @@ LONGEST_ANSWER = 1000
 
 @dataclass
 class RequestSender:
-    """Sends requests to one URL at a fixed rate. Times are in seconds."""
+    """Sends HTTP requests to one URL at a fixed rate. Times are in seconds."""
 
     url: str
     rate: float
@@ -37,7 +37,7 @@ class RequestSender:
     _output: threading.Lock = field(default_factory=threading.Lock)
 
     def send_all(self) -> None:
-        """Send requests until standard input closes. The process then waits for those still in flight."""
+        """Send HTTP requests until standard input closes. The process then waits for those in flight."""
         start = time.monotonic()
         for number in itertools.count():
             pause = max(0.0, start + number / self.rate - time.monotonic())

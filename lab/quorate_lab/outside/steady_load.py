@@ -20,7 +20,7 @@ SENDER = Path(__file__).with_name("request_sender.py")
 
 @dataclass(frozen=True)
 class FailedRequest:
-    """A request that got no complete response, or a status other than 2xx."""
+    """An HTTP request that got no complete response, or a status other than 2xx."""
 
     sent_at: float
     """Seconds since the epoch."""
@@ -31,7 +31,7 @@ class FailedRequest:
 
 @dataclass(frozen=True)
 class RequestTally:
-    """A summary of completed requests. `answers` counts successful ones by the first line of their body."""
+    """A summary of completed HTTP requests. `answers` counts successes by the first line of their body."""
 
     sent: int
     failures: tuple[FailedRequest, ...]
@@ -52,7 +52,7 @@ class RequestTally:
 
 
 class SteadyLoad:
-    """Sends `rate` requests per second from a subprocess during a `with` block.
+    """Sends `rate` HTTP requests per second from a subprocess during a `with` block.
 
     Entering waits for the first request to complete, and exiting waits for the last. `timeout` applies to
     each socket operation of a request. `dns_seconds` is how long resolved addresses are cached.
@@ -86,7 +86,10 @@ class SteadyLoad:
         return self
 
     def __exit__(self, *_exception: object) -> None:
-        """Stop the load. Raises Failed if the sender crashed, because its counts would be incomplete."""
+        """Stop sending requests.
+
+        Raises Failed if the sending process crashed, as counts would be incomplete.
+        """
         assert self._sender.stdin is not None
         self._sender.stdin.close()
         self._reader.join()
@@ -99,7 +102,7 @@ class SteadyLoad:
                 self._outcomes.append(json.loads(line))
 
     def tally(self) -> RequestTally:
-        """Summarize the requests that have completed so far. After the `with` block, that is all of them."""
+        """Summarize the HTTP requests completed so far. After the `with` block, that is all of them."""
         outcomes = sorted(self._outcomes[:], key=lambda outcome: outcome["sent_at"])
         return RequestTally(
             sent=len(outcomes),

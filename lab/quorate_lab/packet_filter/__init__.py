@@ -1,4 +1,4 @@
-"""Enforce security groups and zone partitions in the fabric's namespace.
+"""Enforce security groups and zone partitions with iptables in the simulated VPC.
 
 security_groups.py  reads groups and rules from EC2
 iptables.py         renders the rules for iptables-restore

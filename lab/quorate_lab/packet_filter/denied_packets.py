@@ -1,4 +1,4 @@
-"""Count denied packets and describe their source, destination and missing rule."""
+"""Count packets that security groups block, and describe their source, destination and missing rule."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ MAX_KINDS = 500
 
 @dataclass(frozen=True)
 class PacketDenial:
-    """A description of denied packets, with their count and the last occurrence in epoch seconds."""
+    """A description of packets that security groups blocked, with their count and last epoch time."""
 
     text: str
     count: int
@@ -41,7 +41,7 @@ def explain(
     services: Mapping[str, str],
     groups: SecurityGroups,
 ) -> str | None:
-    """Describe the missing rule, or return None if the source or target is not a known host or service.
+    """Describe the security group rule that a blocked packet lacks, or return None for unknown endpoints.
 
     `hosts`, which includes load balancer nodes, and `services` are keyed by address.
     """
@@ -76,14 +76,14 @@ def _names(host: FilteredHost | FilteredNode, groups: SecurityGroups) -> str:
 
 
 class PacketDenials:
-    """Denied packets, ordered by last occurrence. Packets with the same description share one entry."""
+    """The packets that security groups blocked, grouped by description and ordered by last occurrence."""
 
     def __init__(self) -> None:
         self._lock = Lock()
         self._denials: OrderedDict[str, PacketDenial] = OrderedDict()
 
     def add(self, text: str) -> bool:
-        """Count a denied packet. Return True unless the same denial was seen recently."""
+        """Count a blocked packet. Return True unless one with the same description was seen recently."""
         with self._lock:
             before = self._denials.pop(text, None)
             self._denials[text] = PacketDenial(text, before.count + 1 if before else 1, time.time())

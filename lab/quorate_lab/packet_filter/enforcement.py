@@ -1,4 +1,4 @@
-"""Keep the fabric's packet filters in sync with the cloud's instances and security groups."""
+"""Keep the simulated VPC's iptables rules in sync with the EC2 instances and security groups."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class FilteredInstance(Protocol):
 
 
 class PacketFilters:
-    """A lab's packet filters. All traffic between hosts is blocked until the first call to `follow`."""
+    """The iptables rules that enforce security groups. They block all traffic until `follow` is called."""
 
     def __init__(self, fabric: Fabric, services: ServicePorts, *, say: Callable[[str], None]) -> None:
         self._fabric = fabric
@@ -49,7 +49,7 @@ class PacketFilters:
         self._denials = PacketDenials()
 
     def install(self) -> None:
-        """Install the initial filters, block IPv6 as in an IPv4-only VPC, and start logging denials."""
+        """Install the initial iptables rules, block IPv6 as in an IPv4-only VPC, and log blocked packets."""
         self._restore("ip6tables-restore", "*filter\n:INPUT DROP\n:FORWARD DROP\n:OUTPUT ACCEPT\nCOMMIT\n")
         self._apply((), SecurityGroups(), (), ())
         reports = inside(self._fabric.netns, lambda: nflog.listen(REPORTS))

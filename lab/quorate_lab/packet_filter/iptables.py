@@ -49,7 +49,7 @@ class FilteredHost:
 
 @dataclass(frozen=True)
 class FilteredNode:
-    """A load balancer node, as input for the packet filters. `quorate_lab.balancing` filters its clients."""
+    """A load balancer node, as input for the security group rules. `balancing` filters its clients."""
 
     name: str
     address: str
@@ -66,7 +66,7 @@ def node_mark(address: str) -> int:
 
 @dataclass(frozen=True)
 class ServicePorts:
-    """The TCP ports on which the simulated AWS and the registry listen in the fabric's namespace."""
+    """The TCP ports on which the simulated AWS and the image registry listen in the simulated VPC."""
 
     aws: int
     registry: int
@@ -81,7 +81,7 @@ def render(
     services: ServicePorts,
     nodes: Sequence[FilteredNode] = (),
 ) -> str:
-    """Render the complete `filter` table, which iptables-restore replaces atomically."""
+    """Return the complete iptables `filter` table as text, which iptables-restore applies atomically."""
     chains: dict[str, list[str]] = {
         "CUT": list(_cut(hosts, frozenset(cut))),
         "HOSTS": [],
@@ -131,7 +131,7 @@ def _table(chains: Mapping[str, Sequence[str]], built_in: Mapping[str, Sequence[
 
 
 def _cut(hosts: Sequence[FilteredHost], zones: frozenset[str]) -> Iterator[str]:
-    """Yield rules that block all traffic across a partitioned zone's boundary, including to AWS."""
+    """Yield iptables rules that block all traffic across a partitioned zone's boundary, including to AWS."""
     inside: dict[str, set[str]] = defaultdict(set)
     for host in hosts:
         if host.zone in zones:
@@ -146,7 +146,7 @@ def _cut(hosts: Sequence[FilteredHost], zones: frozenset[str]) -> Iterator[str]:
 
 
 def _spoofed(hosts: Sequence[FilteredHost]) -> Iterator[str]:
-    """Yield rules for EC2's source check: an instance may send only from its own address."""
+    """Yield iptables rules for EC2's source check: an instance may send only from its own address."""
     for host in hosts:
         foreign = f"-m physdev --physdev-in {host.cable} ! -s {host.address}"
         yield f"{foreign} -j NFLOG --nflog-group {REPORTS} --nflog-prefix {SPOOFED}"

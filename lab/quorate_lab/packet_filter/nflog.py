@@ -1,4 +1,4 @@
-"""Read denied packets from the kernel through NFLOG.
+"""Read the packets that the lab's iptables rules block, from the kernel's NFLOG interface.
 
 Formats: linux/netfilter/nfnetlink_log.h and netlink(7) for the messages, RFC 791 for the packet in them.
 """
@@ -28,7 +28,7 @@ WITH_PORTS = frozenset({6, 17})
 
 @dataclass(frozen=True)
 class DeniedPacket:
-    """A denied packet. `where` is the rule's NFLOG prefix, and `port` is the destination port, if any."""
+    """A packet that iptables blocked. `where` is the rule's log prefix; `port` is the destination port."""
 
     where: str
     source: str

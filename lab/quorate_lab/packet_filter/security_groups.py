@@ -1,4 +1,4 @@
-"""Read security groups and their rules directly from the daemon's EC2 backend."""
+"""Read security groups and their rules directly from the simulated EC2's in-memory state."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class SecurityGroupRule:
     prefix_list: str | None = None
 
     def allows(self, protocol: str, port: int) -> bool:
-        """Return whether the rule allows this protocol and port."""
+        """Return whether this security group rule allows this protocol and port."""
         if self.protocol not in {ALL, protocol}:
             return False
         return self.ports is None or self.ports[0] <= port <= self.ports[1]
@@ -52,7 +52,7 @@ class SecurityGroups:
     def lets_out(
         self, ids: Iterable[str], protocol: str, port: int, address: str, its: tuple[str, ...]
     ) -> bool:
-        """Return whether any of the groups `ids` allows egress to an address whose own groups are `its`."""
+        """Return whether any security group in `ids` allows egress to an address in the groups `its`."""
         return any(
             rule.group in its
             or (rule.cidr is not None and IPv4Address(address) in IPv4Network(rule.cidr, False))
@@ -62,7 +62,7 @@ class SecurityGroups:
         )
 
     def reaches_aws(self, ids: Iterable[str]) -> bool:
-        """Return whether these groups allow outbound HTTPS to AWS, which in the lab includes the registry.
+        """Return whether these security groups allow outbound HTTPS to AWS and the lab's image registry.
 
         The rule's destination can be any address, a gateway endpoint's prefix list, or an interface endpoint
         whose own group allows the connection.
@@ -106,7 +106,7 @@ def _rules(raw: Iterable[Any]) -> tuple[SecurityGroupRule, ...]:
 
 
 def _rule(raw: Any) -> SecurityGroupRule | None:
-    """Convert a moto rule. Return None for an IPv6 rule, because the lab has no IPv6 traffic."""
+    """Convert moto's security group rule to the lab's, or return None for IPv6, which the lab lacks."""
     name = str(raw.ip_protocol).lower()
     protocol = PROTOCOLS.get(name, name)
     ports = None

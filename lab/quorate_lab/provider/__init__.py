@@ -1,4 +1,4 @@
-"""The subset of the Pulumi AWS provider that the lab needs. It connects only to the local cloud.
+"""A subset of the Pulumi AWS provider for the lab. It connects only to the simulated AWS.
 
 provider.py       check, diff, create, read, update and delete
 rows/             resource type definitions

@@ -1,4 +1,4 @@
-"""Provider functions for instance types, images, roles and quotas.
+"""Pulumi data sources (provider functions) that look up instance types, AMIs, IAM roles and quotas.
 
 They use the same API calls and not-found messages as the official provider (terraform-provider-aws,
 internal/service), but return only the properties that Quorate reads.

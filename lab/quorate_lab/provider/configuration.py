@@ -1,4 +1,4 @@
-"""Ensure that the provider connects only to this lab's cloud.
+"""Ensure that the lab's Pulumi provider connects only to this lab's simulated AWS.
 
 The provider has the same name as the official one, so it first verifies that every endpoint is a loopback
 address and that the cloud's nonce matches.
@@ -39,19 +39,19 @@ IGNORED: Final = frozenset(
 
 @dataclass(frozen=True)
 class Configuration:
-    """The provider's region, and the endpoint of each service by its name."""
+    """The Pulumi provider's AWS region, and its endpoint for each AWS service."""
 
     region: str
     endpoints: Mapping[str, str]
 
     @classmethod
     def everywhere(cls, endpoint: str, region: str) -> Configuration:
-        """Returns a configuration with one endpoint for all services."""
+        """Return a Pulumi provider configuration that uses one endpoint for all AWS services."""
         return cls(region, dict.fromkeys(AWS_SERVICES, endpoint))
 
     @classmethod
     def parse(cls, given: Mapping[str, Any]) -> Configuration:
-        """Parse a provider's inputs. A value may be JSON text, as the CLI passes it. Raises UsageError."""
+        """Parse the Pulumi provider's settings, whose values may be JSON text. Raises UsageError."""
         values = {name: _decoded(value) for name, value in given.items() if value is not None}
         unsupported = sorted(set(values) - IGNORED - {"region", "endpoints"})
         if unsupported:
@@ -79,7 +79,7 @@ def _decoded(value: Any) -> Any:
 
 
 def verify(configuration: Configuration, nonce: str) -> None:
-    """Raise Refused unless every endpoint is on loopback and returns this lab's nonce."""
+    """Raise Refused unless every AWS endpoint is on loopback and identifies itself as this lab."""
     missing = sorted(set(AWS_SERVICES) - set(configuration.endpoints))
     if missing:
         raise Refused(
@@ -127,7 +127,7 @@ def _require_nonce(endpoint: str, nonce: str) -> None:
 
 
 def ask_nonce(endpoint: str) -> str | None:
-    """Request the nonce of the cloud at an endpoint.
+    """Ask the simulated AWS at an endpoint for its nonce, the random value that identifies its lab.
 
     Returns None if the server is not a lab cloud. Raises Refused if nothing responds.
     """

@@ -1,4 +1,4 @@
-"""Provider functions for Route 53. They return only the properties that Quorate reads."""
+"""Pulumi data sources for Route 53. They return only the properties that Quorate reads."""
 
 from __future__ import annotations
 

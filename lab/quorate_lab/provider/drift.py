@@ -1,4 +1,4 @@
-"""Update a resource's recorded inputs with the values that have drifted in AWS."""
+"""Update a Pulumi resource's recorded inputs with the values that have drifted in AWS."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate_lab.provider.values import Values
 
 
 def inputs_after_read(properties: Mapping[str, Property], known: Values, seen: Values) -> Values:
-    """Returns a resource's inputs after a read.
+    """Return a Pulumi resource's inputs, updated with the values that a refresh has read from AWS.
 
     An input keeps the program's value if AWS does not return it (None) or returns an equivalent value.
     Otherwise it takes the value from AWS.
@@ -33,7 +33,7 @@ def inputs_after_read(properties: Mapping[str, Property], known: Values, seen: V
 
 
 def inputs_of_import(properties: Mapping[str, Property], seen: Values) -> Values:
-    """Returns the inputs of a resource that no program has declared yet, as for an import."""
+    """Return the inputs for an imported Pulumi resource: all non-empty properties read from AWS."""
     return {name: seen[name] for name in properties if seen.get(name) not in (None, "", [], {})}
 
 

@@ -1,4 +1,4 @@
-"""Implement the provider functions (data sources)."""
+"""Implement the data sources (provider functions) of the lab's Pulumi provider."""
 
 from __future__ import annotations
 
@@ -94,7 +94,7 @@ FUNCTIONS: Final[dict[str, _Function]] = {
 
 
 def invoke(aws: AwsClients, token: str, arguments: Values) -> Values:
-    """Call a provider function by its type token.
+    """Call a Pulumi data source (provider function) by its type token, and return its result.
 
     Raises UsageError for an unsupported function or argument.
     """

@@ -1,4 +1,4 @@
-"""Provider functions that read Auto Scaling groups, their instances and their launch templates."""
+"""Pulumi data sources that read Auto Scaling groups, their instances and their launch templates."""
 
 from __future__ import annotations
 

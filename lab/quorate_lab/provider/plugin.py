@@ -210,7 +210,7 @@ def _respond_or_abort(context: grpc.ServicerContext, handler: Callable[[], Any])
 
 
 def _abort_partly(context: grpc.ServicerContext, error: PartlyCreated, inputs: Values) -> NoReturn:
-    """Abort the gRPC call with a status that tells the CLI that the resource is partially created."""
+    """Abort the gRPC call with a status that tells the Pulumi CLI that the resource is partly created."""
     details = any_pb2.Any()
     details.Pack(
         provider_pb2.ErrorResourceInitFailed(
@@ -234,7 +234,7 @@ def _exit_with_parent(parent: int) -> None:
 
 
 def main() -> None:
-    """Serve the provider until the parent CLI process exits."""
+    """Serve the lab's Pulumi provider over gRPC until the parent Pulumi CLI process exits."""
     # The CLI starts plugins in their own process group, so Ctrl-C does not reach them. It sends SIGINT when
     # it has finished, and waits five seconds for the plugin to exit.
     signal.signal(signal.SIGINT, lambda *_: os._exit(0))

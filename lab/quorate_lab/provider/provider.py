@@ -1,4 +1,4 @@
-"""The lab's resource provider: check, diff, create, read, update, delete, invoke, over boto3.
+"""The lab's Pulumi provider, which manages resources in the simulated AWS through boto3.
 
 The lab's engine calls it in process, and the Pulumi CLI through `pulumi-resource-aws`.
 """
@@ -26,7 +26,7 @@ DEFAULTS = "__defaults"
 
 @dataclass(frozen=True)
 class Checked:
-    """A resource's inputs converted to their declared types, with any validation failures."""
+    """A Pulumi resource's inputs converted to their declared types, with any validation failures."""
 
     inputs: Values
     failures: tuple[CheckFailure, ...]
@@ -34,7 +34,7 @@ class Checked:
 
 @dataclass(frozen=True)
 class Diff:
-    """The properties that changed, and the subset that requires replacing the resource.
+    """A Pulumi resource's changed properties, and the subset that requires replacing it.
 
     If `delete_before_replace` is true, the old resource must be deleted before the new one is created.
     """
@@ -54,7 +54,10 @@ class LiveResource:
 
 
 class PartlyCreated(QuorateError):
-    """A resource exists, but a later step of its creation failed. `Provider.finish` completes it."""
+    """The error raised when a resource exists, but a later step of its creation failed.
+
+    `Provider.finish` completes the creation.
+    """
 
     def __init__(self, resource: LiveResource, cause: QuorateError) -> None:
         super().__init__(str(cause))
@@ -63,7 +66,7 @@ class PartlyCreated(QuorateError):
 
 
 class Provider:
-    """Manages the resources of one region of one lab. Safe to use from several threads."""
+    """The Pulumi provider that manages one lab's AWS resources in one region. Thread-safe."""
 
     def __init__(self, aws: AwsClients) -> None:
         self._aws = aws
@@ -71,12 +74,12 @@ class Provider:
 
     @classmethod
     def configure(cls, configuration: Configuration, nonce: str) -> Provider:
-        """Returns a provider for the lab's own cloud. Raises Refused for any other."""
+        """Return a Pulumi provider for this lab's simulated AWS. Raises Refused for any other endpoint."""
         verify(configuration, nonce)
         return cls(AwsClients(configuration.endpoints, configuration.region))
 
     def cancel_waits(self) -> None:
-        """Cancel all waits for AWS. The waiting calls raise Failed."""
+        """Cancel all polling for AWS resources to become ready. The waiting operations raise Failed."""
         self._cancelled.set()
 
     def row(self, token: str) -> ResourceType:
@@ -89,7 +92,7 @@ class Provider:
         return ROWS[token]
 
     def check(self, token: str, name: str, old: Values, new: Values, seed: bytes = b"") -> Checked:
-        """Validate and convert a resource's inputs, generating a name if the program gives none.
+        """Validate and convert a Pulumi resource's inputs, generating a name if the program gives none.
 
         The CLI passes a `seed`, so that the resource gets the same name as in the preview.
         """
@@ -107,7 +110,7 @@ class Provider:
         return Checked(inputs, tuple(failures))
 
     def diff(self, token: str, old: Values, new: Values) -> Diff:
-        """Compare a resource's current inputs with its new, validated inputs."""
+        """Compare a Pulumi resource's current inputs with its new ones, and return what changed."""
         row = self.row(token)
         names = changed(row.properties, old, new)
         forced = row.forces_new(old, new, names)
@@ -127,7 +130,7 @@ class Provider:
     def create(
         self, token: str, inputs: Values, client_token: str | None = None, seconds: float = 0
     ) -> LiveResource:
-        """Creates a resource.
+        """Create an AWS resource from its Pulumi inputs, and return its ID and outputs.
 
         Raises PartlyCreated if the resource was created but a later step failed.
         """
@@ -149,11 +152,11 @@ class Provider:
         return self._live_resource(row, made.id, inputs, outputs)
 
     def find(self, token: str, inputs: Values, client_token: str) -> list[str]:
-        """Returns the ids of resources that an interrupted `create` with these inputs may have created."""
+        """Return the IDs of AWS resources that an interrupted `create` with these inputs may have created."""
         return self.row(token).find(self._aws, inputs, client_token)
 
     def storable(self, token: str, inputs: Values) -> Values:
-        """Returns the inputs without write-only ones."""
+        """Return a resource's inputs without the write-only ones, which must not be saved in Pulumi state."""
         row = self.row(token)
         return {
             name: value
@@ -162,7 +165,7 @@ class Provider:
         }
 
     def write_only(self, token: str) -> set[str]:
-        """Returns the names of the write-only properties, the only ones that may hold a secret."""
+        """Return a resource type's write-only property names. Only these properties may hold a secret."""
         return {name for name, spec in self.row(token).properties.items() if spec.write_only}
 
     def finish(self, token: str, id_: str, inputs: Values, seconds: float = 0) -> LiveResource | None:
@@ -195,7 +198,7 @@ class Provider:
     def update(
         self, token: str, id_: str, old: LiveResource, new: Values, seconds: float = 0
     ) -> LiveResource:
-        """Updates a resource from its old inputs to the new ones."""
+        """Update an AWS resource from its old Pulumi inputs to the new ones."""
         row = self.row(token)
         names = changed(row.properties, old.inputs, new)
         change = InputChange(old.inputs, new, names)
@@ -206,12 +209,12 @@ class Provider:
         return self._live_resource(row, outputs.pop("id", id_), new, previous | outputs)
 
     def delete(self, token: str, id_: str, inputs: Values, seconds: float = 0) -> None:
-        """Delete a resource and wait until the deletion completes."""
+        """Delete an AWS resource and wait until the deletion completes."""
         row = self.row(token)
         row.delete(self._aws, id_, inputs, self._wait(seconds or row.delete_seconds))
 
     def preview_outputs(self, token: str, new: Values, old: LiveResource | None) -> Values:
-        """Predict the outputs of a create, or of an update of `old`. AWS-assigned ones are UNKNOWN."""
+        """Predict a resource's outputs for a Pulumi preview. Those that AWS assigns later are UNKNOWN."""
         row = self.row(token)
         if old is None:
             assigned = set(row.outputs) | {name for name, spec in row.properties.items() if spec.computed}
@@ -220,7 +223,7 @@ class Provider:
         return self._live_resource(row, old.id, new, old.outputs | dict.fromkeys(recomputed, UNKNOWN)).outputs
 
     def invoke(self, token: str, arguments: Values) -> Values:
-        """Call a provider function (data source) and return its result."""
+        """Call a Pulumi data source (provider function) and return its result."""
         return functions.invoke(self._aws, token, arguments)
 
     def _wait(self, seconds: float) -> Wait:

@@ -1,4 +1,4 @@
-"""Define a row: the schema and operations of one resource type.
+"""Define the base class for the lab provider's resource types: a schema and its AWS operations.
 
 Creation has two phases so that a crash leaves no orphan. `make` is the single call that creates the resource.
 `finish_create` does the rest and is idempotent.
@@ -21,7 +21,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 
 @dataclass(frozen=True)
 class Created:
-    """The resource ID and outputs that `ResourceType.make` received from AWS.
+    """The ID and outputs that AWS returned when a resource was created.
 
     Outputs whose names start with an underscore are only for `finish_create`.
     """
@@ -34,7 +34,7 @@ class Created:
 
 @dataclass(frozen=True)
 class InputChange:
-    """The old and the new inputs of an update, and the names of the properties that differ."""
+    """The old and new inputs of a resource update, and the names of the properties that differ."""
 
     old: Values
     new: Values
@@ -42,7 +42,7 @@ class InputChange:
 
 
 class Wait:
-    """Polls AWS until a deadline, or until the run's waits are cancelled."""
+    """Polls AWS until a condition holds, a deadline passes or the user interrupts the deployment."""
 
     def __init__(self, seconds: float, cancelled: threading.Event | None = None) -> None:
         self.seconds = seconds
@@ -50,9 +50,9 @@ class Wait:
         self._cancelled = cancelled or threading.Event()
 
     def until(self, done: Callable[[], bool], what: str) -> None:
-        """Polls until `done()` is true.
+        """Poll AWS until the callback `done` returns true.
 
-        Raises Failed at the deadline and when the run's waits are cancelled.
+        Raises Failed at the deadline, or if the user interrupts the deployment.
         """
         pause = 0.05
         while not done():
@@ -80,15 +80,21 @@ class ResourceType(ABC):
     delete_seconds: ClassVar[float] = 600.0
 
     def check(self, inputs: Values) -> list[CheckFailure]:
-        """Validate constraints across properties. Each property has already been validated individually."""
+        """Validate constraints that involve several of a resource's properties.
+
+        Each is already valid alone.
+        """
         return []
 
     def forces_new(self, old: Values, new: Values, changed: list[str]) -> set[str]:
-        """Return the properties that force replacement for this change, besides those with `replaces`."""
+        """Return the properties whose particular change forces the resource to be replaced.
+
+        Properties that always force a replacement are declared with `replaces` instead.
+        """
         return set()
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
-        """Returns the outputs that this update changes, so that a preview shows them as unknown."""
+        """Return the resource outputs that this update changes, so that a preview shows them as unknown."""
         return set()
 
     @abstractmethod
@@ -99,7 +105,7 @@ class ResourceType(ABC):
         """
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        """Perform the creation steps that follow `make`. Must be idempotent.
+        """Perform the steps that follow the AWS call that created the resource. Must be idempotent.
 
         `outputs` are the outputs of `make`, or empty after a crash. Returns the added or changed outputs.
         """
@@ -107,22 +113,25 @@ class ResourceType(ABC):
 
     @abstractmethod
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        """Read all inputs and outputs from AWS. Return None if the resource no longer exists."""
+        """Read a resource's inputs and outputs from AWS. Return None if it no longer exists."""
 
     @abstractmethod
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        """Apply the changed properties and return the changed outputs. Must be idempotent."""
+        """Apply changed properties to the AWS resource, and return its changed outputs.
+
+        Must be idempotent.
+        """
 
     @abstractmethod
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        """Deletes the resource.
+        """Delete the resource from AWS.
 
         Succeeds if the resource is already deleted. Raises Refused if AWS would reject the deletion.
         """
 
     @abstractmethod
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        """Return the IDs of resources that an interrupted `make` with these arguments may have created."""
+        """Return the IDs of AWS resources that an interrupted creation with these inputs may have left."""
 
 
 def pick(properties: Mapping[str, Any], **names: str) -> dict[str, Any]:

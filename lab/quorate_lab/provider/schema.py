@@ -1,4 +1,4 @@
-"""Define resource properties, and validate and compare inputs.
+"""Define the properties of Pulumi resource types, and validate and compare their inputs.
 
 Unsupported properties are rejected by name, so that the lab never silently ignores an input.
 """
@@ -16,7 +16,7 @@ from quorate_lab.provider.values import UNKNOWN, Values
 
 
 class Shape(StrEnum):
-    """The data type of a property's value."""
+    """The data type of a Pulumi resource property, such as a string or a list."""
 
     TEXT = "text"
     WHOLE = "whole"  # An integer. Pulumi's protocol sends every number as a float.
@@ -34,7 +34,7 @@ class Shape(StrEnum):
 
 @dataclass(frozen=True)
 class Property:
-    """One input of a resource type.
+    """The definition of one input property of a Pulumi resource type.
 
     If a change forces replacement, `replaces` cites the official provider's source for that.
     `default` is the value that the official provider uses if the program omits the property.
@@ -53,14 +53,14 @@ class Property:
 
 @dataclass(frozen=True)
 class CheckFailure:
-    """An invalid input and the reason, as in Pulumi's provider protocol."""
+    """An invalid resource input and the reason, as Pulumi's provider protocol reports it."""
 
     property: str
     reason: str
 
 
 class _Cleaner:
-    """Converts inputs to their declared types, and collects validation failures."""
+    """Converts a resource's inputs to their declared types, and collects validation failures."""
 
     def __init__(self) -> None:
         self.failures: list[CheckFailure] = []
@@ -170,13 +170,13 @@ def _no_such(name: str, properties: Mapping[str, Property]) -> str:
 
 
 def clean(properties: Mapping[str, Property], given: Mapping[str, Any]) -> tuple[Values, list[CheckFailure]]:
-    """Convert inputs to their declared types, dropping nulls. Return the inputs and any failures."""
+    """Convert resource inputs to their declared types, dropping nulls. Return them and any failures."""
     cleaner = _Cleaner()
     return cleaner.block(properties, given, ""), cleaner.failures
 
 
 def same(wanted: Property, old: Any, new: Any) -> bool:  # noqa: PLR0911 - one return a shape
-    """Return whether two values of a property are equivalent on AWS."""
+    """Return whether two values of a resource property are equivalent on AWS."""
     old = wanted.default if old is None else old
     new = wanted.default if new is None else new
     if new is None and wanted.computed:
@@ -243,5 +243,5 @@ def _changed(
 
 
 def changed(properties: Mapping[str, Property], old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
-    """Return the names of the properties that changed. Write-only ones cannot be compared."""
+    """Return the names of a resource's changed properties, except write-only ones, which are not stored."""
     return list(_changed(properties, old, new))

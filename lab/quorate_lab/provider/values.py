@@ -1,4 +1,4 @@
-"""Property values in plain Python, with a sentinel for unknown values."""
+"""Represent Pulumi property values in plain Python, with a placeholder for values unknown in a preview."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ Values = dict[str, Any]
 
 
 class _Unknown:
-    """The placeholder in a preview for a value that AWS assigns later."""
+    """The placeholder in a Pulumi preview for a value that AWS assigns later."""
 
     def __repr__(self) -> str:
         return "UNKNOWN"
@@ -26,7 +26,7 @@ UNKNOWN: Final = _Unknown()
 
 
 def holds_unknown(value: Any) -> bool:
-    """Return whether a value is UNKNOWN or contains UNKNOWN."""
+    """Return whether a value is, or contains, the placeholder for a value unknown in a Pulumi preview."""
     if value is UNKNOWN:
         return True
     if isinstance(value, Mapping):

@@ -1,4 +1,4 @@
-"""Call verified loopback endpoints through boto3 and classify their errors."""
+"""Call the lab's simulated AWS through boto3, and classify errors by whether the call took effect."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _CREATING: Final = threading.Lock()
 
 
 def _delay_if_throttled(response: Any, attempts: int, **_: Any) -> float | None:
-    """A throttled call has had no effect, so even a create is safe to repeat."""
+    """Delay the retry of a throttled AWS call. It has had no effect, so even a create is safe to repeat."""
     throttled = response and response[1].get("Error", {}).get("Code") in THROTTLED
     return 0.02 if throttled and attempts < 6 else None
 
@@ -37,7 +37,7 @@ def _session(region: str) -> boto3.session.Session:
 
 
 class AwsRefused(Failed):
-    """AWS rejected the call, so nothing has changed."""
+    """The error raised when AWS rejects a call, which means that nothing has changed."""
 
     def __init__(self, call: str, code: str, message: str) -> None:
         super().__init__(f"{call}: {code}: {' '.join(message.split())}")
@@ -45,7 +45,7 @@ class AwsRefused(Failed):
 
 
 class AwsOutcomeUnknown(Unknown):
-    """AWS did not respond or returned a server error, so the call may or may not have taken effect."""
+    """The error for no response or a server error from AWS, so the call may or may not have taken effect."""
 
 
 class AwsClients:
@@ -61,7 +61,7 @@ class AwsClients:
         self._clients: dict[str, Any] = {}
 
     def client(self, service: str) -> Any:
-        """Returns the client of a service. Raises KeyError for a service without a verified endpoint."""
+        """Return the boto3 client for an AWS service. Raises KeyError if the lab has no endpoint for it."""
         with _CREATING:
             if service not in self._clients:
                 self._clients[service] = self._session.client(
@@ -107,7 +107,7 @@ class AwsClients:
     def lookup(
         self, service: str, operation: str, absent: tuple[str, ...], **arguments: Any
     ) -> dict[str, Any] | None:
-        """Makes one AWS call as `call` does, but returns None for the error codes in `absent`."""
+        """Make one AWS call and return its result, or None if it fails with an error code in `absent`."""
         try:
             return self.call(service, operation, **arguments)
         except AwsRefused as error:
@@ -126,6 +126,6 @@ class AwsClients:
         return str(self._session.get_partition_for_region(self.region))
 
     def arn(self, service: str, resource: str, *, regional: bool = True) -> str:
-        """Builds the ARN of a resource of this account."""
+        """Build the ARN of a resource in the simulated AWS account."""
         region = self.region if regional else ""
         return f"arn:{self.partition}:{service}:{region}:{self.account}:{resource}"

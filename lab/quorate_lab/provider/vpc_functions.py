@@ -1,4 +1,4 @@
-"""Provider functions for VPC resources. They follow the conventions in account_functions.py."""
+"""Pulumi data sources for VPC resources. They follow the conventions in account_functions.py."""
 
 from __future__ import annotations
 

@@ -29,14 +29,14 @@ UNKNOWNS: Final = frozenset(
 
 
 class Decoder:
-    """Converts Structs to plain values. `secrets` has the top-level names that contain a secret."""
+    """Converts Pulumi's protobuf Structs to Python values. `secrets` lists the properties with a secret."""
 
     def __init__(self) -> None:
         self.secrets: set[str] = set()
         self._at = ""
 
     def struct(self, struct: struct_pb2.Struct) -> Values:
-        """Converts a Struct to properties, without nulls."""
+        """Convert a protobuf Struct from Pulumi to a dictionary of properties, without nulls."""
         values = {}
         for name, value in struct.fields.items():
             self._at = name
@@ -76,12 +76,12 @@ class Decoder:
 
 
 def decode(struct: struct_pb2.Struct) -> Values:
-    """Converts a Struct to properties, with secrets in plain text."""
+    """Convert a protobuf Struct from Pulumi to a dictionary of properties, with secrets in plain text."""
     return Decoder().struct(struct)
 
 
 def encode(values: Values) -> struct_pb2.Struct:
-    """Converts properties to a Struct."""
+    """Convert a dictionary of resource properties to a protobuf Struct for Pulumi."""
     struct = struct_pb2.Struct()
     for name, value in values.items():
         _set(struct.fields[name], value)

@@ -1,4 +1,4 @@
-"""Compare registered resources with the state, and create, update or replace them.
+"""Compare a Pulumi program's resources with the stack's state, and create, update or replace them.
 
 Resources are processed in program order. Removed and replaced resources are deleted last, and only if the
 program succeeds.
@@ -27,7 +27,7 @@ CREDENTIALS = ("accessKey", "secretKey", "token")
 
 
 class Deployment:
-    """Makes AWS match the resources that one run of the program registers. Thread-safe."""
+    """Makes AWS match the resources that one run of a Pulumi program declares. Thread-safe."""
 
     def __init__(
         self, store: StateStore, executor: StepExecutor, providers: Providers, record: RunRecord
@@ -41,9 +41,11 @@ class Deployment:
         self._replaced: set[str] = set()
 
     def register(self, registration: Registration) -> Resource | None:
-        """Create, update or replace a resource, and return its new state.
+        """Create, update or replace a resource that the Pulumi program declares, and return its new state.
 
-        Returns None if the step failed, or if the run has halted and starts no more steps.
+
+
+        Returns None if the operation failed, or if an earlier error or an interrupt stopped the deployment.
         """
         if self._record.halted:
             return None
@@ -106,7 +108,7 @@ class Deployment:
             )
 
     def _recovered(self, urn: str) -> tuple[Resource | None, bool]:
-        """Return the current resource, and whether it was recovered from an interrupted run."""
+        """Return a resource's state, and whether it was recovered from an interrupted deployment."""
         pending = self._store.pending_create(urn)
         if pending is not None:
             self._executor.recover(pending)
@@ -175,7 +177,7 @@ class Deployment:
             raise failures[0]
 
     def _replaced_with(self, old: Resource) -> list[Resource]:
-        """Return the dependents that must also be replaced, because one of their inputs will change."""
+        """Return the resources that must be replaced with this one, because an input of theirs changes."""
         replaced_urns = {old.urn}
         doomed = []
         for resource in dependents(self._store.state.resources, old.urn):
@@ -201,7 +203,7 @@ class Deployment:
         return doomed
 
     def sweep(self) -> None:
-        """Deletes the resources that the program no longer registers, and those that were replaced."""
+        """Delete the resources that the Pulumi program no longer declares, and those that were replaced."""
         for pending in self._store.state.pending_creates:
             if pending.resource.urn not in self._registered:
                 self._executor.recover(pending)
@@ -212,7 +214,7 @@ class Deployment:
         )
 
     def delete(self, resources: Iterable[Resource]) -> None:
-        """Delete resources, each as soon as nothing depends on it. Failures are added to the run's record."""
+        """Delete resources, each as soon as nothing depends on it. Failures are collected, not raised."""
         doomed = list(resources)
         for target in doomed:
             if target.protect and not target.pending_delete:

@@ -1,4 +1,4 @@
-"""A run's progress events and final change summary."""
+"""Define the progress events and the change summary of a Pulumi deployment in the lab."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from enum import StrEnum
 
 
 class Action(StrEnum):
-    """What a run does to a resource, or what a preview would do."""
+    """What a Pulumi deployment does to a resource, such as create or delete, or what a preview would do."""
 
     SAME = "same"
     CREATE = "create"
@@ -21,7 +21,7 @@ class Action(StrEnum):
 
 
 class Stage(StrEnum):
-    """The progress of an action."""
+    """Whether an operation on a Pulumi resource has begun, is done or has failed."""
 
     BEGUN = "begun"
     DONE = "done"
@@ -30,7 +30,10 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True)
 class Event:
-    """A progress event. `seconds` is the time since the action began, and `error` is a one-line message."""
+    """A progress event for an operation on a Pulumi resource.
+
+    `seconds` is the time since the operation began, and `error` is a one-line message.
+    """
 
     action: Action
     stage: Stage
@@ -43,13 +46,13 @@ class Event:
 
     @property
     def name(self) -> str:
-        """The logical name that the program gives the resource."""
+        """The logical name that the Pulumi program gives the resource."""
         return self.urn.rpartition("::")[2]
 
 
 @dataclass(frozen=True)
 class ResourceChange:
-    """What a run did to one resource, or what a preview would do to it.
+    """What a Pulumi deployment did to one resource, or what a preview would do to it.
 
     Attributes:
         action: The change, such as `create`, `update`, `replace`, `delete` or `same`.
@@ -67,7 +70,7 @@ class ResourceChange:
 
     @property
     def name(self) -> str:
-        """The logical name that the program gives the resource."""
+        """The logical name that the Pulumi program gives the resource."""
         return self.urn.rpartition("::")[2]
 
 
@@ -75,4 +78,4 @@ Listener = Callable[[Event], None]
 
 
 def ignore_event(event: Event) -> None:
-    """Discard an event. This is the default listener."""
+    """Discard a deployment progress event. This is the default listener."""

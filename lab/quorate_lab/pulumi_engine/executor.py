@@ -1,4 +1,4 @@
-"""Apply deployment steps to AWS, or simulate them in memory for a preview."""
+"""Create, update and delete Pulumi resources in AWS, or simulate that in memory for a preview."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from quorate_lab.pulumi_engine.state_store import StateStore
 
 
 class StepExecutor(Protocol):
-    """The steps of a deployment. Every method is safe to call from several threads."""
+    """The interface for creating, updating and deleting a deployment's resources. Must be thread-safe."""
 
     def recover(self, pending: PendingCreate) -> Resource | None:
-        """Find the resource from an interrupted create, and add it to the state as unfinished.
+        """Find the AWS resource from an interrupted create, and add it to the Pulumi state as unfinished.
 
         Returns None if the interrupted call created nothing.
         """
@@ -30,22 +30,22 @@ class StepExecutor(Protocol):
         """Finish creating a partially created resource. Return None if it no longer exists."""
 
     def create(self, registration: Registration, inputs: Values) -> Resource:
-        """Create a resource. Any previous resource with the same URN is marked for deletion."""
+        """Create a Pulumi resource. Any previous resource with the same URN is marked for deletion."""
 
     def update(self, registration: Registration, old: Resource, inputs: Values) -> Resource:
-        """Updates the existing resource to these inputs."""
+        """Update an existing Pulumi resource to match new inputs."""
 
     def delete(self, resource: Resource) -> None:
-        """Deletes a resource and removes it from the state."""
+        """Delete a resource and remove it from the Pulumi state."""
 
 
 def live_resource(resource: Resource) -> LiveResource:
-    """Convert a state entry to the provider's representation."""
+    """Convert a resource in the Pulumi state to the ID, inputs and outputs that the provider takes."""
     return LiveResource(resource.id, resource.inputs, resource.outputs)
 
 
 class LiveExecutor:
-    """Applies steps to AWS and records them in the state."""
+    """Creates, updates and deletes resources in AWS, and records the results in the Pulumi state."""
 
     def __init__(self, store: StateStore, providers: Providers) -> None:
         self._store = store
@@ -121,7 +121,7 @@ class LiveExecutor:
 
 
 class PreviewExecutor:
-    """Applies steps only to the in-memory state. Neither AWS nor the state file is changed."""
+    """Simulates resource changes for a Pulumi preview. Neither AWS nor the state file is changed."""
 
     def __init__(self, store: StateStore, providers: Providers) -> None:
         self._store = store

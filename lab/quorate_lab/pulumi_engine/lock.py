@@ -1,4 +1,4 @@
-"""Lock a state file against concurrent runs."""
+"""Lock a Pulumi state file, so that two deployments cannot use it at once."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from quorate.errors import Refused
 
 @contextmanager
 def locked(state: Path) -> Iterator[None]:
-    """Lock a state file during the block. Raises Refused if another process holds the lock.
+    """Lock a Pulumi state file during the block. Raises Refused if another process holds the lock.
 
     The kernel releases the lock of a process that dies.
     """

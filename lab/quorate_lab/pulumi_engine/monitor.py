@@ -1,4 +1,4 @@
-"""Serve Pulumi's resource monitor in this process and translate the program's calls for the deployment."""
+"""Serve Pulumi's resource monitor API in this process, and pass the program's resources on for deployment."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class _NoMocks(Mocks):
 
 
 class Monitor(MockMonitor):
-    """Handles the program's resource registrations and function calls, and collects the stack's outputs."""
+    """Handles a Pulumi program's resource registrations and function calls, and collects its outputs."""
 
     def __init__(
         self,
@@ -56,7 +56,7 @@ class Monitor(MockMonitor):
         """The function calls that failed because AWS did not respond."""
 
     def make_urn(self, parent: str, type_: str, name: str) -> str:
-        """Return the same URN as the CLI, whose type includes the parents' types except the stack's."""
+        """Return a resource's URN as the Pulumi CLI builds it, with its parents' types except the stack's."""
         chain = parent.split("::")[2] if parent else ""
         parents = "" if chain in ("", STACK) else f"{chain}$"
         return f"{self._prefix}{parents}{type_}::{name}"
@@ -122,7 +122,7 @@ class InvokeRefused(grpc.RpcError):  # type: ignore[misc]
 
 
 class ProgramLog:
-    """Forwards the program's log messages to the run's record, except debug messages."""
+    """Forwards a Pulumi program's log messages, except debug messages, as deployment progress events."""
 
     def __init__(self, record: RunRecord) -> None:
         self._record = record

@@ -30,7 +30,7 @@ def dependents(resources: Iterable[Resource], urn: str) -> list[Resource]:
 def delete_all(
     resources: Iterable[Resource], delete: Callable[[Resource], bool], halted: Callable[[], bool]
 ) -> None:
-    """Deletes each resource as soon as nothing depends on it any more.
+    """Delete Pulumi resources in parallel, each as soon as nothing depends on it any more.
 
     `delete` returns whether it succeeded. If it fails, the dependencies of that resource are kept. No new
     deletion starts once `halted()` is true.

@@ -41,7 +41,7 @@ class Program:
     config: Mapping[str, str]
 
     def run(self, monitor: Any, log: Any, *, preview: bool) -> None:
-        """Run the program in a separate thread, and wait for it to finish.
+        """Run the Pulumi program in a separate thread, and wait for it to finish.
 
         If the program fails, raises a QuorateError with a short message.
         """
@@ -95,7 +95,7 @@ class Program:
 
 @contextmanager
 def _working_directory(directory: Path) -> Iterator[None]:
-    """Change to a directory and put it first on the import path, as the CLI does for a program."""
+    """Change to a directory and put it first on the import path, as the Pulumi CLI does for a program."""
     before, modules = Path.cwd(), set(sys.modules)
     sys.path.insert(0, str(directory))
     os.chdir(directory)

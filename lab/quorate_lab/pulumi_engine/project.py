@@ -1,4 +1,4 @@
-"""Read Pulumi.yaml and Pulumi.<stack>.yaml as the CLI does."""
+"""Read Pulumi.yaml and Pulumi.<stack>.yaml as the Pulumi CLI does."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class Project:
 
     @classmethod
     def read(cls, directory: Path) -> Project:
-        """Reads the project whose Pulumi.yaml is in this directory.
+        """Read the Pulumi project whose Pulumi.yaml is in this directory.
 
         Raises UsageError if the file is missing or invalid.
         """
@@ -47,7 +47,10 @@ class Project:
         return cls(directory, document["name"], program, document.get("config") or {})
 
     def configuration(self, stack: str, overrides: Mapping[str, str] | None = None) -> dict[str, str]:
-        """Return a stack's configuration by full key. Overrides beat the stack file, which beats defaults."""
+        """Return a Pulumi stack's configuration.
+
+        Overrides win over the stack file, which wins over defaults.
+        """
         path = self.directory / f"Pulumi.{stack}.yaml"
         given = _mapping(path).get("config") or {} if path.exists() else {}
         flat = {self._key(key): _text(path, key, value) for key, value in given.items() if value is not None}
@@ -61,7 +64,7 @@ class Project:
         return key if ":" in str(key) else f"{self.name}:{key}"
 
     def _override_key(self, flat: Mapping[str, str], key: str) -> str:
-        """Move a `quorate:` key to the project's namespace if the stack configures its cluster there."""
+        """Rename a `quorate:` configuration key to the project's namespace if the stack uses that instead."""
         if "quorate:zones" not in flat and self._key("zones") in flat:
             return self._key(key.removeprefix("quorate:"))
         return key
@@ -80,7 +83,7 @@ class Project:
 
 
 class _Loader(yaml.SafeLoader):  # type: ignore[misc]
-    """Keeps dates as text, because configuration reaches the program as JSON."""
+    """A YAML loader that keeps dates as text, because configuration reaches the Pulumi program as JSON."""
 
 
 _Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_str)

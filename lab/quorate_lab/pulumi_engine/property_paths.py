@@ -1,4 +1,7 @@
-"""Apply the property paths of ignoreChanges and replaceOnChanges: a, a.b, a[0].b, a[*], a["b.c"]."""
+"""Parse and apply the property paths in Pulumi's ignoreChanges and replaceOnChanges options.
+
+Examples: a, a.b, a[0].b, a[*], a["b.c"].
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ _ABSENT: Final = object()
 
 
 def parse(path: str) -> tuple[str | int, ...]:
-    """Split a property path into its keys and indexes. Raises UsageError for an invalid path."""
+    """Split a Pulumi property path into its keys and indexes. Raises UsageError for an invalid path."""
     steps: list[str | int] = []
     offset = 0
     while offset < len(path):
@@ -28,7 +31,7 @@ def parse(path: str) -> tuple[str | int, ...]:
 
 
 def ignoring(new: Values, old: Values, paths: tuple[str, ...]) -> Values:
-    """Returns the new inputs, with the old values at these paths."""
+    """Return a resource's new inputs, keeping the old values at the paths listed in ignoreChanges."""
     result = copy.deepcopy(new) if paths else new
     for path in paths:
         _restore(result, old, parse(path))
@@ -68,6 +71,6 @@ def _at(value: Any, step: str | int) -> Any:
 
 
 def touches(paths: tuple[str, ...], changed: tuple[str, ...]) -> set[str]:
-    """Return the changed top-level properties that are the first element of any of the paths."""
+    """Return the changed top-level properties that any of these Pulumi property paths starts with."""
     heads = {parse(path)[0] for path in paths}
     return {name for name in changed if name in heads or "*" in heads}

@@ -1,4 +1,4 @@
-"""Find the provider of a resource: the default one, or one that the program declares."""
+"""Find a resource's Pulumi provider: the default one, or one that the program declares."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ PREFIX = "pulumi:providers:"
 
 
 class Providers:
-    """The run's providers, by reference (URN::ID). Each is verified before its first use."""
+    """A deployment's Pulumi providers by reference (URN::ID). Each is checked to point at this lab."""
 
     def __init__(self, default: Provider, nonce: str, store: StateStore) -> None:
         self.default = default
@@ -24,7 +24,7 @@ class Providers:
         self._lock = threading.Lock()
 
     def make(self, urn: str, type_: str, inputs: Values) -> None:
-        """Configures a provider that the program registers.
+        """Configure a provider that the Pulumi program declares explicitly.
 
         Raises UsageError or Refused unless it is an AWS provider for this lab.
         """
@@ -34,7 +34,7 @@ class Providers:
             self._made[urn] = Provider.configure(Configuration.parse(inputs), self._nonce)
 
     def of(self, reference: str) -> Provider:
-        """Return the provider for a reference, or the default provider if the reference is empty."""
+        """Return the Pulumi provider for a reference, or the default provider if the reference is empty."""
         if not reference:
             return self.default
         urn = reference.rpartition("::")[0]
@@ -46,6 +46,6 @@ class Providers:
         return self._made[urn]
 
     def cancel_waits(self) -> None:
-        """Cancel all waits for AWS, which makes the waiting actions fail."""
+        """Cancel all polling for AWS resources to become ready, which makes the waiting operations fail."""
         for provider in (self.default, *self._made.values()):
             provider.cancel_waits()

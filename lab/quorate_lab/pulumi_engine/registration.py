@@ -1,4 +1,4 @@
-"""Decode the program's registration of a resource from Pulumi's protocol."""
+"""Decode the request with which a Pulumi program declares a resource."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from quorate_lab.pulumi_engine.state import Resource
 
 @dataclass(frozen=True)
 class Registration:
-    """One resource as the program declares it, with its Pulumi options."""
+    """One resource as the Pulumi program declares it, with its inputs and options."""
 
     urn: str
     type: str
@@ -66,7 +66,10 @@ class Registration:
         )
 
     def resource(self, inputs: Values, id_: str = "", outputs: Values | None = None) -> Resource:
-        """Return the state entry for this registration. `inputs` must not contain write-only values."""
+        """Return the Pulumi state entry for this declared resource.
+
+        `inputs` must have no write-only values.
+        """
         return Resource(
             urn=self.urn,
             type=self.type,

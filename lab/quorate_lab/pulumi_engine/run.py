@@ -36,7 +36,7 @@ SECRET = "[secret]"
 
 @dataclass(frozen=True)
 class _Work:
-    """The collaborating objects of one run."""
+    """The objects that one Pulumi operation uses: its state, providers, event log and deployment."""
 
     store: StateStore
     providers: Providers
@@ -45,7 +45,7 @@ class _Work:
 
 
 class Run:
-    """Runs one stack against one state file and one cloud.
+    """Runs Pulumi operations (up, preview, refresh, destroy) on one stack in one lab.
 
     `config` overrides the stack's configuration file in memory. `changes` holds the last run's changes.
     """
@@ -71,7 +71,10 @@ class Run:
         self.changes: list[ResourceChange] = []
 
     def up(self) -> Values:
-        """Make the cloud match the program. Return the stack's outputs, with secrets masked."""
+        """Make the simulated AWS match the Pulumi program.
+
+        Return the stack's outputs, with secrets masked.
+        """
         with locked(self._state_path), self._working(dry=False) as work:
             outputs = self._run_program(work, preview=False)
             work.deployment.sweep()
@@ -80,7 +83,7 @@ class Run:
             return outputs
 
     def preview(self) -> list[ResourceChange]:
-        """Returns the changes that `up` would make, and changes nothing."""
+        """Return the resource changes that deploying the Pulumi program would make, without making them."""
         with self._working(dry=True) as work:
             self._run_program(work, preview=True)
             work.deployment.sweep()
@@ -88,7 +91,7 @@ class Run:
         return self.changes
 
     def destroy(self) -> None:
-        """Delete every resource in the state, dependents first."""
+        """Delete every resource in the Pulumi stack, dependents first."""
         with locked(self._state_path), self._working(dry=False) as work:
             executor = LiveExecutor(work.store, work.providers)
             for pending in work.store.state.pending_creates:
@@ -98,7 +101,7 @@ class Run:
             work.store.note_outputs({})
 
     def refresh(self) -> list[ResourceChange]:
-        """Update the state with every resource's current values from AWS.
+        """Update the Pulumi state with every resource's current values from AWS.
 
         Returns the drift: a delete for each missing resource, and an update for each changed one.
         """
@@ -111,7 +114,7 @@ class Run:
 
     @property
     def outputs(self) -> Values:
-        """The stack's outputs from the last `up`."""
+        """The Pulumi stack's outputs from its last deployment."""
         project = Project.read(self._directory)
         return load(self._state_path, project.name, self._stack).outputs
 

@@ -1,4 +1,4 @@
-"""Emit a run's events, collect its changes and raise its first error at the end."""
+"""Emit a Pulumi deployment's progress events, collect its changes and raise its first error at the end."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ another thread.
 
 
 class RunRecord:
-    """Collects the events, changes and errors of one run. Shared by the run's threads."""
+    """Collects the progress events, resource changes and errors of one Pulumi deployment. Thread-safe."""
 
     def __init__(self, listener: Listener) -> None:
         self._listener = listener
@@ -36,15 +36,15 @@ class RunRecord:
 
     @property
     def halted(self) -> bool:
-        """Whether the run has failed or was interrupted, so that no new action may start."""
+        """Whether the deployment has failed or was interrupted, so that no new operation may start."""
         return self._interrupted or bool(self._errors)
 
     def note(self, text: str) -> None:
-        """Emits a line that the program logged."""
+        """Emit a progress event for a message that the Pulumi program logged."""
         self._emit(Event(Action.NOTE, Stage.DONE, "", "", custom=False, error=text))
 
     def did(self, action: Action, what: Resource | Registration, properties: tuple[str, ...] = ()) -> None:
-        """Record an action that completed immediately."""
+        """Record a resource operation that completed immediately, and emit its progress event."""
         self._count(action, what, properties)
         self._emit(Event(action, Stage.DONE, what.urn, what.type, what.custom))
 
@@ -57,7 +57,7 @@ class RunRecord:
         *,
         counted: bool = True,
     ) -> Iterator[None]:
-        """Emit events at the start and end of the action in the block, and record the change."""
+        """Emit progress events around the resource operation in the block, and record its change."""
         start = time.monotonic()
         self._emit(Event(action, Stage.BEGUN, what.urn, what.type, what.custom))
         try:
@@ -72,13 +72,13 @@ class RunRecord:
         self._emit(Event(action, Stage.DONE, what.urn, what.type, what.custom, elapsed))
 
     def failed(self, what: Resource | Registration | None, error: QuorateError) -> None:
-        """Record an error, which halts the run."""
+        """Record an error, which stops the deployment from starting further resource operations."""
         name = f"{what.type} {what.urn.rpartition('::')[2]}: " if what else ""
         with self._lock:
             self._errors.append((name, error))
 
     def raise_failure(self) -> None:
-        """Raise the run's first error as a one-line message, or Failed if the run was interrupted."""
+        """Raise the deployment's first error as a one-line message, or Failed if it was interrupted."""
         if self._errors:
             name, error = self._errors[0]
             remaining = len(self._errors) - 1
@@ -102,7 +102,10 @@ class RunRecord:
 
     @contextmanager
     def interruptible(self, cancel_waits: Callable[[], None]) -> Iterator[None]:
-        """Handle Ctrl-C. The first lets running actions finish, and the second cancels their waits."""
+        """Handle Ctrl-C in a deployment.
+
+        The first lets running operations finish; the second cancels their waits.
+        """
         if threading.current_thread() is not threading.main_thread():
             yield
             return

@@ -1,4 +1,4 @@
-"""The stack state and its file format: resources and pending creates.
+"""Define the lab's Pulumi state and its file format: resources, and creations still in progress.
 
 The file is JSON with "schema": 1, and later versions must remain able to read it. `intents` lists pending
 creates, and `doomed` marks a pending delete. It contains no secrets, because write-only inputs are removed
@@ -22,7 +22,7 @@ SCHEMA: Final = 1
 
 @dataclass(frozen=True)
 class Resource:
-    """A resource's last known state.
+    """A resource's last known inputs and outputs, as stored in the Pulumi state.
 
     `delete_seconds` is the timeout for deleting it, or 0 for the type's default.
     """
@@ -47,7 +47,7 @@ class Resource:
 
     @property
     def name(self) -> str:
-        """The logical name that the program gives the resource."""
+        """The logical name that the Pulumi program gives the resource."""
         return self.urn.rpartition("::")[2]
 
     @cached_property
@@ -59,13 +59,13 @@ class Resource:
 
     @cached_property
     def text(self) -> str:
-        """The resource as JSON. Cached, because most resources do not change between state writes."""
+        """The resource's Pulumi state entry as JSON. Cached, because most do not change between writes."""
         return json.dumps(_document(self))
 
 
 @dataclass(frozen=True)
 class PendingCreate:
-    """A create call whose outcome is not yet known.
+    """A record in the Pulumi state of an AWS create call whose outcome is not yet known.
 
     It is saved before the request and removed after the response. If the run is killed in between, the next
     run uses its `token` to find the resource.
@@ -77,13 +77,13 @@ class PendingCreate:
 
     @cached_property
     def text(self) -> str:
-        """The pending create as JSON."""
+        """This record of an unfinished AWS create call, as JSON for the Pulumi state file."""
         return json.dumps({"token": self.token, "resource": _document(self.resource)})
 
 
 @dataclass(frozen=True)
 class State:
-    """An immutable snapshot of a stack's state. `StateStore` replaces it on every change.
+    """An immutable snapshot of a Pulumi stack's state. `StateStore` replaces it on every change.
 
     `nonce` identifies the cloud that holds the resources. A restarted lab has a different one.
     """
@@ -96,7 +96,7 @@ class State:
     outputs: Values = field(default_factory=dict)
 
     def text(self) -> str:
-        """Return the contents of the state file, with one resource per line."""
+        """Return the contents of the Pulumi state file, with one resource per line."""
         head = {"schema": SCHEMA, "project": self.project, "stack": self.stack, "nonce": self.nonce}
         return (
             json.dumps(head)[:-1]
@@ -119,7 +119,7 @@ def _lines(texts: Iterable[str]) -> str:
 
 
 def load(path: Path, project: str, stack: str) -> State:
-    """Read a stack's state, or return an empty state if the file does not exist.
+    """Read a Pulumi stack's state, or return an empty state if the file does not exist.
 
     Raises Refused if the file is invalid or belongs to another stack.
     """

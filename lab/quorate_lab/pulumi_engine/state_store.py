@@ -1,4 +1,4 @@
-"""The only writer of stack state, shared by all threads.
+"""Update the Pulumi state file safely from several threads. No other module writes it.
 
 A pending create is saved before the AWS call. Its result is saved with the next pending create or at the end
 of the run. After a crash in between, the next run finds the resource by the pending create's token. All other
@@ -19,7 +19,7 @@ from quorate_lab.pulumi_engine.state import PendingCreate, Resource, State
 
 
 class StateStore:
-    """Holds the state of one run. Without a path, as for a preview, nothing is written."""
+    """Holds the Pulumi state during one deployment. Without a path, as for a preview, nothing is saved."""
 
     def __init__(self, state: State, path: Path | None) -> None:
         self._state = state
@@ -34,30 +34,33 @@ class StateStore:
         return self._state
 
     def current(self, urn: str) -> Resource | None:
-        """Return the resource with this URN, ignoring any that is pending deletion, or None."""
+        """Return the resource with this URN from the Pulumi state, or None.
+
+        Ignores those awaiting deletion.
+        """
         return next(
             (entry for entry in self._state.resources if entry.urn == urn and not entry.pending_delete), None
         )
 
     def pending_create(self, urn: str) -> PendingCreate | None:
-        """Return the pending create for this URN, or None."""
+        """Return the record of an unfinished AWS create call for this resource URN, or None."""
         return next((entry for entry in self._state.pending_creates if entry.resource.urn == urn), None)
 
     def holds(self, type_: str, id_: str) -> bool:
-        """Return whether the state has a resource of this type and ID."""
+        """Return whether the Pulumi state has a resource of this type and ID."""
         return any(entry.type == type_ and entry.id == id_ for entry in self._state.resources)
 
     def record_pending(self, pending: PendingCreate) -> None:
-        """Records a create that is about to begin. It is on disk when this returns."""
+        """Record in the Pulumi state that an AWS create call is about to begin. It is on disk on return."""
         self._change(lambda state: replace(state, pending_creates=(*state.pending_creates, pending)))
         self.save()
 
     def drop_pending(self, pending: PendingCreate) -> None:
-        """Remove a pending create that did not create a resource."""
+        """Remove the record of an AWS create call that turned out to have created nothing."""
         self._change(lambda state: replace(state, pending_creates=_without(state.pending_creates, pending)))
 
     def commit_create(self, pending: PendingCreate, resource: Resource) -> None:
-        """Replace a pending create with its resource, and mark the URN's old resource for deletion."""
+        """Record a newly created resource in the Pulumi state, and mark any that it replaces for deletion."""
 
         def change(state: State) -> State:
             others = tuple(
@@ -73,7 +76,7 @@ class StateStore:
         self._change(change)
 
     def put(self, resource: Resource) -> None:
-        """Add a resource, or replace the current one with the same URN."""
+        """Add a resource to the Pulumi state, or replace the entry with the same URN."""
 
         def change(state: State) -> State:
             exists = any(entry.urn == resource.urn and not entry.pending_delete for entry in state.resources)
@@ -86,7 +89,7 @@ class StateStore:
         self._change(change)
 
     def mark_pending_delete(self, resource: Resource) -> Resource:
-        """Mark a resource for deletion at the end of the run, and return the marked copy."""
+        """Mark a resource for deletion at the end of the deployment, and return the marked copy."""
         marked = replace(resource, pending_delete=True)
         self._change(
             lambda state: replace(
@@ -97,7 +100,7 @@ class StateStore:
         return marked
 
     def forget(self, resource: Resource) -> None:
-        """Removes a resource from the state, not from AWS."""
+        """Remove a resource from the Pulumi state, without deleting it from AWS."""
         key = (resource.urn, resource.id, resource.pending_delete)
         self._change(
             lambda state: replace(
@@ -109,7 +112,7 @@ class StateStore:
         )
 
     def note_outputs(self, outputs: Values) -> None:
-        """Replaces the stack's outputs."""
+        """Store the stack's outputs in the Pulumi state, replacing the previous ones."""
         self._change(lambda state: replace(state, outputs=outputs))
 
     def _change(self, change: Callable[[State], State]) -> None:
@@ -118,7 +121,7 @@ class StateStore:
             self._version += 1
 
     def save(self) -> None:
-        """Write the current state to disk.
+        """Write the current Pulumi state to disk.
 
         Calls that arrive during another thread's write are combined into the next write.
         """

@@ -5,7 +5,7 @@ image's systemd units. It takes a minute to boot instead of a second.
 
 fleet.py      keeps VMs in sync with the cloud's instances
 qemu.py       one VM's disk, serial ports and power
-vm_fabric.py  networking, DHCP, metadata and time
+vm_fabric.py  VPC networking, DHCP, metadata and time
 console.py    a root shell on a serial port
 nfs.py        simulated EFS
 """

@@ -50,7 +50,7 @@ class Console:
             self._socket = None
 
     def run(self, command: str, timeout: float = COMMAND_SECONDS) -> str:
-        """Run a command and return its output.
+        """Run a command in the VM's root shell, and return its output.
 
         Raises Failed if it exits with a nonzero code or times out.
         """
@@ -60,7 +60,7 @@ class Console:
         return text
 
     def attempt(self, command: str, timeout: float = COMMAND_SECONDS) -> tuple[int, str]:
-        """Run a command and return its exit code and output.
+        """Run a command in the VM's root shell, and return its exit code and output.
 
         Raises Failed if it times out or the VM is powered off.
         """
@@ -79,7 +79,10 @@ class Console:
         return int(match[1]), text[: match.start()].replace("\r\n", "\n")
 
     def _probe_shell(self, deadline: float) -> None:
-        """Connect, and probe the shell until it responds. It may still be starting."""
+        """Connect to the VM's serial console, and probe its shell until it responds.
+
+        It may still be starting.
+        """
         while True:
             try:
                 if self._socket is None:

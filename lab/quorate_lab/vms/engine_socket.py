@@ -20,12 +20,15 @@ ENGINE_FILES = {
     # With one thread, the engine and its gossip stall whenever it starts a program.
     "systemd/system/docker.service.d/lab.conf": "[Service]\nEnvironment=GOMAXPROCS=4\n",
 }
-"""Files under /run that expose a VM's engine to the fabric. Security groups keep other VMs out."""
+"""Files under /run that expose a VM's engine to the simulated VPC. Security groups keep other VMs out."""
 
 
 @contextmanager
 def engine_socket(fleet: Fleet, vm: Vm) -> Iterator[str]:
-    """Yield the `docker -H` address of a VM that boots with `ENGINE_FILES`. It need not be up yet."""
+    """Yield the `docker -H` address of a VM's Docker Engine, which need not be running yet.
+
+    The VM must boot with the files in `ENGINE_FILES`.
+    """
     path = vm.qemu.folder / "docker.sock"
     # -t: the CLI half-closes the connection, and then waits for the command's output.
     relay = ["socat", "-t", "3600", f"UNIX-LISTEN:{path},fork", f"TCP:{vm.plug.address}:{ENGINE_PORT}"]

@@ -36,7 +36,7 @@ log = logging.getLogger(__name__)
 
 @dataclass(frozen=True)
 class Vm:
-    """An instance with its VM, network attachment, metadata service and traffic counter."""
+    """A simulated EC2 instance with its QEMU VM, network attachment, metadata service and traffic counter."""
 
     view: InstanceView
     plug: NetworkAttachment
@@ -104,7 +104,7 @@ class Fleet:
             return dict(self._vms)
 
     def reboot(self, vm: Vm, **changes: object) -> None:
-        """Cut a VM's power and boot it from the same disk. `changes` overrides fields of its VmSpec."""
+        """Cut a VM's power and boot it from the same disk. `changes` overrides its boot settings (VmSpec)."""
         vm.qemu.power_off()
         vm.qemu.spec = replace(vm.qemu.spec, **changes)  # type: ignore[arg-type]
         vm.qemu.power_on()

@@ -28,7 +28,7 @@ EXPORT {{
 
 @dataclass(frozen=True)
 class MountTarget:
-    """A file system's mount target in one zone, in the form that the packet filters expect."""
+    """An EFS mount target in one zone, in the form that the lab's security group enforcement expects."""
 
     id: str
     zone_id: str
@@ -39,7 +39,7 @@ class MountTarget:
 
 @contextmanager
 def serve_file_system(fleet: Fleet, file_system_id: str) -> Iterator[list[MountTarget]]:
-    """Serve an empty file system at its current mount targets, and yield those targets."""
+    """Serve an empty EFS file system over NFS at its current mount targets, and yield those targets."""
     efs = OperatorClients(fleet.cloud.endpoint).client("efs")
     targets = []
     for target in efs.describe_mount_targets(FileSystemId=file_system_id)["MountTargets"]:

@@ -1,4 +1,4 @@
-"""One QEMU virtual machine: its overlay disk, serial ports and power state."""
+"""Run one QEMU virtual machine, managing its overlay disk, serial ports and power state."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class VmSpec:
 
 
 class Qemu:
-    """A VM attached to a tap device on the fabric. Its disk survives power loss, like an EBS volume."""
+    """A QEMU VM attached to the simulated VPC. Its disk survives power loss, like an EBS volume."""
 
     def __init__(self, folder: Path, spec: VmSpec, enter: Sequence[str], tap: str, mac: str) -> None:
         self.folder = folder
@@ -94,7 +94,7 @@ class Qemu:
             )
 
     def power_off(self) -> None:
-        """Cut the power. Safe to call more than once."""
+        """Power off the VM abruptly. Safe to call more than once."""
         self.console.close()
         if self._process is not None:
             self._process.kill()

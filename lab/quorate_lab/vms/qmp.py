@@ -14,7 +14,7 @@ _TIMEOUT_SECONDS = 60.0
 
 
 def execute(monitor: Path, command: str, arguments: Mapping[str, Any] | None = None) -> Any:
-    """Run one command on a new connection, and return its result. Raises Failed."""
+    """Run one QEMU monitor command on a new connection, and return its result. Raises Failed on error."""
     requests = ({"execute": "qmp_capabilities"}, {"execute": command, "arguments": arguments or {}})
     try:
         with socket.socket(socket.AF_UNIX) as connection:

@@ -33,7 +33,7 @@ def with_files(initrd: Path, target: Path, files: Mapping[str, str]) -> Path:
 
 
 def _script(files: Mapping[str, str]) -> str:
-    """Return the script that copies the files. The initramfs has cat and mkdir, but no cp."""
+    """Return the initramfs script that copies files to a VM's /run. It can use cat and mkdir, but not cp."""
     lines = ["#!/bin/sh", '[ "$1" = prereqs ] && exit 0']
     for path in files:
         lines += [f"mkdir -p /run/{Path(path).parent}", f"cat /{FOLDER}/{path} >/run/{path}"]

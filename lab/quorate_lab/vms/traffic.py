@@ -37,7 +37,7 @@ HEAD = 64
 
 @dataclass(frozen=True)
 class Flow:
-    """The frames with one peer, protocol and port.
+    """Identifies a VM's network traffic with one peer, protocol and port.
 
     `peer` is the other end's address, or describes a frame without one. `port` is the lower of the two ports,
     or 0 if the protocol has none.
@@ -62,19 +62,19 @@ class TrafficCounter:
         self._thread.start()
 
     def flows(self) -> Counter[Flow]:
-        """Returns the bytes by flow so far, Ethernet headers included."""
+        """Return the VM's traffic so far in bytes, by peer, protocol and port, including Ethernet headers."""
         with self._lock:
             return Counter(self._bytes)
 
     @property
     def missed(self) -> int:
-        """The number of frames that the kernel dropped before they could be counted."""
+        """The number of the VM's Ethernet frames that the kernel dropped before they could be counted."""
         _, dropped = struct.unpack("II", self._socket.getsockopt(PACKET, STATISTICS, 8))
         self._missed += dropped
         return self._missed
 
     def close(self) -> None:
-        """Stop counting. Safe to call more than once."""
+        """Stop counting the VM's network traffic. Safe to call more than once."""
         self._closed.set()
         self._thread.join()
         self._socket.close()
@@ -95,7 +95,7 @@ class TrafficCounter:
 
 
 def strangers(flows: Mapping[Flow, int], neighbours: Collection[str]) -> dict[Flow, int]:
-    """Return the unexpected flows: all except AWS, link control, and Swarm traffic with `neighbours`."""
+    """Return a VM's unexpected traffic: all except AWS, link control, and Swarm traffic with `neighbours`."""
     return {flow: count for flow, count in flows.items() if not _is_expected(flow, neighbours)}
 
 
@@ -111,7 +111,7 @@ def _is_expected(flow: Flow, neighbours: Collection[str]) -> bool:
 
 
 def flow_of(frame: bytes, own: str) -> Flow:
-    """Classify an Ethernet frame by its leading bytes. `own` is the VM's address."""
+    """Return the peer, protocol and port of an Ethernet frame. `own` is the VM's address."""
     (kind,) = struct.unpack_from(">H", frame, 12)
     if kind == ARP:
         return Flow("", "arp")

@@ -1,4 +1,4 @@
-"""Connect VMs to the fabric through tap devices, and provide DHCP, metadata and time services."""
+"""Connect VMs to the simulated VPC through tap devices, and provide DHCP, metadata and time services."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate_lab.hosts.subprocesses import attempt, run
 TIME_ADDRESS = "169.254.169.123"
 """The address of the Amazon Time Sync Service (EC2 User Guide)."""
 FIRST_PORT = 20000
-"""The first of the fabric's ports for metadata services. Each VM gets its own port."""
+"""The first port for metadata services in the simulated VPC. Each VM gets its own port."""
 NTP_EPOCH = 2208988800
 """Seconds from 1900 to 1970 (RFC 5905)."""
 
@@ -78,7 +78,7 @@ class VmFabric(Fabric):
             attempt(["ip", "-n", self.netns, "link", "del", plug.cable])
 
     def remove(self) -> None:
-        """Delete the fabric. VMs that are still running lose their network."""
+        """Delete the simulated VPC's network namespace. VMs that are still running lose their network."""
         if self._dhcp is not None:
             self._dhcp.terminate()
             self._dhcp.wait()
@@ -87,7 +87,7 @@ class VmFabric(Fabric):
         attempt(["ip", "netns", "del", self.netns])
 
     def inside_argv(self, argv: list[str]) -> list[str]:
-        """Returns the argv that runs a program in the fabric's namespace."""
+        """Return the command line that runs a program in the simulated VPC's network namespace."""
         return ["nsenter", f"--net={RUN_NETNS / self.netns}", "--", *argv]
 
     def _redirect(self, action: str, plug: NetworkAttachment, port: int) -> None:
@@ -95,7 +95,7 @@ class VmFabric(Fabric):
         run(self.inside_argv(["iptables", "-w", *rule.split(), "-j", "REDIRECT", "--to-ports", str(port)]))
 
     def _serve_addresses(self) -> None:
-        """Update DHCP. dnsmasq reloads reservations on SIGHUP, but needs a restart for a new subnet."""
+        """Update DHCP for the VMs. dnsmasq reloads reservations on SIGHUP, but restarts for a new subnet."""
         self._leases.write_text("".join(f"{plug.mac},{plug.address}\n" for plug in self._plugs.values()))
         subnets = sorted({plug.subnet for plug in self._plugs.values()})
         ranges = [f"--dhcp-range={subnet.network_address},static,{subnet.netmask},12h" for subnet in subnets]

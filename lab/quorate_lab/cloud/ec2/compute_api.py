@@ -28,7 +28,7 @@ class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
     """moto's EC2 actions. Termination does not notify Auto Scaling, whose health check detects it instead."""
 
     def describe_instances(self) -> ActionResult:
-        """Omit instances that have not propagated yet, and name every unknown ID in the error."""
+        """List EC2 instances, omitting those too new to be visible. An error names every unknown ID."""
         cutoff = time.monotonic() - self.ec2_backend.unlisted_seconds
         reservations = self.ec2_backend.reservations.values()
         known = {
@@ -126,7 +126,7 @@ class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
 
 
 class ComputeUrls:
-    """EC2's URL patterns and handlers, in the form that moto expects from a backend."""
+    """The URL patterns and handlers of the simulated EC2 API, in the form that moto expects."""
 
     url_bases: ClassVar[list[str]] = [r"https?://ec2\.(.+)\.amazonaws\.com(|\.cn)"]
     url_paths: ClassVar[dict[str, Any]] = {"{0}/": ComputeApi.dispatch}

@@ -26,7 +26,7 @@ CONSTRAINED_ZONE = "apne1-az3"
 
 
 class ComputeBackend(EC2Backend):
-    """The EC2 resources of one region."""
+    """moto's EC2 backend for one region, extended with AWS's address allocation and validation."""
 
     closed_zones: ClassVar[set[ZoneId]] = set()
     """The IDs of the zones in which instance launches fail."""
@@ -190,7 +190,10 @@ class ComputeBackend(EC2Backend):
         return super().describe_images(*args, **kwargs)
 
     def create_nat_gateway(self, subnet_id: str, *args: Any, **kwargs: Any) -> NatGateway:
-        """Source: VPC User Guide, "Troubleshoot NAT gateways", "Availability Zone is unsupported"."""
+        """Create a NAT gateway, unless its zone does not support them.
+
+        Source: VPC User Guide, "Troubleshoot NAT gateways", "Availability Zone is unsupported".
+        """
         if self.get_subnet(subnet_id).availability_zone_id == CONSTRAINED_ZONE:
             raise EC2ClientError(
                 "NotAvailableInZone", "Nat Gateway is not available in this availability zone"
@@ -258,7 +261,7 @@ class ComputeBackend(EC2Backend):
     def create_launch_template(
         self, name: str, description: str, template_data: dict[str, Any], tag_spec: dict[str, Any]
     ) -> LaunchTemplate:
-        """Remove the template's own tags from its data, where moto has copied them."""
+        """Create a launch template, without the copy of its own tags that moto adds to its data."""
         specifications = template_data.pop("TagSpecifications", [])
         if kept := [spec for spec in specifications if spec.get("ResourceType") != "launch-template"]:
             template_data["TagSpecifications"] = kept

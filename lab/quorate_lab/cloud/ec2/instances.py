@@ -1,4 +1,4 @@
-"""Instances that release their network interface and address when they are terminated."""
+"""Simulated EC2 instances, which release their network interface and address on termination."""
 
 from __future__ import annotations
 

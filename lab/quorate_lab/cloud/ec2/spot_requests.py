@@ -32,7 +32,7 @@ class Interruption:
 
     @classmethod
     def begin(cls, *, marked: bool, now: float, seconds: float) -> Interruption:
-        """Create a notice for a termination `seconds` from now."""
+        """Create a Spot interruption notice for a termination `seconds` from now."""
         end = datetime.now(UTC) + timedelta(seconds=seconds)
         return cls(MARKED if marked else NO_CAPACITY, now + seconds, format_timestamp(end))
 
@@ -47,7 +47,7 @@ class SpotRequest:
 
     @property
     def status(self) -> tuple[str, str]:
-        """The request's state and its status code.
+        """The Spot request's state and status code.
 
         On interruption, EC2 closes the request immediately, while the instance is still running.
         """
@@ -58,7 +58,7 @@ class SpotRequest:
         return "active" if self.interruption.code == MARKED else "closed", self.interruption.code
 
     def to_answer(self) -> dict[str, Any]:
-        """Return the request in the format of DescribeSpotInstanceRequests."""
+        """Return the Spot request in the format of DescribeSpotInstanceRequests."""
         state, code = self.status
         return {
             "SpotInstanceRequestId": self.id,

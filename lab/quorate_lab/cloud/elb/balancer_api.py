@@ -1,4 +1,4 @@
-"""Parse the Elastic Load Balancing requests that moto handles differently from AWS."""
+"""Override the Elastic Load Balancing API actions that moto handles differently from AWS."""
 
 from __future__ import annotations
 

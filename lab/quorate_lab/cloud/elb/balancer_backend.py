@@ -248,7 +248,7 @@ class BalancerBackend(ELBv2Backend):
         certificates: list[dict[str, Any]] | None = None,
         actions: list[dict[str, Any]] | None = None,
     ) -> FakeListener:
-        """Change the given settings. Switching from TLS removes the certificate and the security policy."""
+        """Change a listener's settings. Switching from TLS removes its certificate and security policy."""
         listener: Any = self.describe_listeners(None, [arn])[0]
         balancer = self.balancer(listener.load_balancer_arn)
         protocol, port = protocol or listener.protocol, port or listener.port
@@ -321,7 +321,7 @@ class BalancerBackend(ELBv2Backend):
     # tags
 
     def add_tags(self, resource_arns: list[str], tags: list[dict[str, str]]) -> None:
-        """Add tags, up to AWS's limit. moto allows only ten."""
+        """Tag a load balancing resource, up to AWS's limit on tags. moto allows only ten."""
         for arn, present in self.describe_tags(resource_arns).items():
             if len(present.keys() | {tag["Key"] for tag in tags}) > MAX_TAGS:
                 raise TooManyTagsError

@@ -1,4 +1,4 @@
-"""Read the current forwarding configuration from moto. The caller must hold the cloud's lock."""
+"""Read the load balancers, listeners and targets from moto. The caller must hold the cloud's lock."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def _targets(group: InstanceTargetGroup) -> Iterator[TargetView]:
 
 
 def _certificate(backend: BalancerBackend, arn: str) -> bytes | None:
-    """Return the key and certificate from ACM, or None for a deleted or IAM certificate."""
+    """Return a listener's key and certificate from ACM, or None for a deleted or IAM certificate."""
     from moto.acm.models import acm_backends
 
     bundle = acm_backends[backend.account_id][backend.region_name]._certificates.get(arn)

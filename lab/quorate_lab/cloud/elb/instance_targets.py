@@ -97,7 +97,7 @@ class InstanceTargetGroup(FakeTargetGroup):
         vars(self).setdefault("matcher", {"HttpCode": "200-399"})
 
     def modify(self, attributes: Mapping[str, str]) -> None:
-        """Change the attributes. If any is invalid, none is changed."""
+        """Change the target group's attributes. If any is invalid, none is changed."""
         for key, value in attributes.items():
             self._check_attribute(key, value)
         self.attributes.update(attributes)
@@ -121,7 +121,7 @@ class InstanceTargetGroup(FakeTargetGroup):
             )
 
     def serve_zones(self, zones: Iterable[str]) -> None:
-        """Set the load balancer's zones. Targets in a newly enabled zone return to the initial state."""
+        """Set the zones that this target group serves. Targets in a new zone return to the initial state."""
         before, self.zones = self.zones, frozenset(zones)
         for key, registration in self.registrations.items():
             if registration.registered and self.zone_of(key[0]) in self.zones - before:
@@ -133,7 +133,10 @@ class InstanceTargetGroup(FakeTargetGroup):
         return str(instance.launched_in.zone_id) if instance else None
 
     def register(self, targets: list[dict[str, Any]]) -> None:
-        """Register the targets, or none if any is invalid. Already registered targets keep their state."""
+        """Register targets, or none if any is invalid.
+
+        Targets that are already registered keep their state.
+        """
         for target in targets:
             instance = self.ec2_backend.get_instance_by_id(target["Id"])
             if instance is not None and instance.state != "running":

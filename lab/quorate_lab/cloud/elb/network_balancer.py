@@ -62,7 +62,7 @@ class NetworkBalancer(FakeLoadBalancer):
         return [str(subnet.availability_zone_id) for subnet in self.subnets]
 
     def occupy(self, subnets: Sequence[Subnet]) -> None:
-        """Create a node in each of these subnets if it has none, and delete the nodes in other subnets."""
+        """Give the load balancer a network interface in each of these subnets, and delete its others."""
         for subnet in subnets:
             if subnet.id not in self.nodes:
                 self.nodes[subnet.id] = self._make_node(subnet)
@@ -71,7 +71,7 @@ class NetworkBalancer(FakeLoadBalancer):
         self.subnets = list(subnets)
 
     def take_security_groups(self, group_ids: list[str]) -> None:
-        """Replace the security groups of every node."""
+        """Replace the security groups on all of the load balancer's network interfaces."""
         self.security_groups = group_ids
         for node in self.nodes.values():
             node._group_set = [self._ec2.get_security_group_from_id(group_id) for group_id in group_ids]

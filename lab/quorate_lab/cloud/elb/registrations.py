@@ -18,7 +18,7 @@ INITIAL, HEALTHY, UNHEALTHY, DRAINING, UNUSED = "initial", "healthy", "unhealthy
 
 @dataclass
 class TargetRegistration:
-    """One instance and port in a target group."""
+    """The registration and health of one target (an instance and port) in a target group."""
 
     initial_until: float
     verdict: str = INITIAL

@@ -1,4 +1,4 @@
-"""An action and resource to authorize, with the request's condition keys.
+"""Define an IAM request: an action and resource to authorize, with the request's condition keys.
 
 Source: "Actions, resources, and condition keys for AWS services" (service authorization reference).
 """
@@ -25,7 +25,7 @@ class AccessRequest:
     known: frozenset[str] = frozenset()
 
     def tells(self, key: str) -> bool:
-        """Return whether the lab can determine if the request has this condition key."""
+        """Return whether the lab knows if this IAM request has the given condition key."""
         key = key.lower()
         if key in self.context or key in self.known:
             return True
@@ -37,7 +37,7 @@ class AccessRequest:
 
 
 def context(pairs: Iterable[tuple[str, str | Iterable[str]]]) -> dict[str, tuple[str, ...]]:
-    """Builds the `context` of an AccessRequest. Keys without a value are left out."""
+    """Build an IAM request's condition keys from key and value pairs, omitting keys without a value."""
     result = {}
     for key, value in pairs:
         values = (value,) if isinstance(value, str) else tuple(value)

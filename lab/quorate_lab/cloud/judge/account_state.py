@@ -65,7 +65,7 @@ class AccountState:
     partition = PARTITION
 
     def role(self, name: str) -> StoredRole | None:
-        """Returns a role with all its policies."""
+        """Return an IAM role with all its policies, or None if it does not exist."""
         for role in iam_backends[ACCOUNT][PARTITION].roles.values():
             if role.name == name:
                 managed = [_document(policy) for policy in role.managed_policies.values()]
@@ -105,17 +105,17 @@ class AccountState:
         return backend.describe_tags([arn])[arn] if arn in backend.target_groups else {}
 
     def hash_key(self, region: str, table: str) -> str | None:
-        """Returns the name of a table's partition key."""
+        """Returns the name of a DynamoDB table's partition key."""
         stored = dynamodb_backends[ACCOUNT][region].tables.get(table)
         return str(stored.hash_key_attr) if stored else None
 
     def parameter(self, region: str, name: str) -> StoredParameter | None:
-        """Returns the newest version of a parameter."""
+        """Return the newest version of an SSM parameter, or None if it does not exist."""
         versions = dict.get(ssm_backends[ACCOUNT][region]._parameters, name)
         return _parameter(versions[-1]) if versions else None
 
     def parameters_below(self, region: str, path: str) -> tuple[StoredParameter, ...]:
-        """Returns the newest versions of all parameters under a path."""
+        """Returns the newest versions of all SSM parameters under a path."""
         parameters = ssm_backends[ACCOUNT][region]._parameters
         prefix = path.rstrip("/") + "/"
         return tuple(_parameter(v[-1]) for name, v in parameters.items() if v and name.startswith(prefix))
@@ -130,7 +130,7 @@ class AccountState:
         return StoredKey(stored.arn, stored.policy) if stored else None
 
     def group(self, region: str, name: str) -> StoredGroup | None:
-        """Returns an Auto Scaling group."""
+        """Return an Auto Scaling group with its tags, or None if it does not exist."""
         group = dict.get(autoscaling_backends[ACCOUNT][region].autoscaling_groups, name)
         return _group(group) if group else None
 

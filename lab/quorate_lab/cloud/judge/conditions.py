@@ -1,4 +1,4 @@
-"""Evaluate a statement's Condition block and report which condition fails.
+"""Evaluate an IAM statement's Condition block and report which condition fails.
 
 Sources: "IAM JSON policy elements: Condition operators" and "Multivalued context keys".
 """
@@ -15,7 +15,7 @@ from quorate_lab.cloud.judge.access_request import AccessRequest
 
 
 class Tristate(Enum):
-    """Whether a condition or statement applies to a request.
+    """Whether an IAM condition or statement applies to a request: yes, no or unknown.
 
     If the result is UNKNOWN, an Allow does not apply and a Deny does.
     """
@@ -27,7 +27,7 @@ class Tristate(Enum):
 
 @dataclass(frozen=True)
 class ConditionResult:
-    """The result of evaluating conditions. If they are not met, `why` names the operator and the key."""
+    """The result of evaluating IAM conditions. If they are not met, `why` names the operator and key."""
 
     outcome: Tristate
     why: str = ""
@@ -67,7 +67,7 @@ _KNOWN = frozenset(
 
 @dataclass(frozen=True)
 class Condition:
-    """One condition: an operator on a key with the policy's values."""
+    """One condition of an IAM statement: an operator, a condition key and the values to compare."""
 
     operator: str
     key: str
@@ -77,7 +77,7 @@ class Condition:
         return f"{self.operator} {self.key} {' | '.join(self.values)}"
 
     def holds(self, request: AccessRequest) -> ConditionResult:
-        """Evaluates the condition for a request.
+        """Evaluate this IAM condition for a request.
 
         The result is UNKNOWN if the lab does not support the operator or the key.
         """
@@ -99,7 +99,7 @@ class Condition:
     def _unknown_part(
         self, quantifier: str, name: str, given: tuple[str, ...], request: AccessRequest
     ) -> str:
-        """Return why the lab cannot evaluate the condition, or an empty string if it can."""
+        """Return why the lab cannot evaluate this IAM condition, or an empty string if it can."""
         if not request.tells(self.key):
             return f"the lab does not support the condition key {self.key} for {request.action}"
         if (quantifier, name) not in _KNOWN:
@@ -127,13 +127,16 @@ class Condition:
 
 @lru_cache(maxsize=256)
 def _parts(operator: str) -> tuple[str, str, bool]:
-    """Splits an operator: `ForAllValues:StringLikeIfExists` -> (forallvalues, stringlike, True)."""
+    """Split an IAM condition operator into its set prefix, its name and whether it ends in IfExists.
+
+    For example, `ForAllValues:StringLikeIfExists` gives (forallvalues, stringlike, True).
+    """
     quantifier, _, name = operator.lower().rpartition(":")
     return quantifier, name.removesuffix("ifexists"), name.endswith("ifexists")
 
 
 def hold(conditions: tuple[Condition, ...], request: AccessRequest) -> ConditionResult:
-    """Evaluate all conditions. Any failed condition gives NO; otherwise any unknown one gives UNKNOWN."""
+    """Evaluate IAM conditions: NO if any fails, otherwise UNKNOWN if any is unknown, otherwise YES."""
     unknown = None
     for condition in conditions:
         result = condition.holds(request)
@@ -145,7 +148,7 @@ def hold(conditions: tuple[Condition, ...], request: AccessRequest) -> Condition
 
 
 def read(block: Mapping[str, Mapping[str, object]]) -> tuple[Condition, ...]:
-    """Reads the conditions of a statement's Condition block."""
+    """Parse the Condition block of an IAM statement into its conditions."""
     return tuple(
         Condition(operator, key, tuple(_as_string(value) for value in _as_list(values)))
         for operator, tests in block.items()

@@ -34,7 +34,7 @@ class EvalDecision(StrEnum):
 
 @dataclass(frozen=True)
 class EvaluationResult:
-    """A policy decision. `near` describes the statement that denies the request or nearly allows it.
+    """An IAM decision. `near` describes the statement that denies the request or nearly allows it.
 
     `policy_type` is AWS's name for the type of policy that decided.
     """
@@ -45,7 +45,7 @@ class EvaluationResult:
 
     @property
     def allowed(self) -> bool:
-        """Whether the request is allowed."""
+        """Whether the IAM policies allow the request."""
         return self.kind is EvalDecision.ALLOWED
 
 
@@ -60,7 +60,7 @@ class CallerIdentity:
 
     @property
     def account_root(self) -> str:
-        """The ARN by which a key policy names the whole account."""
+        """The ARN by which a KMS key policy refers to the caller's whole AWS account."""
         return f"{':'.join(self.role_arn.split(':')[:5])}:root"
 
 
@@ -120,7 +120,7 @@ def _denies(statements: Sequence[Statement], request: AccessRequest) -> bool:
 
 
 def _split(policy: Iterable[Statement], caller: CallerIdentity) -> tuple[list[Statement], list[Statement]]:
-    """Splits a resource's policy into the statements that name the caller and those that name its account."""
+    """Split a resource policy into the statements that name the caller and those that name its account."""
     for_caller, for_account = [], []
     for statement in policy:
         principals = _aws_principals(statement.principal)

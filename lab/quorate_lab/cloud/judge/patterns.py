@@ -16,7 +16,7 @@ _VARIABLE = re.compile(r"\$\{([^}]+)\}")
 
 
 def filled(text: str, values: Callable[[str], tuple[str, ...]]) -> str:
-    """Replace each policy variable with the request's value for that condition key.
+    """Replace each IAM policy variable with the request's value for that condition key.
 
     A variable is left unchanged unless the request has exactly one value for its key.
     Source: "IAM policy elements: Variables and tags".
@@ -54,12 +54,12 @@ def like(pattern: str, text: str) -> bool:
 
 
 def action_matches(pattern: str, action: str) -> bool:
-    """Match an action name, ignoring case."""
+    """Return whether an IAM action pattern matches an action name, ignoring case."""
     return _text(pattern, True).fullmatch(action) is not None
 
 
 def resource_matches(pattern: str, resource: str) -> bool:
-    """Matches an ARN. A pattern of fewer than six segments is completed with wildcards, as AWS does."""
+    """Return whether an IAM resource pattern matches an ARN. Missing segments are wildcards, as on AWS."""
     if pattern == "*":
         return True
     missing = 5 - pattern.count(":")

@@ -63,7 +63,7 @@ class RolePolicyJudge:
     def _judge(
         self, role: StoredRole, caller: CallerIdentity, name: str, kind: str, call: Call
     ) -> CallDenial | None:
-        """Evaluate a call against a role's or user's policies. `kind` is the value of aws:PrincipalType."""
+        """Evaluate an AWS call against a role's or user's policies. `kind` is its aws:PrincipalType."""
         common_keys = {
             "aws:principalarn": (caller.role_arn,),
             "aws:principalaccount": (caller.account,),
@@ -160,7 +160,7 @@ def _in_aws_words(action: str, result: EvaluationResult) -> str:
 
 
 def _reason(name: str, call: Call, request: AccessRequest, result: EvaluationResult) -> str:
-    """Explain which permission is missing, and which statement comes closest to allowing it."""
+    """Explain which IAM permission is missing, and which statement comes closest to allowing it."""
     permission = request.action if request.action == call.name else f"{request.action} (for {call.name})"
     if request.resource is not None:
         permission += f" on {request.resource}"

@@ -1,4 +1,4 @@
-"""Parse policy documents into statements and match them against requests.
+"""Parse IAM policy documents into statements, and match those against AWS requests.
 
 Source: "IAM JSON policy elements reference".
 """
@@ -22,7 +22,7 @@ _ELEMENTS = frozenset(
 
 @dataclass(frozen=True)
 class Statement:
-    """A policy statement. `unknown_part` names any elements that the lab cannot evaluate."""
+    """An IAM policy statement. `unknown_part` names any elements that the lab cannot evaluate."""
 
     name: str
     effect: str
@@ -36,7 +36,7 @@ class Statement:
 
     @property
     def denies(self) -> bool:
-        """Whether the statement's effect is Deny."""
+        """Whether this IAM statement's effect is Deny."""
         return self.effect == "Deny"
 
     def names_action(self, action: str) -> bool:
@@ -46,7 +46,10 @@ class Statement:
         return any(patterns.action_matches(pattern, action) for pattern in self.actions)
 
     def fits(self, request: AccessRequest) -> ConditionResult:
-        """Return whether the resource and conditions match a request. The caller must check the action."""
+        """Return whether this IAM statement's resource and conditions match a request.
+
+        The caller must check the action.
+        """
         if self.unknown_part:
             return ConditionResult(
                 Tristate.UNKNOWN, f"the lab cannot evaluate {self.unknown_part} in statement {self.name}"
@@ -71,7 +74,7 @@ class Statement:
 
 @lru_cache(maxsize=512)
 def read(text: str) -> tuple[Statement, ...]:
-    """Parse the statements of a policy document. Raises ValueError if the text is not a policy."""
+    """Parse the statements of an IAM policy document. Raises ValueError if the text is not a policy."""
     document = json.loads(text)
     if not isinstance(document, dict) or "Statement" not in document:
         raise ValueError("a policy must be a JSON object with a Statement")

@@ -1,4 +1,4 @@
-"""The Auto Scaling instance lifecycle, added to moto's groups.
+"""Simulate the Auto Scaling instance lifecycle, which moto's Auto Scaling groups lack.
 
 group.py          lifecycle transitions
 hooks.py          lifecycle hooks and pending actions

@@ -1,4 +1,4 @@
-"""Scaling activities as DescribeScalingActivities lists them."""
+"""Record Auto Scaling launches and terminations as DescribeScalingActivities lists them."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from moto.core.utils import utcnow
 
 
 class Activity:
-    """A launch or termination activity. The API returns its attributes unchanged."""
+    """An Auto Scaling activity: one launch or termination. The API returns its attributes unchanged."""
 
     def __init__(self, group: str, description: str, cause: str) -> None:
         self.activity_id = str(uuid4())
@@ -24,25 +24,25 @@ class Activity:
 
     @property
     def ended(self) -> bool:
-        """Whether the activity has succeeded, failed or was cancelled."""
+        """Whether this Auto Scaling activity has succeeded, failed or been cancelled."""
         return self.end_time is not None
 
     def wait_for_hook(self) -> None:
-        """Record that the activity is waiting for a lifecycle hook."""
+        """Record that this Auto Scaling activity is waiting for a lifecycle hook."""
         self.status_code = "MidLifecycleAction"
         self.progress = 60
 
     def wait_for_draining(self) -> None:
-        """Record that the activity is waiting for a target group to drain the instance."""
+        """Record that this Auto Scaling activity is waiting for a target group to drain the instance."""
         self.status_code = "WaitingForELBConnectionDraining"
 
     def proceed(self) -> None:
-        """Records that the last lifecycle hook is complete."""
+        """Record that this Auto Scaling activity's last lifecycle hook is complete."""
         self.status_code = "InProgress"
         self.progress = 80
 
     def end(self, status: str, message: str | None = None) -> None:
-        """Ends the activity as Successful, Failed or Cancelled."""
+        """End this Auto Scaling activity as Successful, Failed or Cancelled."""
         self.status_code = status
         self.status_message = message
         self.progress = 100

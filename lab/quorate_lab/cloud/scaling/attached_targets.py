@@ -17,7 +17,7 @@ from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 
 
 def find(group: FakeAutoScalingGroup, arns: Iterable[str] | None = None) -> list[InstanceTargetGroup]:
-    """Return the existing target groups among `arns`, which defaults to the group's attached ones."""
+    """Return the target groups among `arns` that exist. The default is the Auto Scaling group's own."""
     requested = list(group.target_group_arns if arns is None else arns)
     if not requested:
         return []
@@ -29,7 +29,7 @@ def find(group: FakeAutoScalingGroup, arns: Iterable[str] | None = None) -> list
 
 
 def register(target_groups: Iterable[InstanceTargetGroup], instance: Any) -> None:
-    """Register an instance with the target groups, if it is still running."""
+    """Register an instance with its Auto Scaling group's target groups, if it is still running."""
     for target_group in target_groups:
         if instance.state == "running":
             target_group.register([{"Id": instance.id}])

@@ -16,7 +16,7 @@ from quorate.contract.zone_types import ZoneId, ZoneName
 
 @dataclass(frozen=True)
 class GroupSubnet:
-    """A subnet of a group, with its zone's name and id."""
+    """A subnet of an Auto Scaling group, with its zone's name and ID."""
 
     subnet_id: str
     zone_name: ZoneName
@@ -39,7 +39,7 @@ class Candidate:
 
 @dataclass(frozen=True)
 class Purchase:
-    """A new instance's purchase option. Without an `instance_type`, the launch template's type applies."""
+    """Whether a new instance is Spot or On-Demand, and its type if that overrides the launch template's."""
 
     instance_type: str | None = None
     spot: bool = False
@@ -49,7 +49,7 @@ class Purchase:
 def choose_subnet(
     subnets: Sequence[GroupSubnet], zones_in_use: Sequence[ZoneName], closed: Collection[ZoneId]
 ) -> GroupSubnet | None:
-    """Return the subnet in the open zone with the fewest instances, or None if every zone is closed.
+    """Return the launch subnet: in the available zone with the fewest instances, or None if there is none.
 
     Source: "Distribute instances across Availability Zones". When a zone fails, its instances launch in
     another.
@@ -92,7 +92,7 @@ def _order(policies: Sequence[str]) -> Any:
 
 
 def choose_purchase(policy: Mapping[str, Any] | None, on_demand: int, spot: int) -> Purchase:
-    """Return the purchase option of a group's next instance, given its On-Demand and Spot counts.
+    """Choose Spot or On-Demand, and the type, for an Auto Scaling group's next instance.
 
     Source: "Auto Scaling groups with multiple instance types and purchase options". The base capacity is
     On-Demand, and the percentage applies above it. On-Demand Instances use the first override, and Spot

@@ -44,7 +44,7 @@ WARMED = "Warmed:"
 
 
 class GroupMember(InstanceState):
-    """An instance as a member of its group. DescribeAutoScalingInstances shows its attributes."""
+    """An instance's record in its Auto Scaling group, as DescribeAutoScalingInstances shows it."""
 
     def __init__(
         self, group: ReconciledGroup, instance: ec2.ComputeInstance, version: int, state: str
@@ -67,7 +67,7 @@ class GroupMember(InstanceState):
 
     @property
     def launch_template(self) -> dict[str, Any] | None:
-        """The template and version that the instance was launched from."""
+        """The launch template and version that the instance was launched from."""
         return {**self.template, "Version": str(self.version)} if self.template else None
 
     @property
@@ -77,21 +77,21 @@ class GroupMember(InstanceState):
 
     @property
     def stage(self) -> str:
-        """The lifecycle state without `Warmed:`."""
+        """The instance's Auto Scaling lifecycle state, without the `Warmed:` prefix of a warm pool."""
         return self.lifecycle_state.removeprefix(WARMED)
 
     def enter(self, stage: str) -> None:
-        """Move to a lifecycle state, keeping the `Warmed:` prefix for a warm pool instance."""
+        """Set the instance's lifecycle state, keeping the `Warmed:` prefix if it is in a warm pool."""
         self.lifecycle_state = f"{WARMED if self.warm else ''}{stage}"
 
     @property
     def counts(self) -> bool:
-        """Whether the instance counts towards the group's capacity."""
+        """Whether the instance counts towards its Auto Scaling group's desired capacity."""
         return self.lifecycle_state.startswith("Pending") or self.lifecycle_state == "InService"
 
     @property
     def terminating(self) -> bool:
-        """Whether the instance is terminating. False for a retained instance."""
+        """Whether Auto Scaling is terminating the instance. False if its retention policy keeps it."""
         return self.stage.startswith("Terminating") and not self.retained
 
     @property
@@ -119,12 +119,12 @@ class ReconciledGroup(FakeAutoScalingGroup):
 
     @property
     def members(self) -> list[GroupMember]:
-        """The group's instances, including terminating ones."""
+        """The Auto Scaling group's instances, including terminating ones."""
         return self.instance_states
 
     @property
     def members_and_warm(self) -> list[GroupMember]:
-        """The group's instances followed by its warm pool's, which the API lists separately."""
+        """The Auto Scaling group's instances, followed by those in its warm pool."""
         return [*self.members, *self.warm_instances]
 
     @property
@@ -133,7 +133,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
 
     @property
     def launch_template(self) -> dict[str, Any] | None:
-        """AWS returns either this or a mixed instances policy. moto returns both."""
+        """The group's launch template, unless it has a mixed instances policy. AWS never returns both."""
         return None if self.mixed_instances_policy else super().launch_template
 
     def template_names(self) -> dict[str, Any]:
@@ -142,7 +142,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return {"LaunchTemplateId": template.id, "LaunchTemplateName": template.name} if template else {}
 
     def subnets(self) -> list[GroupSubnet]:
-        """Returns the subnets of the group, or the default ones of its zones."""
+        """Return the Auto Scaling group's subnets, or the default subnets of its zones if it has none."""
         subnet_ids = (self.vpc_zone_identifier or "").split(",")
         subnets = [self.ec2_backend.get_subnet(subnet_id) for subnet_id in subnet_ids if subnet_id]
         if not subnets:
@@ -153,12 +153,12 @@ class ReconciledGroup(FakeAutoScalingGroup):
         ]
 
     def set_desired_capacity(self, new_capacity: int | None) -> None:
-        """Set the desired capacity. The next `reconcile` launches or terminates instances."""
+        """Set the Auto Scaling group's desired capacity. Instances launch or terminate asynchronously."""
         self.desired_capacity = self.min_size if new_capacity is None else new_capacity
 
     @property
     def retains(self) -> bool:
-        """Whether an instance whose termination is abandoned stays in the group."""
+        """Whether the Auto Scaling group keeps an instance whose termination hook was abandoned."""
         triggers = (self.instance_lifecycle_policy or {}).get("RetentionTriggers") or {}
         return bool(triggers.get("TerminateHookAbandon") == "retain")
 
@@ -169,7 +169,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
     # Reconciliation steps
 
     def reconcile(self, now: float) -> float | None:
-        """Perform all lifecycle transitions that are due.
+        """Launch, terminate and advance the Auto Scaling group's instances, as far as is due now.
 
         Returns when the next transition is due, or None if only an API call can cause one.
         """
@@ -192,7 +192,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
                     self.complete(member, action, action.hook.default_result, now)
 
     def _hold_launched(self, now: float) -> None:
-        """Start the launch hooks of instances whose Pending delay has elapsed."""
+        """Start the launch lifecycle hooks of instances that have been in the Pending state long enough."""
         for member in self.members_and_warm:
             if member.stage != "Pending" or member.pending_until > now:
                 continue
@@ -213,7 +213,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
     def _rebalance(self, now: float) -> None:
         """Start terminating interrupted Spot Instances, so that they are replaced before EC2 reclaims them.
 
-        Source: "Use Capacity ZoneBalancing to handle Amazon EC2 Spot interruptions".
+        Source: "Use Capacity Rebalancing to handle Amazon EC2 Spot interruptions".
         """
         backend = self.ec2_backend
         if not self.capacity_rebalance or not isinstance(backend, ec2.ComputeBackend):
@@ -237,7 +237,9 @@ class ReconciledGroup(FakeAutoScalingGroup):
                 self.begin_termination(member, now, "an Availability Zone that was removed from the group")
 
     def _rebalance_zones(self, now: float) -> None:
-        """Launch an instance in the emptiest zone; once it is in service, `_fill` terminates the surplus.
+        """Launch an instance in the zone with the fewest.
+
+        The surplus one is terminated once it is in service.
 
         Source: "Availability Zone rebalancing".
         """
@@ -408,7 +410,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
             member.activity.end("Successful")
 
     def _launch_failed(self, now: float) -> None:
-        """Delay the next launch, with exponential backoff.
+        """Delay the Auto Scaling group's next launch after a failure, with exponential backoff.
 
         Source: "Amazon EC2 Auto Scaling lifecycle hooks".
         """
@@ -425,7 +427,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
             member.activity.end("Successful")
 
     def adopt(self, instance: ec2.ComputeInstance, now: float) -> None:
-        """Adds a running instance that the group has not launched. Launch hooks do not apply to it."""
+        """Add an already running instance to the Auto Scaling group, without running launch hooks."""
         member = GroupMember(self, instance, 0, "Pending")
         member.template = {}
         self.members.append(member)
@@ -434,7 +436,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
     # Lifecycle hooks
 
     def _wait(self, member: GroupMember, transition: str, now: float) -> bool:
-        """Start a lifecycle action for each of the transition's hooks. Return whether there are any."""
+        """Make an instance wait for its launch or termination hooks. Return whether there are any."""
         hooks = hooks_of(self.autoscaling_backend, self.name, transition)
         early = self.timing.early_answers
         member.waiting = {hook.name: LifecycleAction.begin(hook, now, early) for hook in hooks}
@@ -516,7 +518,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
             self._end(member)
 
     def end_all(self) -> None:
-        """Terminate every instance immediately, without lifecycle hooks.
+        """Terminate all of the Auto Scaling group's instances immediately, without lifecycle hooks.
 
         Source: "Delete your Auto Scaling infrastructure".
         """

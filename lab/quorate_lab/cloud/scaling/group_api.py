@@ -1,4 +1,4 @@
-"""Parse the Auto Scaling requests that moto lacks or does not validate."""
+"""Handle the Auto Scaling API requests that moto lacks or does not validate."""
 
 from __future__ import annotations
 

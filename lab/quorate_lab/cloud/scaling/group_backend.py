@@ -46,15 +46,15 @@ class GroupBackend(AutoScalingBackend):
         return self.url_module
 
     def now(self) -> float:
-        """Return the current time on the cloud's clock, in seconds."""
+        """Return the current time on the simulated AWS's clock, in seconds."""
         return ReconciledGroup.timing.clock()
 
     def groups(self) -> list[ReconciledGroup]:
-        """Returns all groups of the region."""
+        """Return all Auto Scaling groups of the region."""
         return [group for group in self.autoscaling_groups.values() if isinstance(group, ReconciledGroup)]
 
     def group(self, name: str) -> ReconciledGroup:
-        """Returns a group by name. Raises AWS's ValidationError when there is none."""
+        """Return an Auto Scaling group by name. Raises AWS's ValidationError if there is none."""
         group = self.autoscaling_groups[name]
         assert isinstance(group, ReconciledGroup)
         return group
@@ -73,14 +73,14 @@ class GroupBackend(AutoScalingBackend):
         )
 
     def describe_auto_scaling_instances(self, instance_ids: list[str]) -> list[InstanceState]:
-        """Return the instances of all groups, including their warm pools."""
+        """Return the instances of all Auto Scaling groups, including their warm pools."""
         members = [member for group in self.groups() for member in group.members_and_warm]
         return [member for member in members if not instance_ids or member.instance_id in instance_ids]
 
     # hooks
 
     def put_hook(self, group: str, parameters: Mapping[str, Any]) -> None:
-        """Adds or updates a hook.
+        """Add a lifecycle hook to an Auto Scaling group, or update an existing one.
 
         The change affects only transitions that start afterwards.
         """
@@ -91,7 +91,7 @@ class GroupBackend(AutoScalingBackend):
         self.lifecycle_hooks[key] = hook
 
     def delete_lifecycle_hook(self, as_name: str, name: str) -> None:
-        """Delete a hook, and complete its pending actions: ABANDON for launches, CONTINUE for others."""
+        """Delete a lifecycle hook, and end its pending actions: ABANDON for launches, otherwise CONTINUE."""
         group = self.group(as_name)
         hook = self.lifecycle_hooks.pop(f"{as_name}_{name}", None)
         if hook is None:
@@ -337,7 +337,7 @@ class GroupBackend(AutoScalingBackend):
         return super().detach_instances(group_name, instance_ids, should_decrement)
 
     def activities(self, group_name: str | None, ids: Iterable[str]) -> list[Activity]:
-        """Return the activities in progress, then the finished ones, each newest first.
+        """Return Auto Scaling activities: those in progress, then the finished ones, each newest first.
 
         Without a group name, those of deleted groups are included.
         """

@@ -23,10 +23,10 @@ _LONGEST_SECONDS = 48 * 3600
 
 
 class Hook(LifecycleHook):
-    """A lifecycle hook of one group. DescribeLifecycleHooks shows its attributes."""
+    """A lifecycle hook of one Auto Scaling group. DescribeLifecycleHooks shows its attributes."""
 
     def __init__(self, group: str, parameters: Mapping[str, Any], before: Hook | None = None) -> None:
-        """Parse PutLifecycleHook's parameters. On update, omitted values come from the hook `before`."""
+        """Build a lifecycle hook from PutLifecycleHook's parameters. Omitted values come from `before`."""
         transition = parameters.get("LifecycleTransition") or (before and before.lifecycle_transition)
         timeout = parameters.get("HeartbeatTimeout") or (before and before.heartbeat_timeout) or 3600
         result = parameters.get("DefaultResult") or (before and before.default_result) or ABANDON
@@ -47,7 +47,7 @@ class Hook(LifecycleHook):
 
 
 def hooks_of(backend: AutoScalingBackend, group: str, transition: str) -> list[Hook]:
-    """The hooks that an instance of this group waits for in this transition."""
+    """Return an Auto Scaling group's lifecycle hooks for one transition: launch or termination."""
     return [
         hook
         for hook in backend.lifecycle_hooks.values()
@@ -74,5 +74,5 @@ class LifecycleAction:
         return cls(hook, now, now + hook.heartbeat_timeout, early_answers)
 
     def heartbeat(self, now: float) -> None:
-        """Restart the heartbeat timeout, without exceeding the hook's global timeout."""
+        """Restart a lifecycle action's heartbeat timeout, without exceeding the hook's global timeout."""
         self.deadline = min(now + self.hook.heartbeat_timeout, self.began + self.hook.global_timeout)

@@ -20,7 +20,7 @@ _RESOLVE = "resolve:ssm:"
 
 
 class LaunchFailed(Exception):
-    """An instance launch failed. The message uses AWS's wording."""
+    """The error raised when Auto Scaling cannot launch an instance. The message uses AWS's wording."""
 
 
 def version_of(group: FakeAutoScalingGroup, purchase: Purchase) -> LaunchTemplateVersion:
@@ -49,7 +49,10 @@ def version_of(group: FakeAutoScalingGroup, purchase: Purchase) -> LaunchTemplat
 def launch(
     group: FakeAutoScalingGroup, subnet: GroupSubnet, purchase: Purchase
 ) -> tuple[ec2.ComputeInstance, int]:
-    """Launches an instance and returns it with its template version. Raises LaunchFailed."""
+    """Launch an Auto Scaling group's instance, and return it with its template version.
+
+    Raises LaunchFailed.
+    """
     version = version_of(group, purchase)
     data = version.data
     profile = _profile(group, data.get("IamInstanceProfile") or {})

@@ -1,4 +1,4 @@
-"""Constraints that the service models state only in their documentation, or in the service's quotas."""
+"""Validate AWS request parameters against limits that appear only in documentation or service quotas."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from typing import Any
 
 @dataclass(frozen=True)
 class Rule:
-    """A constraint on a member. `holds` receives its value and the enclosing structure."""
+    """A documented constraint on an AWS request parameter.
+
+    `holds` receives the parameter's value and the enclosing structure.
+    """
 
     text: str
     holds: Callable[[Any, Mapping[str, Any]], object]

@@ -1,4 +1,4 @@
-"""Decode a request with moto's parsers, and return the service's error if it violates a constraint."""
+"""Decode an AWS request with moto's parsers, and return the service's error if it is invalid."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _CODES = {
 
 
 def validate(call: Call, environ: Mapping[str, Any]) -> Answer | None:
-    """Return the error response for an invalid request, or None. Unknown actions are left to moto."""
+    """Return the AWS error response for an invalid request, or None. Unknown actions are left to moto."""
     service = service_model(call.service)
     if service is None:
         return None

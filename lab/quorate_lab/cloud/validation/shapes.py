@@ -1,4 +1,7 @@
-"""Check parameters against their shapes. botocore itself checks neither maximums, patterns nor enums."""
+"""Check AWS request parameters against botocore's API models, including maximums, patterns and enums.
+
+botocore itself checks none of those three.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ _CONTAINERS = frozenset({"structure", "list", "map"})
 
 
 def violations(operation: Any, parameters: Mapping[str, Any], *, is_form: bool) -> Iterator[str]:
-    """Describe each violated constraint. Values are not quoted, because they may be secret.
+    """Describe each constraint that an AWS request violates, without its values, which may be secret.
 
     `is_form` marks the query protocols, in which an empty container looks like a missing one.
     """
@@ -68,7 +71,10 @@ def _unmet(shape: Any, value: Any) -> Iterator[str]:
 
 @cache
 def compile_java(pattern: str) -> regex.Pattern[str]:
-    """Compile a model's pattern. Java writes surrogate pairs, and its shorthand classes are ASCII."""
+    """Compile a Java regular expression from an AWS API model for use in Python.
+
+    Java writes surrogate pairs, and its shorthand classes are ASCII.
+    """
     pattern = pattern.replace(r"\uD800\uDC00-\uDBFF\uDFFF", r"\U00010000-\U0010FFFF")
     pattern = pattern.replace(r"\p{all}", r"\p{Any}")
     return regex.compile(pattern, 0 if r"\p" in pattern else regex.ASCII)

@@ -1,4 +1,4 @@
-"""ACM certificates, and the wait for their validation."""
+"""The lab's Pulumi resource types for ACM certificates, and for awaiting their validation."""
 
 from __future__ import annotations
 

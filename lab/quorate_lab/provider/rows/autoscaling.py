@@ -1,4 +1,4 @@
-"""Auto Scaling groups, which are created together with their lifecycle hooks."""
+"""The lab's Pulumi resource type for Auto Scaling groups, created together with their lifecycle hooks."""
 
 from __future__ import annotations
 
@@ -356,7 +356,7 @@ class Group(ResourceType):
         )
 
     def _drain(self, aws: AwsClients, id_: str, wait: Wait) -> None:
-        """Scale the group to zero and wait for its instances to finish their termination hooks."""
+        """Scale an Auto Scaling group to zero, and wait for its instances' termination hooks."""
         zero_size = {"MinSize": 0, "MaxSize": 0, "DesiredCapacity": 0}
         aws.call("autoscaling", "update_auto_scaling_group", AutoScalingGroupName=id_, **zero_size)
         wait.until(lambda: not (self._seen(aws, id_) or {}).get("Instances"), f"group {id_} empty")

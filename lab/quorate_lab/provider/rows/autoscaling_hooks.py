@@ -1,4 +1,4 @@
-"""Lifecycle hooks for existing Auto Scaling groups."""
+"""The lab's Pulumi resource type for lifecycle hooks on existing Auto Scaling groups."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class LifecycleHook(ResourceType):
 
     @staticmethod
     def _put(aws: AwsClients, inputs: Values) -> None:
-        """Create the hook, or update the initial hook of the same name that the group was created with."""
+        """Create a lifecycle hook, or update the one of that name that its group was created with."""
         aws.call(
             "autoscaling",
             "put_lifecycle_hook",

@@ -1,4 +1,4 @@
-"""DynamoDB tables and items."""
+"""The lab's Pulumi resource types for DynamoDB tables and items."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Shared helpers for EC2 resources: tags and lookup by ID."""
+"""Shared helpers for the lab's EC2 resource types in Pulumi: tags and lookup by ID."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def tag_list(tags: Mapping[str, str]) -> list[dict[str, str]]:
 
 
 def tag_map(tags: list[dict[str, str]] | None) -> dict[str, str]:
-    """Converts AWS's list of tags to a map, without the tags of AWS and of the lab."""
+    """Convert AWS's list of tags to a map, omitting tags that AWS or the lab added itself."""
     return {
         tag["Key"]: tag["Value"]
         for tag in tags or []
@@ -42,32 +42,32 @@ class Ec2Row(ResourceType):
     """The error codes of a resource that does not exist."""
 
     def tagged(self, inputs: Values, client_token: str | None = None) -> dict[str, Any]:
-        """Builds the TagSpecifications argument of the call that creates the resource."""
+        """Build the TagSpecifications argument for the EC2 call that creates this resource."""
         tags = dict(inputs.get("tags", {}))
         if client_token:
             tags[CLIENT_TOKEN_TAG] = client_token
         return {"TagSpecifications": [{"ResourceType": self.kind, "Tags": tag_list(tags)}]} if tags else {}
 
     def seen(self, aws: AwsClients, id_: str) -> dict[str, Any] | None:
-        """Return AWS's description of the resource, or None if it does not exist."""
+        """Return AWS's description of an EC2 resource, or None if it does not exist."""
         operation, ids, result_key = self.describe
         response = aws.lookup("ec2", operation, self.absent, **{ids: [id_]})
         resources = response[result_key] if response else []
         return resources[0] if resources else None
 
     def arn(self, aws: AwsClients, owner: str, id_: str) -> str:
-        """Builds the resource's ARN in its owner's account."""
+        """Build an EC2 resource's ARN, using the account that owns it."""
         return f"arn:{aws.partition}:ec2:{aws.region}:{owner}:{self.kind}/{id_}"
 
     def where(self, aws: AwsClients, **filters: str) -> list[dict[str, Any]]:
-        """Return the resources of this type that match the filters. `_` in a filter name becomes `-`."""
+        """Return this type's EC2 resources that match the filters. `_` in a filter name becomes `-`."""
         operation, _, result_key = self.describe
         aws_filters = [{"Name": name.replace("_", "-"), "Values": [value]} for name, value in filters.items()]
         resources: list[dict[str, Any]] = aws.call("ec2", operation, Filters=aws_filters)[result_key]
         return resources
 
     def marked(self, aws: AwsClients, client_token: str) -> list[dict[str, Any]]:
-        """Return the resources that are tagged with this client token."""
+        """Return the EC2 resources that are tagged with this idempotency token from their creation."""
         operation, _, result_key = self.describe
         aws_filters = [{"Name": f"tag:{CLIENT_TOKEN_TAG}", "Values": [client_token]}]
         resources: list[dict[str, Any]] = aws.call("ec2", operation, Filters=aws_filters)[result_key]
@@ -75,7 +75,7 @@ class Ec2Row(ResourceType):
 
 
 def retag(aws: AwsClients, id_: str, old: Values, new: Values) -> None:
-    """Update a resource's tags to match its new inputs."""
+    """Update an EC2 resource's tags to match its new Pulumi inputs."""
     before, after = old.get("tags", {}), new.get("tags", {})
     removed = [{"Key": key} for key in before if key not in after]
     changed = {key: value for key, value in after.items() if before.get(key) != value}

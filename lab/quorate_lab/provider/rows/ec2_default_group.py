@@ -1,4 +1,4 @@
-"""A VPC's default security group, which is adopted instead of created, and never deleted."""
+"""The lab's Pulumi resource type for a VPC's default security group, which is adopted and never deleted."""
 
 from __future__ import annotations
 

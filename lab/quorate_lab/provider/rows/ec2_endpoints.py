@@ -1,4 +1,4 @@
-"""Gateway and interface VPC endpoints, and route table associations for gateways."""
+"""The lab's Pulumi resource types for VPC endpoints and their route table associations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Security groups and standalone rule resources."""
+"""The lab's Pulumi resource types for security groups and their rules."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ class SecurityGroup(Ec2Row):
 
 
 class _Rule(Ec2Row):
-    """The base class for ingress and egress rules, each of which has a single peer."""
+    """The base class for security group ingress and egress rules, each with one source or destination."""
 
     kind = "security-group-rule"
     describe = ("describe_security_group_rules", "SecurityGroupRuleIds", "SecurityGroupRules")

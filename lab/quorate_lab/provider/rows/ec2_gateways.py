@@ -1,4 +1,4 @@
-"""Internet gateways, Elastic IP addresses and NAT gateways."""
+"""The lab's Pulumi resource types for internet gateways, Elastic IP addresses and NAT gateways."""
 
 from __future__ import annotations
 

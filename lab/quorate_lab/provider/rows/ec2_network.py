@@ -1,4 +1,4 @@
-"""VPCs and subnets."""
+"""The lab's Pulumi resource types for VPCs and subnets."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""EC2 placement groups."""
+"""The lab's Pulumi resource type for EC2 placement groups."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Route tables, their routes, and their associations with subnets."""
+"""The lab's Pulumi resource types for route tables, routes and subnet associations."""
 
 from __future__ import annotations
 

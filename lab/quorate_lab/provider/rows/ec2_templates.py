@@ -1,4 +1,4 @@
-"""EC2 launch templates."""
+"""The lab's Pulumi resource type for EC2 launch templates."""
 
 from __future__ import annotations
 

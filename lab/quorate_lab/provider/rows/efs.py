@@ -1,4 +1,4 @@
-"""EFS file systems and mount targets."""
+"""The lab's Pulumi resource types for EFS file systems and mount targets."""
 
 from __future__ import annotations
 

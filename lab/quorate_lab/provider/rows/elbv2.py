@@ -23,13 +23,13 @@ class Elbv2Row(ResourceType):
     """Maps each property that AWS stores as an attribute to its attribute key."""
 
     def described(self, aws: AwsClients, **which: Any) -> list[dict[str, Any]]:
-        """Describe the resources that the arguments select. Return an empty list if they do not exist."""
+        """Return AWS's descriptions of the selected load balancing resources, or an empty list."""
         absent = (f"{self.noun}NotFound", "LoadBalancerNotFound")
         found = aws.lookup("elbv2", f"describe_{self.kind}s", absent, **which)
         return list(found[f"{self.noun}s"]) if found else []
 
     def seen(self, aws: AwsClients, arn: str) -> dict[str, Any] | None:
-        """Return AWS's description of the resource, or None if it does not exist."""
+        """Return AWS's description of a load balancing resource, or None if it does not exist."""
         return next(iter(self.described(aws, **{f"{self.noun}Arns": [arn]})), None)
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
@@ -40,7 +40,7 @@ class Elbv2Row(ResourceType):
         return [arn for arn in arns if read_tags(aws, arn) == inputs.get("tags", {})]
 
     def attribute_texts(self, inputs: Values, names: Collection[str]) -> dict[str, str]:
-        """Return the named properties as AWS attribute strings, using defaults for omitted ones."""
+        """Convert Pulumi properties to load balancing attribute strings, using defaults for omitted ones."""
         given = {name: inputs.get(name, self.properties[name].default) for name in self.attributes}
         return {
             self.attributes[name]: str(value).lower()
@@ -49,18 +49,18 @@ class Elbv2Row(ResourceType):
         }
 
     def write_attributes(self, aws: AwsClients, arn: str, texts: Mapping[str, str]) -> None:
-        """Set these attributes. Makes no call if there are none."""
+        """Set attributes of a load balancer or target group. Makes no AWS call if there are none."""
         if texts:
             arguments = {f"{self.noun}Arn": arn}
             aws.call("elbv2", f"modify_{self.kind}_attributes", Attributes=tag_list(texts), **arguments)
 
     def read_attributes(self, aws: AwsClients, arn: str) -> dict[str, str]:
-        """Return all of a resource's attributes, by AWS attribute key."""
+        """Return all attributes of a load balancer or target group, by AWS attribute key."""
         found = aws.call("elbv2", f"describe_{self.kind}_attributes", **{f"{self.noun}Arn": arn})
         return {attribute["Key"]: attribute.get("Value", "") for attribute in found["Attributes"]}
 
     def attribute_values(self, texts: Mapping[str, str]) -> Values:
-        """Convert AWS attributes to the corresponding properties."""
+        """Convert load balancing attributes from AWS to the corresponding Pulumi properties."""
         values: Values = {}
         for name, key in self.attributes.items():
             if key in texts:
@@ -72,18 +72,18 @@ class Elbv2Row(ResourceType):
 
 
 def tags_argument(inputs: Values) -> dict[str, Any]:
-    """Build the Tags argument for a create call. It is omitted if empty, because AWS rejects that."""
+    """Build the Tags argument of an AWS create call. It is omitted if empty, which AWS rejects."""
     return {"Tags": tag_list(inputs["tags"])} if inputs.get("tags") else {}
 
 
 def read_tags(aws: AwsClients, arn: str) -> dict[str, str]:
-    """Returns a resource's tags."""
+    """Return the tags of a load balancer, listener or target group."""
     (found,) = aws.call("elbv2", "describe_tags", ResourceArns=[arn])["TagDescriptions"]
     return tag_map(found.get("Tags"))
 
 
 def change_tags(aws: AwsClients, arn: str, change: InputChange) -> None:
-    """Update a resource's tags to match its new inputs."""
+    """Update a load balancing resource's tags to match its new Pulumi inputs."""
     before, after = change.old.get("tags", {}), change.new.get("tags", {})
     if removed := [key for key in before if key not in after]:
         aws.call("elbv2", "remove_tags", ResourceArns=[arn], TagKeys=removed)

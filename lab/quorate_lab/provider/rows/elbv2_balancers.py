@@ -1,4 +1,4 @@
-"""Network Load Balancers and their listeners."""
+"""The lab's Pulumi resource types for Network Load Balancers and their listeners."""
 
 from __future__ import annotations
 
@@ -41,7 +41,10 @@ class LoadBalancer(Elbv2Row):
         return [CheckFailure("loadBalancerType", "must be network: the lab plays no other load balancer")]
 
     def forces_new(self, old: Values, new: Values, changed: list[str]) -> set[str]:
-        """Follow the official `customizeDiffLoadBalancerNLB`, which compares only the number of subnets."""
+        """Return the changed properties that force a load balancer to be replaced.
+
+        This follows the official `customizeDiffLoadBalancerNLB`, which compares only the number of subnets.
+        """
         forced = set()
         subnets = new.get("subnets", ())
         if (

@@ -1,4 +1,4 @@
-"""Target groups, and their attachment to Auto Scaling groups."""
+"""The lab's Pulumi resource types for target groups and their attachment to Auto Scaling groups."""
 
 from __future__ import annotations
 

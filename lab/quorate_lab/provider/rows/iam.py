@@ -1,4 +1,4 @@
-"""Roles, their inline and attached policies, instance profiles."""
+"""The lab's Pulumi resource types for IAM roles, their policies and instance profiles."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ GONE: Final = ("NoSuchEntity",)
 
 
 def document(policy: Any) -> str:
-    """Return a policy as JSON text. AWS returns it either decoded or URL-encoded."""
+    """Return an IAM policy as JSON text. AWS returns it either decoded or URL-encoded."""
     return unquote(policy) if isinstance(policy, str) else json.dumps(policy)
 
 

@@ -1,4 +1,4 @@
-"""Keys, their aliases, and grants."""
+"""The lab's Pulumi resource types for KMS keys, aliases and grants."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Flow logs of a VPC, and the log groups that they are delivered to."""
+"""The lab's Pulumi resource types for VPC flow logs and CloudWatch log groups."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""CloudWatch alarms and dashboards, and the SNS topics that alarms notify."""
+"""The lab's Pulumi resource types for CloudWatch alarms, dashboards and SNS topics."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Route 53 records with simple routing and fully qualified names."""
+"""The lab's Pulumi resource type for Route 53 records with simple routing and fully qualified names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""S3 buckets and their settings."""
+"""The lab's Pulumi resource types for S3 buckets and their settings."""
 
 from __future__ import annotations
 
@@ -89,7 +89,10 @@ class Bucket(ResourceType):
 
 
 class _Setting(ResourceType):
-    """A bucket setting that one call replaces as a whole. Its ID is the bucket's name."""
+    """The base class for S3 bucket settings that one AWS call replaces entirely.
+
+    The ID is the bucket name.
+    """
 
     operation: ClassVar[str]
     """The name of its calls, without put_, get_ or delete_."""

@@ -1,4 +1,4 @@
-"""Parameters, whose write-only value is not stored in the state."""
+"""The lab's Pulumi resource type for SSM parameters. Their values are never stored in Pulumi state."""
 
 from __future__ import annotations
 

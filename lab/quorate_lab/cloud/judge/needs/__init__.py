@@ -47,7 +47,7 @@ _ACCESS_REQUESTS = {
 def access_requests(
     call: Call, account: AccountState, common_keys: Mapping[str, tuple[str, ...]]
 ) -> list[AccessRequest]:
-    """Returns every permission that a call needs.
+    """Return every IAM permission that an AWS call needs.
 
     `common_keys` are the condition keys that every request has.
     """

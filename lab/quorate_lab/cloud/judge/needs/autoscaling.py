@@ -1,4 +1,4 @@
-"""Auto Scaling permissions: scoped to the group's ARN, except for Describe calls."""
+"""List the IAM permissions that Auto Scaling calls need: on the group's ARN, except for Describe calls."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _UNLIMITED = frozenset(
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that an Auto Scaling call needs, or None if it is not supported."""
     action = call.action
     if action in _UNLIMITED:
         return [call.needs(call.name, "*")]
@@ -56,11 +56,14 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
 
 
 def _on_group(call: JudgedCall, group: StoredGroup) -> AccessRequest:
-    """Return the permission on a group, with its tags as condition keys under both tag prefixes."""
+    """Return the IAM permission on an Auto Scaling group, with the group's tags as condition keys.
+
+    Each tag appears under both tag prefixes.
+    """
     tags = [(f"{prefix}{key}", value) for prefix in _TAG_KEYS for key, value in group.tags.items()]
     return call.needs(call.name, group.arn, tags, [f"{prefix}*" for prefix in _TAG_KEYS])
 
 
 def _absent(call: JudgedCall, name: str) -> StoredGroup:
-    """Return a placeholder for a group that does not exist, and so has no ID or tags."""
+    """Return a placeholder for an Auto Scaling group that does not exist, and so has no ID or tags."""
     return StoredGroup(call.arn("autoscaling", f"autoScalingGroup:*:autoScalingGroupName/{name}"), {})

@@ -1,4 +1,4 @@
-"""CloudWatch permissions: only the namespace can restrict which metrics a role publishes."""
+"""List the IAM permissions that CloudWatch calls need. Only the namespace can restrict publishing."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if it cannot be judged."""
+    """Return the IAM permissions that a CloudWatch call needs, or None if it is not supported."""
     if call.action == "PutMetricData" and (namespace := call.text("Namespace")):
         return [call.needs(call.name, "*", [("cloudwatch:namespace", namespace)])]
     return None

@@ -1,4 +1,4 @@
-"""DynamoDB permissions: scoped to the table and the partition keys that a call accesses.
+"""List the IAM permissions that DynamoDB calls need, on the table and the partition keys they access.
 
 Source: "Using IAM policy conditions for fine-grained access control" (DynamoDB): dynamodb:LeadingKeys are
 the partition keys; a Scan has none. Transactions need the permission of each of their actions.
@@ -53,7 +53,7 @@ _PARTIQL = {
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that a DynamoDB call needs, or None if it is not supported."""
     action, parameters = call.action, call.parameters
     if action in _ITEM:
         return [_items(call, action, call.text("TableName"), [parameters.get(_ITEM[action])])]
@@ -96,7 +96,7 @@ def _table(call: JudgedCall, table: str | None) -> str | None:
 
 
 def _leading(item: Any, hash_key: str | None) -> list[str]:
-    """Return an item's partition key value. For a missing table, assume Quorate's key name."""
+    """Return a DynamoDB item's partition key value. For a missing table, assume Quorate's key name."""
     return [str(value) for value in _mapping(_mapping(item).get(hash_key or ITEM_KEY)).values()]
 
 
@@ -123,7 +123,7 @@ def _transaction(call: JudgedCall) -> list[AccessRequest]:
 
 
 def _partiql(call: JudgedCall, holders: Any) -> list[AccessRequest] | None:
-    """Return a permission for each PartiQL statement, based only on its first keyword."""
+    """Return the IAM permission for each PartiQL statement, based only on its first keyword."""
     needed = []
     for holder in holders if isinstance(holders, list) else []:
         keyword = re.match(r"\s*(\w+)", str(_mapping(holder).get("Statement", "")))

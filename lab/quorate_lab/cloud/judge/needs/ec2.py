@@ -1,4 +1,4 @@
-"""EC2 permissions: scoped to the affected resources, except for Describe calls."""
+"""List the IAM permissions that EC2 calls need: on the affected resources, except for Describe calls."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _INSTANCES = frozenset({"RebootInstances", "StartInstances", "StopInstances", "T
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that an EC2 call needs, or None if it is not supported."""
     action = call.action
     region = [("ec2:Region", call.region)]
     if action in _UNLIMITED:

@@ -1,4 +1,4 @@
-"""ECR permissions: tokens apply to the registry, and pulls to one repository."""
+"""List the IAM permissions that ECR calls need: on the registry for tokens, on a repository for pulls."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _PULLS = frozenset({"BatchCheckLayerAvailability", "BatchGetImage", "GetDownload
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that an ECR call needs, or None if it is not supported."""
     if call.action == "GetAuthorizationToken":
         return [call.needs(call.name, "*")]
     repository = call.text("repositoryName")

@@ -1,4 +1,4 @@
-"""A call to authorize, with its parameters and regional ARNs."""
+"""Wrap an AWS call with helpers that read its parameters and build the IAM permissions it needs."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RESOURCE_ACCOUNT = "aws:resourceaccount"
 
 @dataclass(frozen=True)
 class JudgedCall:
-    """A call to authorize, with its account and the condition keys common to all of its caller's requests."""
+    """An AWS call to authorize, with its account and the IAM condition keys that describe its caller."""
 
     call: Call
     account: AccountState
@@ -28,22 +28,22 @@ class JudgedCall:
 
     @property
     def name(self) -> str:
-        """Service and action, which is also the name of the permission in most cases."""
+        """The AWS call's name as `service:Action`, which is usually also the IAM permission that it needs."""
         return self.call.name
 
     @property
     def action(self) -> str:
-        """The action without its service."""
+        """The AWS call's action name without the service prefix, such as `GetParameter`."""
         return self.call.action
 
     @property
     def region(self) -> str:
-        """The region that the call is made to."""
+        """The AWS region that this API call is sent to."""
         return self.call.region
 
     @property
     def parameters(self) -> Mapping[str, Any]:
-        """The parameters of the call."""
+        """The request parameters of this AWS API call."""
         return self.call.parameters
 
     def needs(
@@ -53,7 +53,7 @@ class JudgedCall:
         pairs: Iterable[tuple[str, str | Iterable[str]]] = (),
         known: Iterable[str] = (),
     ) -> AccessRequest:
-        """Builds one permission that the call needs.
+        """Build one IAM permission, an action on a resource, that this AWS call needs.
 
         `pairs` are condition keys with their values. `known` lists additional keys that the lab supports,
         even though this request may lack them.
@@ -68,22 +68,25 @@ class JudgedCall:
         )
 
     def via_service(self) -> JudgedCall:
-        """Return the call as an AWS service makes it on the caller's behalf, without a VPC endpoint."""
+        """Return this call as an AWS service would make it for the caller, so without a VPC endpoint."""
         keys = {key: values for key, values in self.common_keys.items() if key not in ENDPOINT_KEYS}
         return replace(self, common_keys={**keys, VIA_SERVICE: ("true",)})
 
     def arn(self, service: str, resource: str) -> str:
-        """Builds the ARN of a resource in the call's region."""
+        """Builds the ARN of a resource in this AWS call's region."""
         scope = f"{self.region}:{self.account.id}"
         return f"arn:{self.account.partition}:{service}:{scope}:{resource}"
 
     def text(self, name: str) -> str | None:
-        """Return a string parameter of the call, or None if it is missing, empty or not a string."""
+        """Return a string parameter of the AWS call, or None if it is missing, empty or not a string."""
         value = self.parameters.get(name)
         return value if isinstance(value, str) and value else None
 
     def texts(self, name: str) -> list[str]:
-        """Returns a list parameter: `Name` in JSON, `Name.1` or `Name.member.1` in the query protocols."""
+        """Return the values of one of the AWS call's list parameters.
+
+        The list is `Name` in JSON, and `Name.1` or `Name.member.1` in the query protocols.
+        """
         value: Any = self.parameters.get(name)
         if isinstance(value, list):
             return [item for item in value if isinstance(item, str)]

@@ -1,4 +1,6 @@
-"""KMS permissions: scoped to the key and encryption context, including use through other services.
+"""List the IAM permissions that KMS calls need, including those that other services make for a caller.
+
+Each is scoped to the key and its encryption context.
 
 Source: "Condition keys for AWS KMS". Names in kms:EncryptionContext:KEY are case-insensitive.
 """
@@ -48,7 +50,7 @@ _KEY_ID_BYTES = 36
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that a KMS call needs, or None if it is not supported."""
     action = call.action
     if action in _UNLIMITED:
         return [call.needs(call.name, "*")]
@@ -83,7 +85,7 @@ def use_key(
 
 
 def _key_id_of(ciphertext: str | None) -> str | None:
-    """Extract the key ID from a ciphertext."""
+    """Extract the KMS key ID from a ciphertext."""
     try:
         blob = base64.b64decode(ciphertext or "", validate=True)
         return blob[:_KEY_ID_BYTES].decode("ascii") or None

@@ -1,4 +1,4 @@
-"""Elastic Load Balancing permissions: scoped to the target group's ARN, except for Describe calls."""
+"""List the IAM permissions that load balancing calls need: on the target group, except for Describe calls."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _UNLIMITED = frozenset(
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that a load balancing call needs, or None if it is not supported."""
     if call.action in _UNLIMITED:
         return [call.needs(call.name, "*")]
     arn = call.text("TargetGroupArn")

@@ -1,4 +1,4 @@
-"""Permissions for EC2 Instance Connect, Session Manager and the SSM agent.
+"""List the IAM permissions that EC2 Instance Connect, Session Manager and SSM agent calls need.
 
 A session's target and document are authorized separately. AWS-owned documents have no tags and no account ID
 in their ARN.
@@ -15,7 +15,7 @@ DEFAULT_DOCUMENT = "SSM-SessionManagerRunShell"
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions needed by a call that is listed in `CALLS`."""
+    """Return the IAM permissions that an Instance Connect, Session Manager or SSM agent call needs."""
     if call.name == SEND_KEY:
         user = [("ec2:osuser", call.text("InstanceOSUser") or "")]
         return [on_instance(call, call.text("InstanceId"), "ec2", user)]
@@ -32,7 +32,7 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
 def on_instance(
     call: JudgedCall, instance_id: str | None, service: str, pairs: list[tuple[str, str]]
 ) -> AccessRequest:
-    """Return the permission for a call on an instance, with its tags as condition keys."""
+    """Return the IAM permission for a call on an EC2 instance, with its tags as condition keys."""
     if instance_id is None:
         return call.needs(call.name, None)
     tags = call.account.instance_tags(call.region, instance_id)

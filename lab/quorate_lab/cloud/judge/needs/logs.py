@@ -1,4 +1,4 @@
-"""CloudWatch Logs permissions: writes apply to a stream, and searches to a group."""
+"""List the IAM permissions that CloudWatch Logs calls need: on a stream to write, on a group to search."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _ACTIONS = frozenset({"CreateLogStream", "FilterLogEvents", "GetLogEvents", "Put
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if it is not supported."""
+    """Return the IAM permissions that a CloudWatch Logs call needs, or None if it is not supported."""
     group, stream = call.text("logGroupName"), call.text("logStreamName") or ""
     if call.action in _ACTIONS and group:
         return [call.needs(call.name, call.arn("logs", f"log-group:{group}:log-stream:{stream}"))]

@@ -1,4 +1,4 @@
-"""S3 permissions: scoped to the bucket or object and, for an object's content, the bucket's KMS key."""
+"""List the IAM permissions that S3 calls need: on the bucket or object, and on the KMS key for content."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _KEY_USES = {"GetObject": "Decrypt", "PutObject": "GenerateDataKey"}
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if it cannot be evaluated."""
+    """Return the IAM permissions that an S3 call needs, or None if it is not supported."""
     permission, name = _PERMISSIONS.get(call.action), call.text("Bucket")
     if permission is None or name is None:
         return None

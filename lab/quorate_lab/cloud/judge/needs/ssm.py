@@ -1,4 +1,4 @@
-"""Parameter Store permissions: scoped to the parameter and, for a SecureString, its key.
+"""List the IAM permissions that Parameter Store calls need: on the parameter, and a SecureString's key.
 
 Source: "How AWS Systems Manager Parameter Store uses AWS KMS". Standard parameters use Encrypt, advanced
 parameters use a data key, and the encryption context contains PARAMETER_ARN. Any principal in the account can
@@ -26,7 +26,7 @@ _TAGGING = frozenset({"AddTagsToResource", "RemoveTagsFromResource", "ListTagsFo
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that a Parameter Store call needs, or None if it is not supported."""
     action = call.action
     if action == "PutParameter":
         return _put(call)
@@ -49,7 +49,7 @@ def _names(call: JudgedCall, action: str) -> list[str | None] | None:
 
 
 def _below(call: JudgedCall, path: str) -> list[AccessRequest]:
-    """Return the permissions for reading a parameter path, including decryption.
+    """Return the IAM permissions for reading all SSM parameters under a path, including decryption.
 
     AWS authorizes only the path, and ignores policies on the individual parameters below it.
     """
@@ -70,7 +70,7 @@ def _named(call: JudgedCall, names: list[str | None]) -> list[AccessRequest]:
 
 
 def _decryption(call: JudgedCall, parameter: StoredParameter) -> list[AccessRequest]:
-    """Return the permission to decrypt a parameter, or an empty list if the call does not need it."""
+    """Return the KMS permission to decrypt an SSM parameter, or an empty list if it is not needed."""
     if call.parameters.get("WithDecryption") is not True or not parameter.secure or parameter.key_id is None:
         return []
     encryption = {"PARAMETER_ARN": _arn(call, parameter.name)}
@@ -103,7 +103,7 @@ def _arn(call: JudgedCall, name: str) -> str:
 
 
 def _name(name: str) -> str:
-    """Returns a parameter's name from its name or ARN."""
+    """Returns an SSM parameter's name from its name or ARN."""
     return "/" + name.partition(":parameter/")[2] if name.startswith("arn:") else name
 
 
