@@ -47,6 +47,8 @@ class VolumeRequest(Record):
     options: VolumeOptions | None = None
     node: str = ""
     """The instance that has the local volume, or that a volume is detached from."""
+    node_aliases: tuple[str, ...] = ()
+    """The hostname and node ID of an import's `node`, by which a repeated command may name it."""
     target: str = ""
     """The instance that fills an imported volume. The operator streams the data unless it is `node`."""
     force: bool = False

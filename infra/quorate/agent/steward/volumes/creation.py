@@ -70,8 +70,9 @@ def register_name(view: VolumeView, draft: VolumeDraft, claims: Sequence[Claim])
     ):
         draft.waiting[name] = "checking whether this name already has data"
         return
-    # A retired volume can still be tagged as ready, so only an unknown name trusts the tags.
-    if not draft.registry.named(name) and name not in draft.registry.deleted:
+    # A retired volume can still be tagged as ready, so a known name ignores the tags. A deleted name does
+    # not: `delete` has corrected them, and an interrupted `adopt` may have brought a volume since.
+    if not draft.registry.named(name) or name in draft.registry.deleted:
         register_tagged(draft, (ebs for ebs in view.tagged if ebs.name == name))
     if draft.registry.active(name):
         return

@@ -212,7 +212,11 @@ def _repeats(wanted: VolumeRequest, earlier: VolumeRequest) -> bool:
     def essence(request: VolumeRequest) -> object:
         return request.kind, request.name, request.origin, request.force, request.retired_only
 
-    same_choices = wanted.zone in {"", earlier.zone} and wanted.snapshot in {"", earlier.snapshot}
+    same_choices = (
+        wanted.zone in {"", earlier.zone}
+        and wanted.snapshot in {"", earlier.snapshot}
+        and wanted.node in {"", earlier.node, *earlier.node_aliases}
+    )
     return essence(wanted) == essence(earlier) and same_choices and not (earlier.check or earlier.cancel)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.agent.steward.volumes.creation import MAX_VOLUMES, is_missing, register_tagged
@@ -25,6 +26,14 @@ def _selected(run: Run) -> list[DurableVolume]:
     return [
         volume for volume in run.draft.registry.named(run.name) if volume.volume_id in run.request.volume_ids
     ]
+
+
+def _select(run: Run, volumes: Iterable[DurableVolume]) -> None:
+    """Record the volumes to act on. The operator has confirmed only those of the preview."""
+    ids = tuple(volume.volume_id for volume in volumes)
+    if not run.request.check and not set(ids) <= set(run.request.volume_ids):
+        raise Abort(f"the volumes of {run.name} have changed since the preview. Repeat the command")
+    run.resolve(volume_ids=ids)
 
 
 def _plan_snapshot(run: Run) -> None:
@@ -53,9 +62,8 @@ def _plan_detach(run: Run) -> None:
             )
         how = " by force: like a power cut, this loses unsynced writes" if request.force else ""
         run.effect(f"detach {volume.volume_id} from {volume.holder}{how}")
-    run.resolve(
-        volume_ids=tuple(volume.volume_id for volume in chosen), node=chosen[0].holder if chosen else ""
-    )
+    _select(run, chosen)
+    run.resolve(node=chosen[0].holder if chosen else "")
     if request.force:
         for volume in chosen:
             run.draft.force(volume.key)
@@ -83,7 +91,7 @@ def _plan_delete(run: Run) -> None:
     if not request.retired_only and run.name not in draft.registry.deleted:
         run.effect(f"let the next task that mounts {run.name} start on an empty volume")
         run.note(f"its snapshots remain, and are billed: see `quorate cluster volume snapshots {run.name}`")
-    run.resolve(volume_ids=tuple(volume.volume_id for volume in (active, *retired) if volume))
+    _select(run, filter(None, (active, *retired)))
 
 
 def _require_unused(run: Run) -> None:

@@ -63,7 +63,8 @@ def _plan(run: Run) -> None:
     target = _choose_target(run, source, services)
     zone = target.labels[LABEL_ZONE]
     require_room(run, zone)
-    run.resolve(node=source.instance, target=target.instance, zone=zone)
+    aliases = (source.hostname_or_id, source.id)
+    run.resolve(node=source.instance, node_aliases=aliases, target=target.instance, zone=zone)
     for service in (service for service in services if service.replicas):
         run.effect(f"stop {service.name} until the copy has its first snapshot")
     route = "" if target is source else f", through this machine and {target.hostname_or_id}"
