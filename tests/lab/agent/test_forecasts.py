@@ -95,7 +95,7 @@ def waiting(cluster: Cluster) -> dict[str, int]:
     return last
 
 
-def test_the_drain_check_predicts_which_of_forty_services_become_unschedulable(cluster: Cluster) -> None:
+def test_a_drain_dry_run_predicts_which_random_services_become_unschedulable(cluster: Cluster) -> None:
     layout = cluster.layout
     layout.spread, layout.survive, layout.pools = (1,), "none", {"general": 4}
     layout.write_plan()

@@ -93,7 +93,7 @@ def test_the_docker_subcommand_passes_stdin_and_exit_codes_and_reaches_any_node(
 
 @pytest.mark.part("account")
 @pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM])
-def test_an_interrupted_command_leaves_no_ssh_key_and_no_session(
+def test_an_interrupted_docker_subcommand_leaves_no_ssh_key_and_no_session(
     shared: Witness, operator: Operator, home: Path, ending: signal.Signals
 ) -> None:
     worker, temporary = a_worker(shared), home / "tmp"

@@ -99,13 +99,13 @@ def test_a_network_inside_the_ingress_subnet_is_refused_because_its_tasks_stay_n
     assert (count(deployer, "shop_default").size, task_states(deployer, "shop_api")) == (0, ["new"])
 
 
-def test_deploy_refuses_300_replicas_on_a_default_network(deployer):
+def test_deploy_refuses_300_replicas_that_would_overflow_a_default_overlay_network(deployer):
     file = compose(deployer, {"consumer": deployer.service(replicas=300, endpoint_mode="vip")})
     (problem,) = deploy(deployer, file, "--check", code=1)["problems"]
     assert (problem["code"], problem["subject"]) == ("network-full", "shop_default")
 
 
-def test_deploy_refuses_a_host_sysctl_and_a_gpu(deployer):
+def test_deploy_refuses_a_host_level_sysctl_and_a_gpu_that_no_node_has(deployer):
     gpu = {"generic_resources": [{"discrete_resource_spec": {"kind": "gpu", "value": 1}}]}
     services = {
         "search": deployer.service() | {"sysctls": {"vm.max_map_count": "524288"}},
@@ -127,7 +127,7 @@ def test_deploy_refuses_a_host_sysctl_and_a_gpu(deployer):
         ("net.ipv4.tcp_keepalive_time", "host"),
     ],
 )
-def test_the_sysctl_rules_agree_with_the_runtime(deployer, key, network):
+def test_deploy_refuses_a_container_sysctl_only_if_the_engine_rejects_it_too(deployer, key, network):
     engine, value = deployer.user.shared.manager(), "100"
     body = {
         "Image": deployer.image,
@@ -145,7 +145,7 @@ def test_the_sysctl_rules_agree_with_the_runtime(deployer, key, network):
 
 
 @pytest.mark.parametrize(("mode", "replicas"), [("dnsrr", 3), ("vip", 2)])
-def test_a_full_network_blocks_drains_and_further_tasks(deployer, mode, replicas):
+def test_a_full_overlay_network_blocks_drains_and_new_tasks_and_is_reported(deployer, mode, replicas):
     def file(replicas):
         service = deployer.service(replicas=replicas, endpoint_mode=mode)
         return compose(deployer, {"api": service}, subnet="10.140.0.0/29")
@@ -173,7 +173,7 @@ def test_a_full_network_blocks_drains_and_further_tasks(deployer, mode, replicas
         assert deployer.user.cluster("undrain", node).returncode == 0
 
 
-def test_a_full_ingress_network_is_named_and_the_runbook_enlarges_it(deployer, tmp_path_factory):
+def test_status_reports_a_full_ingress_network_and_the_runbook_enlarges_it(deployer, tmp_path_factory):
     witness = deployer.user.shared
     operator = operations_page.Operator(witness.lab, tmp_path_factory.mktemp("programs"))
     (manager,) = (host.name for host in witness.lab.hosts() if host.role == "manager")

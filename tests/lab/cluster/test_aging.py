@@ -104,7 +104,7 @@ def roll_workers(cluster):
     eventually(lambda: not before & {host.instance_id for host in cluster.lab.hosts()})
 
 
-def test_a_cluster_stays_level_and_runs_each_job_once_through_many_deployments(monkeypatch):
+def test_over_many_deploys_each_job_runs_once_and_disk_memory_and_ips_stay_bounded(monkeypatch):
     monkeypatch.setattr(convergence, "STABLE_SECONDS", 0.2)
     with aging_lab(managers=3, workers=2) as cluster:
         ecr = Ecr(cluster, token_seconds=40)

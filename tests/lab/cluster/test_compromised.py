@@ -124,7 +124,7 @@ def test_worker_credentials_allow_the_calls_that_a_worker_needs(shared: Witness)
     assert outcome["hook"] == "error ValidationError", "nothing waits, and it was allowed to say so"
 
 
-def test_manager_credentials_cannot_change_anything_outside_the_swarm(
+def test_manager_credentials_are_denied_aws_calls_beyond_managing_swarm_membership(
     shared: Witness, facts: dict[str, str]
 ) -> None:
     """A manager controls swarm membership, but not what AWS launches, the plan or permissions."""

@@ -39,7 +39,7 @@ def spot_cluster(tmp_path):
         yield cluster
 
 
-def test_no_commit_is_lost_through_a_drain_with_ec2_errors_a_reboot_and_a_partition(small_cluster):
+def test_a_durable_volume_loses_no_commit_in_a_faulty_drain_a_reboot_and_a_partition(small_cluster):
     events = Events(small_cluster, SEED)
     events.first_deployment()
     events.happen(["drain_with_ec2_errors", "reboot", "partition"])
@@ -47,7 +47,7 @@ def test_no_commit_is_lost_through_a_drain_with_ec2_errors_a_reboot_and_a_partit
 
 @pytest.mark.part("volumes")
 @pytest.mark.timeout(3600)
-def test_no_commit_is_lost_through_thirty_random_events(spot_cluster):
+def test_a_database_on_a_durable_volume_loses_no_commit_in_thirty_random_events(spot_cluster):
     names = [name for name, count in LONG_SEQUENCE.items() for _ in range(count)]
     random.Random(SEED).shuffle(names)
     print(f"QUORATE_SEED={SEED}")

@@ -114,7 +114,7 @@ def test_invalid_deploy_input_gives_a_one_line_error_before_any_aws_call(
 
 
 @pytest.mark.parametrize("missing", ["docker", "session-manager-plugin"])
-def test_a_missing_program_gives_a_one_line_error_that_names_it(
+def test_deploy_names_a_missing_docker_or_ssh_program_in_a_one_line_error(
     missing: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for program in {"docker", "ssh", "ssh-keygen"} - {missing}:

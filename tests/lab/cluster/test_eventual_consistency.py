@@ -47,7 +47,7 @@ def workers(witness):
     return {node["quorate.instance"]: node["quorate.zone"] for node in labels}
 
 
-def test_every_command_works_on_an_eventually_consistent_cloud(empty, tmp_path):
+def test_cluster_commands_work_when_aws_is_eventually_consistent(empty, tmp_path):
     empty.start()
     urlopen(Request(f"{empty.endpoint}/quorate-lab/consistency", b"{}", method="PUT")).close()
     witness = Witness(empty)

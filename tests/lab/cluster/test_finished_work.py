@@ -26,7 +26,7 @@ def cluster(started, monkeypatch):
             started.docker(started.manager(), kind, "rm", *names)
 
 
-def test_ecr_services_run_only_when_they_are_started(cluster):
+def test_ecr_login_renewals_and_a_leader_change_rerun_no_finished_or_periodic_task(cluster):
     ecr = Ecr(cluster, token_seconds=10)
     names = ("seed", "report", "nightly", "batch", "site")
     # Each has its own image, so that no service can use another one's pull.
@@ -79,7 +79,7 @@ def test_ecr_services_run_only_when_they_are_started(cluster):
     assert runs() == expected
 
 
-def test_deployed_jobs_evict_nothing_however_often_they_run(cluster):
+def test_repeatedly_deployed_jobs_with_reservations_evict_no_running_task(cluster):
     image, quarter = cluster.lab.image(), cluster.reserving(0.25)
 
     def stack(release):
@@ -115,7 +115,7 @@ def test_deployed_jobs_evict_nothing_however_often_they_run(cluster):
     assert "keeps its reservations" not in cluster.status()
 
 
-def test_swarm_counts_the_reservations_of_finished_jobs_but_not_of_other_finished_tasks(cluster):
+def test_swarm_keeps_the_reservations_of_finished_jobs_but_not_of_finished_services(cluster):
     """If this fails on a new engine, update `quorate.swarm.state.job_reservations`."""
     image, whole = cluster.lab.image(), cluster.reserving(1)["reservations"]["cpus"]
     (worker,) = [node["ID"] for node in cluster.nodes() if node["Spec"]["Role"] == "worker"]

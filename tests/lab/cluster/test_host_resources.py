@@ -49,7 +49,7 @@ def repositories(engine):
     return set(docker(engine, "images", "--format={{.Repository}}:{{.Tag}}").split())
 
 
-def test_a_disk_full_of_images_built_today_is_freed_in_the_order_of_their_use(site):
+def test_disk_cleanup_frees_a_disk_full_of_new_images_least_recently_used_first(site):
     lab, worker, engine = site.lab, site.worker.name, site.worker.docker_host
     on_host(lab, worker, IMPORT_IMAGES.format(1, 12))
     assert run_disk_guard(lab, worker).returncode == 0
@@ -66,7 +66,7 @@ def test_a_disk_full_of_images_built_today_is_freed_in_the_order_of_their_use(si
     assert before - repositories(engine) <= {f"app:{release}" for release in range(2, 13)}, result.stderr
 
 
-def test_the_engine_resolves_every_spelling_of_a_warm_image(site):
+def test_disk_cleanup_resolves_every_spelling_of_a_warm_image_name_on_a_real_engine(site):
     engine = site.manager.docker_host
     docker(engine, "pull", image := site.lab.image("warm"))
     docker(engine, "tag", image, "nginx")
@@ -126,7 +126,7 @@ def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(
     assert on_host(lab, worker, "cat /var/lib/docker/volumes/data/_data/runs") == "ran\n"
 
 
-def test_the_leader_publishes_the_workers_disk_and_its_own_memory(site):
+def test_the_leader_publishes_worker_disk_usage_and_manager_memory_usage_as_metrics(site):
     def metrics():
         text = on_host(site.lab, site.manager.name, "cat /run/quorate/metrics.prom")
         return {line.partition("{")[0]: float(line.split()[-1]) for line in text.splitlines()}

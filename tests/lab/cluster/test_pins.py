@@ -97,7 +97,7 @@ def running_shop(directory, workers=2, **keys):
         yield Shop(site, directory, site.push_image())
 
 
-def test_a_pinned_database_keeps_its_rows(tmp_path):
+def test_a_pinned_database_keeps_its_rows_through_deploys_a_drain_and_a_restore(tmp_path):
     with running_shop(tmp_path) as shop:
         site = shop.site
         first = shop.deploy(shop.file("1"))
@@ -145,7 +145,7 @@ def test_a_pinned_database_keeps_its_rows(tmp_path):
         assert "shop_rows" not in site.docker(other.docker_host, "volume", "ls")
 
 
-def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
+def test_a_pinned_service_leaves_its_home_only_on_an_operators_command(tmp_path):
     with running_shop(tmp_path) as shop:
         site = shop.site
         shop.deploy_with_docker(shop.file("1"))

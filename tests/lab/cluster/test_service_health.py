@@ -58,7 +58,7 @@ def service_warnings(pool):
     return [line for line in pool.operator.cluster("status").stdout.split("warning: ")[1:] if "shop_" in line]
 
 
-def test_a_periodic_service_holds_up_neither_a_deploy_nor_a_drain(pool, deployer):
+def test_a_periodic_service_delays_no_deploy_or_drain_and_is_not_rerun_by_them(pool, deployer):
     hourly = {"condition": "any", "delay": "1h"}
     report = deployer.service(script="date", restart_policy=hourly, placement=ON_WORKERS)
     once = deployer.service(script="date", restart_policy={"condition": "on-failure"}, placement=ON_WORKERS)
@@ -80,7 +80,7 @@ def test_a_periodic_service_holds_up_neither_a_deploy_nor_a_drain(pool, deployer
     assert {task["ID"] for task in deployer.ask("/tasks", service=["shop_report", "shop_once"])} == tasks
 
 
-def test_a_crash_loop_is_a_lasting_warning_and_an_event(pool, deployer):
+def test_a_crash_looping_service_causes_a_lasting_status_warning_and_an_event(pool, deployer):
     deploy(deployer, leaky=deployer.service(script="sleep 12; exit 137", restart_policy={"delay": "1s"}))
 
     def is_reported():
@@ -94,7 +94,7 @@ def test_a_crash_loop_is_a_lasting_warning_and_an_event(pool, deployer):
     eventually(lambda: "non-zero exit (137)" in pool.run("events"), pause=2)
 
 
-def test_deploy_and_status_show_the_output_of_a_failed_health_check_but_the_table_does_not(pool, deployer):
+def test_deploy_and_status_show_failed_health_check_output_that_is_not_in_dynamodb(pool, deployer):
     probe = {"test": "echo no database; exit 1", "interval": "1s", "retries": 1}
     service = deployer.service(restart_policy={"condition": "none"}) | {"healthcheck": probe}
     result = deployer.deploy(deployer.file(sick=service))
@@ -108,7 +108,7 @@ def test_deploy_and_status_show_the_output_of_a_failed_health_check_but_the_tabl
     assert "failed its health check" in items and "no database" not in items
 
 
-def test_a_roll_keeps_the_old_nodes_if_a_global_service_is_rejected_on_the_canary(pool, deployer):
+def test_a_roll_keeps_the_old_nodes_if_the_first_new_one_rejects_a_global_service(pool, deployer):
     deploy(deployer, agent=deployer.service(mode="global"))
     tasks, instances = deployer.tasks(), pool.instances()
     expire_image(pool)
@@ -120,7 +120,7 @@ def test_a_roll_keeps_the_old_nodes_if_a_global_service_is_rejected_on_the_canar
     assert (deployer.tasks(), pool.instances()) == (tasks, instances)
 
 
-def test_a_replacement_is_rolled_back_after_the_first_rejected_tasks(pool, deployer):
+def test_the_replace_command_keeps_the_old_worker_if_the_new_one_rejects_its_tasks(pool, deployer):
     deploy(deployer, agent=deployer.service(placement=ON_WORKERS))
     (worker,) = pool.workers()
     expire_image(pool)

@@ -55,7 +55,7 @@ def assert_ledger_continues(cluster, before):
     return counts[-1]
 
 
-def test_the_database_keeps_its_zone_through_a_scale_in_a_roll_and_a_termination(tmp_path, monkeypatch):
+def test_the_postgres_example_keeps_its_volume_through_scale_in_roll_and_termination(tmp_path, monkeypatch):
     zones = [FIRST, SECOND]
     with database_cluster(tmp_path, pool={"zones": zones}) as cluster:
         engine, compose = cluster.manager(), str(EXAMPLES / "postgres/compose.yaml")

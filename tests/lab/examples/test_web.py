@@ -61,7 +61,7 @@ def test_a_proxy_protocol_header_forged_by_a_task_is_rejected(serving: ThreeHost
         assert statuses == ["200", "400", "400"], destination
 
 
-def test_scaling_from_one_to_five_replicas_and_back_fails_no_request(serving: ThreeHosts):
+def test_scaling_the_web_example_from_one_to_five_replicas_and_back_fails_no_request(serving: ThreeHosts):
     site = serving.site
 
     with site.load(path="/who", rate=50) as load:

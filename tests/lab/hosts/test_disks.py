@@ -43,7 +43,7 @@ class Account:
         self.wait_for(volume, "attached")
 
 
-def test_a_volume_keeps_exactly_its_synced_writes_and_its_devices_go_with_the_lab(tmp_path):
+def test_a_lab_ebs_volume_keeps_only_synced_writes_and_lab_down_removes_its_devices(tmp_path):
     lab = Lab(tmp_path / "lab")
     try:
         lab.start()

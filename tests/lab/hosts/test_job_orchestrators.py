@@ -35,7 +35,7 @@ def warning_codes(engine, address):
     return [warning.code for warning in jobs.warnings]
 
 
-def test_jobs_are_duplicated_and_reported_only_once_an_engine_leads_a_second_time(ground):
+def test_swarm_duplicates_job_tasks_and_status_warns_only_after_a_leaders_reelection(ground):
     hosts = [ground.host(number) for number in (1, 2, 3)]
     daemons = dict(zip((f"unix://{host.socket}" for host in hosts), ground.engines(*hosts), strict=True))
     engines = {address: StackEngine(address, 60) for address in daemons}

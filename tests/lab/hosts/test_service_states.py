@@ -49,7 +49,7 @@ class Swarm:
         return {service.name: service_state(service, tasks, time.time()) for service in services}
 
 
-def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
+def test_service_states_are_classified_correctly_for_every_mode_and_restart_policy(ground, eventually):
     swarm, expected = Swarm(ground), {}
     for mode, policy in itertools.product(MODES, POLICIES):
         after_success = Phase.FINISHED if "job" in mode else AFTER_EXIT_0.get(policy, Phase.FINISHED)
@@ -94,7 +94,7 @@ def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
     assert describe_probe(log) == "the last probe exited with 1: no database"
 
 
-def test_a_node_drain_reruns_no_ended_work_but_a_forced_update_does(ground, eventually):
+def test_docker_reruns_finished_replicated_tasks_on_a_forced_update_but_not_a_drain(ground, eventually):
     swarm = Swarm(ground)
     for mode, policy in itertools.product(MODES[:2], ("none", "hourly")):
         swarm.create(f"{mode}-{policy}", "true", mode, policy)
@@ -122,7 +122,7 @@ def test_a_node_drain_reruns_no_ended_work_but_a_forced_update_does(ground, even
     eventually(lambda: all(run > after[name] for name, run in last_runs().items()))
 
 
-def test_the_history_of_a_removed_replica_does_not_count(ground, eventually):
+def test_a_services_state_ignores_the_task_history_of_a_removed_replica(ground, eventually):
     swarm = Swarm(ground)
     swarm.create("app", "sleep 1d", policy="limited")
 

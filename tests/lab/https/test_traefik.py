@@ -18,7 +18,7 @@ LISTENER = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "doma
 CONFIG = stack_config("preserve") | {"quorate:workers": "[]", "quorate:ingress": json.dumps([LISTENER])}
 
 
-def test_labels_add_and_remove_routes_without_restarting_a_proxy(tmp_path):
+def test_traefik_routes_follow_service_labels_without_restarting_a_proxy(tmp_path):
     assert f"traefik:v{TRAEFIK_VERSION}" in (EXAMPLES / "traefik/compose.yaml").read_text()
     with ingress_lab(CONFIG) as site:
         hosts, image = ThreeHosts(site, site.witness.manager()), site.lab.image("web")

@@ -178,7 +178,9 @@ def test_the_roll_runbook_replaces_every_node_of_a_pool(five: OutageWitness, ope
 
 
 @long
-def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness, operator: Operator):
+def test_the_manager_roll_runbook_replaces_every_manager_and_no_request_fails(
+    five: OutageWitness, operator: Operator
+):
     (roll,) = commands("Replace the managers")
     before = {host.instance_id for host in hosts(five, "manager")}
     clusters, web = five.cluster_ids(), tasks(five, "web")
@@ -312,7 +314,9 @@ def test_a_deleted_table_is_recreated_by_the_command_that_status_names(
 
 
 @long
-def test_a_locked_manager_is_unlocked_and_autolock_is_switched_off(five: OutageWitness, operator: Operator):
+def test_the_runbook_unlocks_a_locked_manager_and_switches_autolock_off(
+    five: OutageWitness, operator: Operator
+):
     read_key, unlock, switch_off = commands("A manager is locked")
     before, leader = five.shape(), five.lab.host(eventually(five.led))
     locked = next(host for host in hosts(five, "manager") if host.address != leader.address)

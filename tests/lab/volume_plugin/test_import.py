@@ -82,7 +82,7 @@ def receive(node, digest, stream):
     return subprocess.run(command, input=stream, env=os.environ | variables, capture_output=True, check=False)
 
 
-def test_a_local_volume_is_copied_exactly_once_no_container_uses_it(node, original):
+def test_volume_import_makes_an_exact_copy_of_a_local_volume_once_it_is_unused(node, original):
     node.attach()
     assert not node.grant("prepare", source="local").done
     node.local_volumes["db"] = original
@@ -94,7 +94,7 @@ def test_a_local_volume_is_copied_exactly_once_no_container_uses_it(node, origin
     assert_served(node, original)
 
 
-def test_a_copy_is_not_accepted_again_after_the_original_has_changed(node, original):
+def test_volume_import_rejects_its_earlier_copy_after_the_original_has_changed(node, original):
     node.attach()
     node.local_volumes["db"] = original
     assert node.grant("prepare", source="local").done
@@ -103,7 +103,7 @@ def test_a_copy_is_not_accepted_again_after_the_original_has_changed(node, origi
     assert not status.done and "differs from the original" in status.error
 
 
-def test_data_that_does_not_fit_is_reported_and_the_copy_starts_over(node, original):
+def test_volume_import_reports_data_that_does_not_fit_and_succeeds_once_it_does(node, original):
     node.attach()
     node.local_volumes["db"] = original
     (original / "large").write_bytes(b"x" * (70 << 20))
@@ -115,7 +115,7 @@ def test_data_that_does_not_fit_is_reported_and_the_copy_starts_over(node, origi
     assert_served(node, original)
 
 
-def test_a_stream_counts_only_if_it_is_complete_and_matches_its_digest(node, original):
+def test_volume_import_accepts_a_stream_only_if_complete_and_matching_its_checksum(node, original):
     node.attach()
     node.grant("prepare", source="stream")
     digest = run(*digest_command(str(original), sys.executable))

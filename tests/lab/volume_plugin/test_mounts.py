@@ -20,7 +20,7 @@ def is_formatted(node, volume=VOLUME):
     return (node.directory / volume).read_bytes()[1080:1082] == b"\x53\xef"
 
 
-def test_a_prepared_volume_is_empty_ext4_and_keeps_its_data_when_prepared_again(node):
+def test_the_volume_plugin_formats_a_new_volume_as_ext4_and_never_reformats_it(node):
     loop = node.in_use()
     assert run("blkid", "-p", "-s", "TYPE", "-o", "value", loop) == "ext4"
     path = node.mount("a")
@@ -34,7 +34,7 @@ def test_a_prepared_volume_is_empty_ext4_and_keeps_its_data_when_prepared_again(
     assert (node.mount("b") / "row").read_text() == "1"
 
 
-def test_a_cached_prepare_grant_formats_nothing(node):
+def test_the_volume_plugin_formats_nothing_on_a_cached_prepare_grant(node):
     node.grant("prepare")
     node.attach()
     node.items.reachable = False
@@ -47,7 +47,7 @@ def test_a_cached_prepare_grant_formats_nothing(node):
     assert not is_formatted(node)
 
 
-def test_only_the_device_with_the_granted_serial_is_formatted(node):
+def test_the_volume_plugin_formats_only_the_device_with_the_granted_volume_id(node):
     node.attach(OTHER)
     assert not node.grant("prepare").done
     with pytest.raises(Failed, match="no longer attached"):
@@ -55,7 +55,7 @@ def test_only_the_device_with_the_granted_serial_is_formatted(node):
     assert not is_formatted(node, OTHER)
 
 
-def test_a_device_that_cannot_be_read_is_not_taken_for_blank(node):
+def test_the_volume_plugin_does_not_treat_an_unreadable_device_as_blank(node):
     loop = node.attach()
     os.truncate(node.directory / VOLUME, 0)
     run("losetup", "--set-capacity", loop)
@@ -65,14 +65,14 @@ def test_a_device_that_cannot_be_read_is_not_taken_for_blank(node):
     assert not status.done and "cannot read the superblock" in status.error
 
 
-def test_random_bytes_with_ext4s_magic_number_are_blank(node):
+def test_the_volume_plugin_treats_garbage_with_the_ext4_magic_number_as_blank(node):
     (node.directory / VOLUME).write_bytes(b"\x53\xef" * 2048)
     os.truncate(node.directory / VOLUME, 64 << 20)
     node.attach()
     assert node.grant("prepare").done
 
 
-def test_a_use_grant_never_formats(node):
+def test_the_volume_plugin_refuses_to_mount_a_blank_volume_instead_of_formatting_it(node):
     node.attach()
     node.grant("use")
     with pytest.raises(Failed, match=r"no ext4 file system.*volume restore db"):
@@ -80,7 +80,7 @@ def test_a_use_grant_never_formats(node):
     assert not is_formatted(node) and "no ext4" in node.step().error
 
 
-def test_a_volume_without_its_data_directory_is_refused_instead_of_served_empty(node):
+def test_the_volume_plugin_refuses_to_mount_a_volume_without_its_data_directory(node):
     run("mkfs.ext4", "-qF", node.attach())
     node.grant("use")
     with pytest.raises(Failed, match="no data directory"):
@@ -88,7 +88,7 @@ def test_a_volume_without_its_data_directory_is_refused_instead_of_served_empty(
     assert node.grant("release").done
 
 
-def test_damage_that_needs_an_operator_fails_the_mount(node):
+def test_the_volume_plugin_refuses_to_mount_a_file_system_that_e2fsck_cannot_repair(node):
     loop = node.in_use()
     for request in ("clri <2>", "ssv state 2"):
         run("debugfs", "-w", "-R", request, loop)
@@ -96,7 +96,7 @@ def test_damage_that_needs_an_operator_fails_the_mount(node):
         node.mount("a")
 
 
-def test_a_second_container_waits_for_the_first_even_after_a_plugin_restart(node):
+def test_a_second_container_waits_for_a_durable_volume_even_after_a_plugin_restart(node):
     node.in_use()
     first = node.start_container(node.mount("a"))
     node.restart()
@@ -108,7 +108,7 @@ def test_a_second_container_waits_for_the_first_even_after_a_plugin_restart(node
     assert node.mount("b")
 
 
-def test_a_container_that_starts_late_cannot_become_a_second_writer(node):
+def test_a_container_that_starts_late_cannot_become_a_durable_volumes_second_writer(node):
     node.in_use()
     late = node.mount("a")
     assert node.mount("b") is None
@@ -118,7 +118,7 @@ def test_a_container_that_starts_late_cannot_become_a_second_writer(node):
     assert not late.exists()
 
 
-def test_docker_cp_does_not_unmount_a_running_containers_volume(node):
+def test_docker_cp_does_not_unmount_a_running_containers_durable_volume(node):
     node.in_use()
     path = node.mount("a")
     node.start_container(path)
@@ -127,13 +127,13 @@ def test_docker_cp_does_not_unmount_a_running_containers_volume(node):
     assert path.is_dir() and node.mount("b") is None
 
 
-def test_a_mount_that_succeeds_after_the_engine_gave_up_is_undone(node):
+def test_the_volume_plugin_undoes_a_mount_that_succeeds_after_the_engine_gave_up(node):
     node.in_use()
     assert node.mount("a", polls=1) is None
     assert node.grant("release").done
 
 
-def test_a_release_waits_for_the_container_and_clears_captured_mounts(node):
+def test_releasing_a_durable_volume_waits_for_its_container_but_not_for_other_ones(node):
     loop = node.in_use()
     container = node.start_container(node.mount("a"))
     bystander = node.start_container()
@@ -147,7 +147,7 @@ def test_a_release_waits_for_the_container_and_clears_captured_mounts(node):
     assert "clean" in run("e2fsck", "-n", loop)
 
 
-def test_a_release_is_not_answered_while_anything_else_has_the_device_mounted(node):
+def test_a_durable_volume_is_not_released_while_its_device_is_mounted_elsewhere(node):
     loop = node.in_use()
     run("mount", loop, node.directory / "target")
     try:
@@ -158,7 +158,7 @@ def test_a_release_is_not_answered_while_anything_else_has_the_device_mounted(no
     assert node.step().done
 
 
-def test_a_released_volume_is_not_mounted_after_a_restart_without_aws(node):
+def test_a_released_durable_volume_is_not_mounted_after_a_plugin_restart_without_aws(node):
     node.in_use()
     assert node.grant("release").done
     node.items.reachable = False
@@ -166,7 +166,7 @@ def test_a_released_volume_is_not_mounted_after_a_restart_without_aws(node):
     assert node.mount("a") is None
 
 
-def test_synced_writes_survive_a_power_cut_and_the_cached_grant_mounts_them(node):
+def test_after_a_power_cut_a_durable_volume_mounts_without_aws_and_has_synced_writes(node):
     loop = node.in_use()
     path = node.mount("a")
     with (path / "row").open("w") as file:
@@ -184,7 +184,7 @@ def test_synced_writes_survive_a_power_cut_and_the_cached_grant_mounts_them(node
 
 
 @pytest.mark.parametrize("cause", ["detached", "reattached", "withdrawn", "stopped"])
-def test_a_container_that_has_lost_its_volume_is_killed(node, cause):
+def test_the_volume_plugin_kills_a_container_that_has_lost_its_durable_volume(node, cause):
     loop = node.in_use()
     path = node.mount("a")
     container, bystander = node.start_container(path), node.start_container()
@@ -205,7 +205,7 @@ def test_a_container_that_has_lost_its_volume_is_killed(node, cause):
     assert cause != "stopped" or status.done
 
 
-def test_a_lost_or_outdated_item_and_a_lost_cache_kill_nothing(node):
+def test_the_volume_plugin_kills_no_container_if_its_grants_are_missing_or_outdated(node):
     node.in_use()
     container = node.start_container(node.mount("a"))
     for grants in (replace(node.items.grants, revision=0, grants=()), None):
@@ -217,7 +217,7 @@ def test_a_lost_or_outdated_item_and_a_lost_cache_kill_nothing(node):
     assert container.poll() is None
 
 
-def test_the_file_system_is_grown_once_its_device_is_larger(node, monkeypatch):
+def test_the_volume_plugin_tries_to_grow_the_file_system_once_its_device_is_larger(node, monkeypatch):
     # An online resize needs CAP_SYS_RESOURCE, so only the VM test runs resize2fs.
     attempts = []
 
@@ -237,7 +237,7 @@ def test_the_file_system_is_grown_once_its_device_is_larger(node, monkeypatch):
     assert node.disks.sizes(node.disks.find(VOLUME)) == (1 << 30, 64 << 20)
 
 
-def test_remove_forgets_the_name_and_deletes_nothing(node):
+def test_removing_a_durable_volume_in_docker_forgets_its_name_but_keeps_its_data(node):
     node.in_use()
     node.driver.create("db")
     (node.mount("a") / "row").write_text("1")

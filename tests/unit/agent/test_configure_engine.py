@@ -153,7 +153,7 @@ def test_a_failed_join_reports_why_the_engine_was_not_configured(node, monkeypat
         join_main._require_configured_engine(user_data, node)
 
 
-def test_the_volume_plugin_is_enabled_only_by_its_key(boot, node):
+def test_a_node_enables_the_volume_plugin_only_if_user_data_sets_durable_volumes(boot, node):
     boot()
     assert not node.volumes_marker.exists()
     boot(durable_volumes="yes")

@@ -25,7 +25,7 @@ def stop(directory):
     running_engine(f"unix://{directory}/docker.sock").stop()
 
 
-def test_an_engine_that_exits_slowly_is_not_killed(tmp_path):
+def test_stopping_the_engine_does_not_kill_one_that_exits_slowly(tmp_path):
     with dockerd(tmp_path, "(time.sleep(0.3), os.unlink('docker.pid'))") as process:
         stop(tmp_path)
 

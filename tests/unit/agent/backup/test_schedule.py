@@ -99,7 +99,7 @@ OLD, NEW = SwarmObject("web", 5, "old"), SwarmObject("web", 20, "new")
         (None, OLD, None, False),
     ],
 )
-def test_a_backup_may_differ_from_the_swarm_only_in_objects_changed_while_copying(
+def test_backup_verification_accepts_only_differences_that_arose_during_the_copy(
     before, copy, after, matches
 ):
     other = {"db": SwarmObject("db", 10, "db")}

@@ -82,7 +82,9 @@ def test_an_invalid_node_certificate_gives_a_clear_error(tmp_path: Path, text: s
 
 @given(cut=st.integers(0, 400))
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_a_truncated_node_certificate_is_rejected_without_a_traceback(tmp_path: Path, cut: int) -> None:
+def test_a_truncated_node_certificate_is_read_correctly_or_gives_a_clear_error(
+    tmp_path: Path, cut: int
+) -> None:
     path = tmp_path / "swarm-node.crt"
     complete = issue(swarm_subject("cluster", "swarm-manager"))
     path.write_text(complete[:cut] + "\n-----END CERTIFICATE-----\n")

@@ -132,7 +132,7 @@ def test_a_manager_that_sees_a_claim_appear_during_its_check_creates_no_second_s
     assert journal_text(boot) == "" and not founder.made
 
 
-def test_a_member_that_reboots_while_the_claim_is_missing_rejoins_and_can_restore_it() -> None:
+def test_a_manager_that_reboots_while_the_claim_is_missing_resumes_its_membership() -> None:
     founder = Founder(swarm="ours", served=True)
     boot = founder.boot()
     boot.become_member()

@@ -404,7 +404,7 @@ CALLS = range(1, 16)
 
 
 @pytest.mark.parametrize("rule", STOPPED)
-def test_an_agent_can_stall_safely_at_any_call_only_with_conditional_table_writes(rule: str) -> None:
+def test_a_stalled_agent_violates_an_invariant_only_once_a_safety_rule_is_removed(rule: str) -> None:
     mutate, violation_pattern, before, after = STOPPED[rule]
     unit, where = after[0]["unit"], after[0]["where"]
     broken = []

@@ -105,7 +105,7 @@ def test_a_restore_checks_task_placement_only_after_the_tasks_run_steadily(resto
 
 
 @pytest.mark.parametrize(("cluster", "consent"), [("shop", True), ("old", False)])
-def test_an_old_manager_in_a_failed_zone_blocks_a_restore(restore, cluster, consent):
+def test_an_old_manager_in_a_failed_zone_blocks_a_restore_by_default(restore, cluster, consent):
     restore.states["i-old"], restore.manifest.cluster = None, cluster
     restore.request = replace(restore.request, source_is_down=consent)
     with pytest.raises(Unknown):

@@ -14,7 +14,7 @@ def durable(source, replicas=1):
     return found
 
 
-def test_a_task_that_waits_for_its_volume_is_not_tied_to_a_node():
+def test_a_restore_does_not_pin_a_task_that_waits_for_its_durable_volume():
     swarm = Scheduler("a", "b")
     swarm.add(durable("rows"), "b")
     swarm.fails_until["db"] = 10**6
@@ -22,7 +22,7 @@ def test_a_task_that_waits_for_its_volume_is_not_tied_to_a_node():
     assert swarm.read_service("db").spec == durable("rows")
 
 
-def test_the_loss_of_a_volumes_node_loses_no_data():
+def test_a_restore_runs_a_lost_nodes_durable_volume_task_elsewhere_without_a_warning():
     swarm = Scheduler("a", "b")
     swarm.add(durable("db{{.Task.Slot}}", 2), "a", "b")
     assert restore(swarm, "a") == []
@@ -30,7 +30,7 @@ def test_the_loss_of_a_volumes_node_loses_no_data():
 
 
 @pytest.mark.parametrize("survivors", ["ab", ""])
-def test_a_service_whose_slots_have_gaps_stays_stopped(survivors):
+def test_a_restore_leaves_a_durable_volume_service_with_gaps_in_its_slots_stopped(survivors):
     swarm = Scheduler("a", "b")
     swarm.add(durable("db{{.Task.Slot}}", 2), "a", "a", "b")
     del swarm._tasks["db", 2]

@@ -65,7 +65,7 @@ def test_a_node_that_joins_a_full_ingress_network_is_detected_at_the_first_poll(
 
 
 @pytest.mark.parametrize(("size", "gossip", "expected"), [(2, "ac", "b"), (2, "", "c"), (3, "a", "")])
-def test_gossip_shows_which_nodes_lack_an_ingress_address_but_not_how_many_do(size, gossip, expected):
+def test_gossip_peers_decide_which_nodes_lack_an_ingress_address_but_not_how_many(size, gossip, expected):
     assert Swarm(size=size, gossip=gossip).without_ingress() == expected
 
 
@@ -126,7 +126,7 @@ def test_a_shortage_of_overlay_addresses_is_reported_with_the_waiting_tasks(subn
 
 
 @pytest.mark.parametrize(("size", "fate"), [(5, Leaving.NOWHERE), (6, Leaving.MOVES)])
-def test_a_drain_forecast_names_a_network_without_a_spare_address(size, fate):
+def test_a_drain_dry_run_names_an_overlay_network_without_a_spare_address(size, fate):
     network = NetworkUse("n", "back", "subnet", size, tasks=tuple(("s", node) for node in "aab"))
     tasks = tuple(Task("s", node) for node in "aab")
     now = Occupancy((NodeInfo("a"), NodeInfo("b")), (Service("s", "api", 3),), tasks, (network,))

@@ -65,7 +65,7 @@ def ask(server, call, body=b""):
     return document
 
 
-def test_get_and_list_are_answered_without_aws(server, items):
+def test_the_volume_plugin_serves_create_get_list_and_remove_without_aws(server, items):
     assert ask(server, "Get", {"Name": "db"}) == {"Err": "no such volume"}
     assert ask(server, "Create", {"Name": "db", "Opts": {"size": "20"}}) == {}
     assert ask(server, "Get", {"Name": "db"}) == {"Volume": {"Name": "db"}}
@@ -76,11 +76,11 @@ def test_get_and_list_are_answered_without_aws(server, items):
 
 
 @pytest.mark.parametrize("body", [b"", b"[", b"\xff", b"null", {}, {"Name": 1}, {"Name": "../grants.json"}])
-def test_an_empty_or_invalid_request_gets_an_error(server, body):
+def test_the_volume_plugin_returns_an_error_for_an_empty_or_invalid_request(server, body):
     assert all(ask(server, call, body)["Err"] for call in ("Create", "Remove", "Mount"))
 
 
-def test_a_mount_blocks_until_the_engine_hangs_up(server, monkeypatch):
+def test_a_volume_plugin_mount_without_a_grant_blocks_until_the_engine_disconnects(server, monkeypatch):
     ended, mount = threading.Event(), server.driver.mount
 
     def watched(*arguments):
@@ -96,12 +96,12 @@ def test_a_mount_blocks_until_the_engine_hangs_up(server, monkeypatch):
     assert ended.wait(10)
 
 
-def test_a_mount_fails_with_the_leaders_reason(server, items):
+def test_a_volume_plugin_mount_that_the_leader_refuses_fails_with_its_reason(server, items):
     items.read_grants.return_value = Grants(1, refusals={"db": "it is in use1-az2"})
     assert ask(server, "Mount", {"Name": "db", "ID": "a"}) == {"Err": "it is in use1-az2"}
 
 
-def test_grants_that_cannot_be_cached_remove_the_older_cache(tmp_path, items):
+def test_the_volume_plugin_deletes_its_stale_grant_cache_if_it_cannot_update_it(tmp_path, items):
     store = GrantStore(items, tmp_path, JOURNAL)
     items.read_grants.return_value = USE
     assert store.refresh() and read_cached_grants(tmp_path) == USE
@@ -112,7 +112,7 @@ def test_grants_that_cannot_be_cached_remove_the_older_cache(tmp_path, items):
     assert read_cached_grants(tmp_path) is None
 
 
-def test_a_response_is_written_once_and_again_after_a_failure(tmp_path, items):
+def test_the_volume_plugin_rewrites_an_unchanged_mount_status_only_after_a_failure(tmp_path, items):
     store, status = GrantStore(items, tmp_path, JOURNAL), MountStatus(VOLUME, 1, size_bytes=9)
     store.report(Mounts())
     items.write_mounts.side_effect = [Unknown("timed out"), None]
@@ -132,7 +132,9 @@ def test_a_response_is_written_once_and_again_after_a_failure(tmp_path, items):
         ({"Driver": None}, [], Unknown),
     ],
 )
-def test_only_an_unused_volume_on_the_nodes_disk_is_imported(monkeypatch, volume, states, expected):
+def test_volume_import_accepts_only_an_unused_volume_on_the_nodes_own_disk(
+    monkeypatch, volume, states, expected
+):
     volume = {"Driver": "local", "Mountpoint": "/v", "Options": None, **volume}
     responses = [(200, volume), (200, [{"State": state} for state in states])]
     monkeypatch.setattr(local_volumes, "ask", Mock(side_effect=responses))
@@ -153,7 +155,7 @@ def test_only_an_unused_volume_on_the_nodes_disk_is_imported(monkeypatch, volume
         lambda root: (root / "empty").mkdir(),
     ],
 )
-def test_the_digest_notices_every_kind_of_change(tmp_path, change):
+def test_the_checksum_of_a_volume_import_changes_when_the_files_change(tmp_path, change):
     def digest():
         for path in (tmp_path, *tmp_path.iterdir()):
             os.utime(path, (0, 0))
@@ -168,7 +170,7 @@ def test_the_digest_notices_every_kind_of_change(tmp_path, change):
 
 
 @pytest.mark.parametrize("kind", ["service", "socket"])
-def test_the_units_need_the_key_start_before_docker_and_share_its_mounts(kind):
+def test_the_volume_plugin_units_are_opt_in_start_before_docker_and_share_its_mounts(kind):
     lines = (UNITS / f"quorate-volumes.{kind}").read_text().splitlines()
     assert f"ConditionPathExists={read_environment({}).volumes_marker}" in lines
     assert any(line.startswith("Before=docker.service") for line in lines)
@@ -179,7 +181,7 @@ def test_the_units_need_the_key_start_before_docker_and_share_its_mounts(kind):
 
 
 @pytest.mark.slow
-def test_the_plugin_answers_a_call_that_systemd_queued_before_it_started(tmp_path):
+def test_the_volume_plugin_answers_a_call_that_systemd_queued_before_it_started(tmp_path):
     with socket.socket(socket.AF_UNIX) as listener, socket.create_server(("127.0.0.1", 0)) as silent_metadata:
         listener.bind("")
         listener.listen()

@@ -183,7 +183,7 @@ def test_a_new_leader_cancels_the_scale_in_drain_of_its_predecessor(
     assert cluster.until(lambda: cluster.calls) >= 40 + 90 and cluster.swarm.stopped == 0
 
 
-def test_a_partitioned_leader_terminates_no_instance() -> None:
+def test_a_leader_that_is_partitioned_during_a_scale_in_terminates_no_instance() -> None:
     cluster = in_mid_drain("drain")
     cluster.cut_off = True
     cluster.run(60)

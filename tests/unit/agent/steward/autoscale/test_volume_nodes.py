@@ -73,14 +73,14 @@ def terminate(cluster):
 
 @pytest.mark.parametrize("autoscale", [False, True])
 @pytest.mark.parametrize("loss", ["death", "termination"])
-def test_a_pool_grows_until_a_node_lands_in_the_zone_and_then_shrinks(autoscale, loss):
+def test_a_pool_grows_until_it_has_a_node_in_a_durable_volumes_zone_and_then_shrinks(autoscale, loss):
     cluster = in_zone_a(autoscale=autoscale)
     terminate(cluster) if loss == "termination" else cluster.silence([cluster.host])
     assert_recovers(cluster)
     assert max(size for _, _, size in cluster.calls if isinstance(size, int)) >= 3
 
 
-def test_a_successor_in_the_right_zone_needs_no_extra_node():
+def test_a_pool_does_not_grow_if_the_replacement_node_is_in_the_durable_volumes_zone():
     cluster = Cluster(Fleet(desired=3, autoscale=False))
     cluster.deploy()
     cluster.silence([cluster.host])
@@ -89,7 +89,7 @@ def test_a_successor_in_the_right_zone_needs_no_extra_node():
 
 
 @pytest.mark.parametrize("calls", [1, 2, 3])
-def test_a_new_leader_returns_the_pool_to_its_size(calls):
+def test_a_new_leader_shrinks_a_pool_that_was_grown_to_reach_a_durable_volumes_zone(calls):
     cluster = in_zone_a()
     terminate(cluster)
     cluster.until(lambda: len(cluster.calls) == calls)
@@ -97,7 +97,7 @@ def test_a_new_leader_returns_the_pool_to_its_size(calls):
     assert_recovers(cluster)
 
 
-def test_an_operators_resize_ends_the_surge():
+def test_an_operators_pool_size_is_kept_if_set_while_it_grows_for_a_durable_volume():
     cluster = in_zone_a()
     terminate(cluster)
     cluster.until(lambda: cluster.calls)
@@ -106,7 +106,7 @@ def test_an_operators_resize_ends_the_surge():
 
 
 @pytest.mark.parametrize("most", [1, 2])
-def test_a_pool_that_reaches_its_max_in_vain_returns_to_its_size_and_names_the_fix(most):
+def test_a_pool_at_max_with_no_node_in_a_durable_volumes_zone_shrinks_back_and_warns(most):
     cluster = in_zone_a(most=most)
     terminate(cluster)
     cluster.run(350)
@@ -116,21 +116,21 @@ def test_a_pool_that_reaches_its_max_in_vain_returns_to_its_size_and_names_the_f
     assert_recovers(cluster)
 
 
-def test_nothing_is_launched_for_a_zone_that_is_down():
+def test_no_node_is_launched_for_a_durable_volume_whose_zone_is_down():
     cluster = in_zone_a()
     cluster.lose_zone("a")
     cluster.run(300)
     assert not cluster.calls and "volume restore" in cluster.warnings
 
 
-def test_nothing_is_launched_for_a_task_that_no_new_node_could_run():
+def test_no_node_is_launched_for_a_durable_volume_whose_task_fits_no_pool():
     cluster = Cluster(Fleet(desired=1, autoscale=False))
     cluster.deploy(cpus=3)
     cluster.run(30)
     assert not cluster.calls and "no pool with nodes can run it" in cluster.warnings
 
 
-def test_nothing_is_launched_while_the_pools_image_lacks_the_plugin():
+def test_no_node_is_launched_for_a_durable_volume_if_the_image_lacks_the_plugin():
     cluster = Cluster(Fleet(desired=1, autoscale=False), Fleet("auto", desired=1, least=1))
     for node in cluster.workers():
         node.volume_plugin = False
@@ -140,14 +140,14 @@ def test_nothing_is_launched_while_the_pools_image_lacks_the_plugin():
 
 
 @pytest.mark.parametrize("autoscale", [False, True])
-def test_scale_in_and_zone_balancing_leave_the_volumes_node_alone(autoscale):
+def test_scale_in_and_zone_balancing_keep_the_node_that_uses_a_durable_volume(autoscale):
     cluster = in_zone_a(desired=3, autoscale=autoscale)
     host = cluster.host
     cluster.run(450)
     assert cluster.host is host and cluster.zones == ("a" if autoscale else "abc")
 
 
-def test_a_fixed_pool_makes_no_call_while_no_volume_waits():
+def test_a_fixed_pool_is_not_polled_while_no_task_waits_for_a_durable_volume():
     cluster = Cluster(Fleet(desired=3, autoscale=False))
     cluster.swarm.deploy("too-large", 1, cpus=3)
     cluster.run(30)

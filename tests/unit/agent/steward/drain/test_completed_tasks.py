@@ -59,7 +59,7 @@ def test_a_drain_neither_moves_nor_waits_for_a_task_that_awaits_its_next_run():
     ("policy", "interrupt", "state"),
     [(ON_FAILURE, False, "failed"), (ON_FAILURE, True, "done"), ({"Condition": "none"}, True, "failed")],
 )
-def test_a_service_with_a_finished_replica_is_never_updated(policy, interrupt, state):
+def test_a_drain_never_updates_a_service_that_has_a_finished_replica(policy, interrupt, state):
     cluster = Cluster(1)
     service = add_service(cluster, 2, RestartPolicy=policy)
     show_tasks(cluster, service, lambda tasks: [task if task.slot == 1 else finished(task) for task in tasks])

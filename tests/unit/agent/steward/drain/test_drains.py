@@ -273,7 +273,7 @@ def test_a_drain_dry_run_reports_the_outcome_for_every_service_on_the_nodes() ->
 
 
 @pytest.mark.parametrize(("template", "fate"), [("{{.Task.Slot}}", "interrupted"), ("{{.Task.ID}}", "moves")])
-def test_a_drain_cannot_overlap_tasks_that_use_a_slot_template_unlike_a_task_id_one(
+def test_a_drain_can_start_a_task_first_with_a_task_id_template_but_not_task_slot(
     template: str, fate: str
 ) -> None:
     cluster = Cluster(2)

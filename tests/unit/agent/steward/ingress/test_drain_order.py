@@ -81,7 +81,7 @@ def test_with_a_custom_health_check_a_drain_warns_that_it_only_deregisters_targe
     assert cluster.when("deregister i-w1") - cluster.when("remove the label") <= 3
 
 
-def test_a_health_check_task_that_keeps_running_delays_deregistration_under_a_minute() -> None:
+def test_a_lingering_health_check_task_delays_deregistration_by_less_than_a_minute() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w1", "pause")
     cluster.ask("drain", "w1")

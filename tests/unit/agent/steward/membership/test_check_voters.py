@@ -125,7 +125,7 @@ def test_a_connected_manager_that_lacks_the_raft_log_never_counts_as_reachable(v
     assert voters.poll(31) == CheckedNodes(snapshot_of(voters.scene).nodes, frozenset(), ())
 
 
-def test_implausible_probes_are_ignored_only_for_managers_with_the_leaders_engine(voters):
+def test_implausible_manager_probes_are_ignored_only_for_the_leaders_engine_version(voters):
     engines = {"a1": "20.10.24", "a2": "20.10.5", "a3": "28.5.2"}
     voters.scene = changed(
         whole((3,)), {"hosts": {name: {"engine": version} for name, version in engines.items()}}

@@ -82,7 +82,7 @@ def after_three_minutes(**more: Any) -> Scenario:
     [BLIND, {"groups_known": False}, ZONES],
     ids=["no plan", "no complete groups", "no answer of ec2"],
 )
-def test_a_leader_without_aws_access_for_three_minutes_asks_other_managers_once(
+def test_a_leader_without_aws_for_three_minutes_asks_once_if_other_managers_have_it(
     blind: dict[str, Any],
 ) -> None:
     scenario = Scenario()

@@ -187,7 +187,7 @@ def test_the_home_of_a_removed_service_lasts_as_long_as_its_data():
         ({"node": None, "ec2": None, "lifecycle": None}, "pin-instance-gone", "unpin db"),
     ],
 )
-def test_a_service_without_its_node_stays_pinned_and_status_names_the_command(change, code, command):
+def test_a_pinned_service_without_its_node_stays_pinned_and_status_names_the_fix(change, code, command):
     swarm = pinned_swarm()
     swarm.change("w1", **change)
     swarm.start("")

@@ -91,24 +91,24 @@ class Swarm:
         (THREE_ATTEMPTS, "failed", "exit 1"),
     ],
 )
-def test_renewal_of_a_finished_service_is_postponed_and_reported(policy, state, error):
+def test_ecr_login_renewal_of_a_finished_service_is_postponed_and_reported(policy, state, error):
     app = service(policy)
     swarm = Swarm(app, [task(app, state, error=error)])
     assert not swarm.renews() and not swarm.renews(after=24 * HOUR)
     assert "service app: it has finished" in swarm.notes
 
 
-def test_one_finished_replica_postpones_renewal_while_another_runs():
+def test_one_finished_replica_postpones_ecr_login_renewal_while_another_runs():
     app = service(ON_FAILURE, replicas=2)
     assert not Swarm(app, [task(app, "complete"), task(app, "running", slot=2, age=9 * HOUR)]).renews()
 
 
-def test_a_server_is_renewed_although_one_replica_has_used_up_its_attempts():
+def test_an_ecr_login_is_renewed_although_one_replica_has_used_up_its_restarts():
     app = service(THREE_ATTEMPTS, replicas=2)
     assert Swarm(app, [task(app, "failed"), task(app, "running", slot=2, age=9 * HOUR)]).renews()
 
 
-def test_a_running_task_that_may_finish_is_renewed_only_after_an_hour():
+def test_the_ecr_login_of_a_running_task_that_may_finish_is_renewed_after_an_hour():
     app = service(ON_FAILURE)
     swarm = Swarm(app, [task(app, "running")])
     assert not swarm.renews() and "could run again" in swarm.notes
@@ -116,14 +116,14 @@ def test_a_running_task_that_may_finish_is_renewed_only_after_an_hour():
 
 
 @pytest.mark.parametrize(("policy", "earlier"), [(NEVER, []), (ON_FAILURE, ["complete"])])
-def test_a_long_run_of_a_one_shot_service_is_never_renewed(policy, earlier):
+def test_the_ecr_login_of_a_run_once_service_is_not_renewed_during_a_long_run(policy, earlier):
     app = service(policy)
     history = [task(app, state, age=48 * HOUR) for state in earlier]
     assert not Swarm(app, [*history, task(app, "running", age=9 * HOUR)]).renews()
 
 
 @pytest.mark.parametrize(("policy", "earlier"), [(NEVER, []), (ON_FAILURE, ["complete"])])
-def test_a_service_is_renewed_once_a_drain_has_failed_to_pull_its_image(policy, earlier):
+def test_a_run_once_service_gets_one_ecr_login_renewal_after_a_failed_image_pull(policy, earlier):
     app = service(policy)
     history = [task(app, state, age=48 * HOUR) for state in earlier]
     swarm = Swarm(app, [*history, task(app, "running", age=13 * HOUR)])
@@ -135,14 +135,14 @@ def test_a_service_is_renewed_once_a_drain_has_failed_to_pull_its_image(policy, 
     assert not swarm.renews(after=7 * HOUR)
 
 
-def test_a_finished_replica_is_reported_with_the_remedy_because_no_renewal_follows():
+def test_a_failed_ecr_pull_beside_a_finished_replica_is_reported_with_a_manual_fix():
     app = service(ON_FAILURE, replicas=2)
     swarm = Swarm(app, [task(app, "complete"), task(app, "rejected", slot=2, error="No such image")])
     assert not swarm.renews()
     assert "--with-registry-auth" in swarm.notes
 
 
-def test_an_externally_scheduled_service_is_renewed_only_while_no_run_can_repeat():
+def test_ecr_renewal_of_an_externally_started_service_never_repeats_a_finished_run():
     swarm = Swarm(service(NEVER, replicas=0), [])
     assert swarm.renews()
     app = swarm.service = service(NEVER)
@@ -156,7 +156,7 @@ def test_an_externally_scheduled_service_is_renewed_only_while_no_run_can_repeat
     assert not swarm.renews(after=5)
 
 
-def test_an_update_that_a_postponed_renewal_paused_is_resumed_only_once():
+def test_an_update_paused_by_a_postponed_ecr_login_renewal_is_resumed_only_once():
     old = service(ON_FAILURE, replicas=2, image="app:0")
     swarm = Swarm(old, [task(old, "running"), task(old, "running", slot=2)])
     assert not swarm.renews()
@@ -168,7 +168,7 @@ def test_an_update_that_a_postponed_renewal_paused_is_resumed_only_once():
     assert not swarm.renews(after=7 * HOUR) and not swarm.renews(after=5)
 
 
-def test_a_periodic_service_is_renewed_once_its_next_task_has_the_image():
+def test_a_periodic_services_ecr_login_is_renewed_once_its_next_task_has_the_image():
     app = service(HOURLY)
     swarm = Swarm(app, [task(app, "running")])
     assert not swarm.renews()
@@ -178,7 +178,7 @@ def test_a_periodic_service_is_renewed_once_its_next_task_has_the_image():
     assert swarm.renews(after=5)
 
 
-def test_an_update_that_a_successful_periodic_run_paused_does_not_postpone_renewal():
+def test_an_update_paused_by_a_finished_periodic_run_does_not_delay_ecr_renewal():
     old = service(HOURLY, image="app:0")
     swarm = Swarm(old, between_runs(old))
     assert swarm.renews()
@@ -187,26 +187,26 @@ def test_an_update_that_a_successful_periodic_run_paused_does_not_postpone_renew
     assert swarm.renews(after=5) and not swarm.notes
 
 
-def test_a_periodic_task_that_could_not_pull_is_replaced_when_its_run_is_due():
+def test_a_periodic_task_whose_pull_failed_gets_a_new_ecr_login_when_its_run_is_due():
     app = service(HOURLY)
     swarm = Swarm(app, between_runs(app, "rejected"))
     assert not swarm.renews()
     assert swarm.renews(after=HOUR)
 
 
-def test_a_waiting_task_with_other_constraints_postpones_renewal():
+def test_a_waiting_periodic_task_with_outdated_constraints_postpones_ecr_renewal():
     app = service(HOURLY)
     pinned = replace(app, spec=with_pin(app.spec, Pin("quorate.instance", "i-1")))
     assert not Swarm(pinned, between_runs(app)).renews()
 
 
-def test_a_task_that_finishes_between_the_decision_and_the_write_is_not_rerun():
+def test_ecr_login_renewal_is_skipped_if_a_task_finishes_just_before_the_update():
     app = service(ON_FAILURE)
     swarm = Swarm(app, [task(app, "running", age=2 * HOUR)], after_read=[task(app, "complete")])
     assert not swarm.renews() and "it has finished" in swarm.notes
 
 
-def test_a_periodic_task_that_starts_to_pull_between_the_decision_and_the_write_is_not_replaced():
+def test_ecr_login_renewal_is_skipped_if_a_periodic_task_has_just_started_to_pull():
     app = service(HOURLY)
     swarm = Swarm(app, between_runs(app), after_read=between_runs(app, "preparing"))
     assert not swarm.renews() and "start early" in swarm.notes
@@ -223,7 +223,7 @@ UPDATES = {
 
 
 @pytest.mark.parametrize("update", UPDATES)
-def test_every_update_of_a_service_with_a_finished_task_is_refused(update):
+def test_the_steward_refuses_to_update_a_service_that_has_a_finished_task(update):
     app = service(ON_FAILURE, replicas=2)
     swarm = Swarm(app, [task(app, "complete"), task(app, "running", slot=2)])
     with pytest.raises(Failed, match="would rerun it"):
@@ -236,7 +236,7 @@ def test_every_update_of_a_service_with_a_finished_task_is_refused(update):
     [("complete", [9, 1, 5], 2), ("complete", [1, 2, 5], 0), ("running", [9, 1, 5], 0)],
     ids=["reported out of order", "in order", "not finished"],
 )
-def test_a_finished_slot_loses_its_older_tasks_only_if_swarm_would_rerun_it(newest, updated, removed):
+def test_a_finished_replicas_older_tasks_are_removed_only_if_swarm_would_rerun_it(newest, updated, removed):
     app = service(ON_FAILURE, replicas=2)
     tasks = [task(app, "rejected", age=90), task(app, "failed", age=80), task(app, newest)]
     other_slot = task(app, "failed", slot=2, age=99)
@@ -244,7 +244,7 @@ def test_a_finished_slot_loses_its_older_tasks_only_if_swarm_would_rerun_it(newe
     assert list(misleading_tasks(app, [other_slot, *tasks], times)) == tasks[:removed]
 
 
-def test_a_job_is_never_updated():
+def test_the_steward_refuses_to_update_a_swarm_job():
     job = SwarmService("app", 1, {**service(NEVER).spec, "Mode": {"ReplicatedJob": {}}})
     with pytest.raises(Failed, match="it is a job"):
         apply.update_service(Swarm(job, []), job, job.spec)
@@ -253,7 +253,7 @@ def test_a_job_is_never_updated():
 @pytest.mark.parametrize(
     ("update", "allowed"), [("move", False), ("resize", False), ("pin", True), ("scale", True)]
 )
-def test_a_periodic_service_gets_only_updates_that_keep_its_waiting_task(update, allowed):
+def test_the_steward_updates_a_periodic_service_only_if_its_waiting_task_is_kept(update, allowed):
     app = service(HOURLY)
     swarm = Swarm(app, between_runs(app))
     if allowed:
@@ -273,7 +273,7 @@ def test_a_periodic_service_gets_only_updates_that_keep_its_waiting_task(update,
     ],
     ids=["restore settings", "abort a move", "restore the count"],
 )
-def test_a_temporary_change_is_undone_although_a_task_has_finished(change, undo):
+def test_the_steward_reverts_its_temporary_service_change_even_if_a_task_finished(change, undo):
     app = service(ON_FAILURE, replicas=2)
     changed = replace(app, spec=change(app))
     swarm = Swarm(changed, [task(app, "complete")])

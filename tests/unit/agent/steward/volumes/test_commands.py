@@ -206,7 +206,7 @@ def is_read(call):
 
 
 @scenarios
-def test_a_command_can_be_killed_at_any_step_and_repeated(scenario, monkeypatch):
+def test_a_volume_command_that_is_killed_at_any_step_completes_when_repeated(scenario, monkeypatch):
     """After the kill, the leader alternately runs on for a while, or is replaced at once."""
     points = distinct_kill_points(scenario, monkeypatch)
     assert len(points) >= 6
@@ -230,7 +230,7 @@ def test_a_command_can_be_killed_at_any_step_and_repeated(scenario, monkeypatch)
 
 
 @scenarios
-def test_a_command_survives_a_leader_crash_after_any_write(scenario, monkeypatch):
+def test_a_volume_command_completes_although_the_leader_crashes_after_any_write(scenario, monkeypatch):
     for count in range(1, 200):
         operator, writes = Operator(monkeypatch), []
         command, check = scenario(operator)
@@ -251,7 +251,7 @@ def test_a_command_survives_a_leader_crash_after_any_write(scenario, monkeypatch
 
 
 @scenarios
-def test_check_and_a_missing_confirmation_change_nothing(scenario, operator, capsys):
+def test_a_volume_command_changes_nothing_with_check_or_without_confirmation(scenario, operator, capsys):
     command, _ = scenario(operator)
     world, command = operator.world, command.removesuffix(" --yes")
 
@@ -276,7 +276,7 @@ def test_check_and_a_missing_confirmation_change_nothing(scenario, operator, cap
 
 
 @pytest.mark.parametrize("scenario", [move_scenario, delete_scenario, adopt_scenario, import_scenario])
-def test_repeating_a_completed_command_changes_nothing(scenario, operator, capsys):
+def test_repeating_a_completed_volume_command_changes_nothing(scenario, operator, capsys):
     command, check = scenario(operator)
     operator.run(command)
     assert operator.run(f"{command} --json") == 0
@@ -285,7 +285,7 @@ def test_repeating_a_completed_command_changes_nothing(scenario, operator, capsy
 
 
 @pytest.mark.parametrize("step", ["live-snapshot", "stop", "final-snapshot", "create"])
-def test_a_cancelled_move_restarts_the_service_on_the_original(step, operator):
+def test_a_cancelled_volume_move_restarts_the_service_on_the_original_volume(step, operator):
     world = deploy(operator)
     world.aws.delay, original = 4, disk(world)
     kill_at_step(operator, step, f"move db --zone {ZONE_B} --yes")
@@ -298,7 +298,7 @@ def test_a_cancelled_move_restarts_the_service_on_the_original(step, operator):
     assert world.registry.operation.state == "cancelled" and disk(world) is original
 
 
-def test_a_restore_needs_nothing_from_the_lost_zone_and_stops_the_old_writer_later(operator):
+def test_volume_restore_works_during_a_zone_outage_and_stops_the_old_task_afterwards(operator):
     command, check = restore_scenario(operator)
     world = operator.world
     old, writer = disk(world), world.host_of()
@@ -316,7 +316,7 @@ def test_a_restore_needs_nothing_from_the_lost_zone_and_stops_the_old_writer_lat
     assert not writer.containers and old.tags["quorate:state"] == "retired"
 
 
-def test_a_copy_under_a_new_name_leaves_the_service_running(operator):
+def test_volume_restore_under_a_new_name_leaves_the_service_running(operator):
     restore_scenario(operator)
     world = operator.world
     tasks = list(world.tasks)
@@ -326,7 +326,7 @@ def test_a_copy_under_a_new_name_leaves_the_service_running(operator):
         operator.run("restore db --as copy --yes")
 
 
-def test_a_deleted_volume_starts_empty_or_can_be_restored(operator):
+def test_after_volume_delete_a_volume_can_be_restored_or_starts_empty(operator):
     command, _ = delete_scenario(operator)
     world = operator.world
     operator.run(command)
@@ -339,7 +339,7 @@ def test_a_deleted_volume_starts_empty_or_can_be_restored(operator):
     world.run_until(world.host_of)
 
 
-def test_retired_volumes_are_listed_until_they_are_deleted(operator, capsys):
+def test_volume_list_shows_the_old_copy_of_a_moved_volume_and_delete_removes_it(operator, capsys):
     command, _ = move_scenario(operator)
     world = operator.world
     operator.run(command)
@@ -383,7 +383,7 @@ def test_retired_volumes_are_listed_until_they_are_deleted(operator, capsys):
         ("import other --node i-9", "node 'i-9' not found"),
     ],
 )
-def test_a_refusal_leaves_the_task_running(command, message, operator):
+def test_a_refused_volume_command_gives_its_reason_and_leaves_the_task_running(command, message, operator):
     world = deploy(operator)
     world.hosts["i-3"].availability, tasks = "drain", dict(world.tasks)
     with pytest.raises(Failed, match=message):
@@ -394,12 +394,12 @@ def test_a_refusal_leaves_the_task_running(command, message, operator):
 @pytest.mark.parametrize(
     "command", ["snapshot ../db", "restore db --as db", "restore db --snapshot=", "move db"]
 )
-def test_invalid_arguments_are_usage_errors(command, operator):
+def test_invalid_arguments_of_a_volume_command_are_usage_errors(command, operator):
     with pytest.raises(UsageError):
         operator.run(command)
 
 
-def test_a_move_that_cannot_create_its_volume_restarts_the_service(operator):
+def test_a_volume_move_that_cannot_create_the_copy_restarts_the_task_on_the_original(operator):
     command, _ = move_scenario(operator)
     world = operator.world
     world.aws.key_works, original = False, disk(world)
@@ -409,7 +409,7 @@ def test_a_move_that_cannot_create_its_volume_restarts_the_service(operator):
     assert disk(world) is original
 
 
-def test_an_import_needs_a_choice_among_several_copies(operator):
+def test_volume_import_needs_the_node_option_if_several_nodes_have_a_copy(operator):
     command, check = import_scenario(operator)
     source, other = operator.world.host_of(), "i-manager"
     operator.set_local(other, {"db"})
@@ -425,7 +425,7 @@ def test_an_import_needs_a_choice_among_several_copies(operator):
 
 
 @pytest.mark.parametrize("step", ["copy", "snapshot"])
-def test_an_import_is_abandoned_if_the_service_is_started_meanwhile(step, operator):
+def test_volume_import_is_abandoned_if_the_service_is_started_meanwhile(step, operator):
     command, _ = import_scenario(operator)
     world = operator.world
     kill_at_step(operator, step, command)
@@ -438,7 +438,7 @@ def test_an_import_is_abandoned_if_the_service_is_started_meanwhile(step, operat
     assert list(operator.local.values()) == [{"db"}] and not durable_mounts(world.services["db"].template)
 
 
-def test_a_failed_stream_restarts_the_service_on_the_local_volume(operator):
+def test_a_volume_import_whose_stream_fails_restarts_the_service_on_its_local_volume(operator):
     command, _ = streamed_import_scenario(operator)
 
     def fail(action):
@@ -452,14 +452,14 @@ def test_a_failed_stream_restarts_the_service_on_the_local_volume(operator):
     assert operator.world.volume() is None and list(operator.local.values()) == [{"db"}]
 
 
-def test_status_names_an_import_that_waits_for_its_command(operator):
+def test_status_warns_about_a_volume_import_whose_command_was_killed(operator):
     command, _ = import_scenario(operator)
     kill_at_step(operator, "copy", command)
     operator.world.run(75)
     assert "volume import db" in operator.world.warnings()["volume-import"]
 
 
-def test_a_request_that_no_leader_accepts_is_withdrawn(operator):
+def test_a_volume_request_that_no_leader_accepts_is_withdrawn(operator):
     world = deploy(operator)
     world.leader.run = lambda: None
     with pytest.raises(Unknown, match="so it was withdrawn"):
@@ -467,7 +467,7 @@ def test_a_request_that_no_leader_accepts_is_withdrawn(operator):
     assert world.snapshot().volume_request is None
 
 
-def test_an_outdated_or_expired_request_is_not_carried_out(operator):
+def test_the_leader_does_not_carry_out_an_outdated_or_expired_volume_request(operator):
     world = deploy(operator)
     operator.run("snapshot db")
     last = world.registry.operation.request

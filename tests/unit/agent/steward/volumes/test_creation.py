@@ -43,7 +43,7 @@ def refusal(world):
     return world.refusals[0]
 
 
-def test_a_new_volume_is_tagged_for_its_cluster_name_and_schedule(world, disk):
+def test_a_new_durable_volume_is_tagged_with_its_cluster_name_and_snapshot_schedule(world, disk):
     assert disk.tags == {
         "Name": "prod/db",
         "quorate:data-of": "prod",
@@ -54,20 +54,20 @@ def test_a_new_volume_is_tagged_for_its_cluster_name_and_schedule(world, disk):
     }
 
 
-def test_each_slot_gets_its_own_volume(world):
+def test_a_task_slot_template_gives_each_replica_its_own_durable_volume(world):
     world.deploy(replicas=2, source="{{.Service.Name}}-{{ .Task.Slot }}")
     world.run_until(lambda: len(world.committed) == 2)
     assert sorted(world.committed) == ["db-1", "db-2"]
 
 
-def test_a_lost_registry_is_rebuilt_without_stopping_the_task(world, disk):
+def test_a_deleted_record_of_durable_volumes_is_rebuilt_without_stopping_the_task(world, disk):
     tasks = dict(world.tasks)
     del world.aws.items[VOLUMES_ITEM]
     world.run(10)
     assert (world.volume().volume_id, world.volume().phase, world.tasks) == (disk.id, Phase.USE, tasks)
 
 
-def test_a_rebuilt_registry_does_not_repeat_the_last_request(world, disk):
+def test_rebuilding_the_record_of_durable_volumes_does_not_repeat_the_last_request(world, disk):
     world.request(VolumeRequest("last-month", "restore", "db"))
     del world.aws.items[VOLUMES_ITEM]
     world.run(5)
@@ -75,7 +75,7 @@ def test_a_rebuilt_registry_does_not_repeat_the_last_request(world, disk):
     assert [volume.volume_id for volume in world.registry.volumes] == [disk.id]
 
 
-def test_a_new_stack_of_the_same_name_gets_the_latest_ready_volume(world, disk):
+def test_a_recreated_cluster_of_the_same_name_uses_the_newest_ready_durable_volume(world, disk):
     older = replace(disk, id="vol-0ld", instance="", state="available", rows=[0], history=[])
     older.tags = disk.tags | {"quorate:serial": "7"}
     start_new_stack(world)
@@ -89,7 +89,7 @@ def test_a_new_stack_of_the_same_name_gets_the_latest_ready_volume(world, disk):
 
 
 @pytest.mark.parametrize("failing", ["describe_volumes", "describe_snapshots", "inventories"])
-def test_a_failed_read_creates_nothing(world, failing):
+def test_no_durable_volume_is_created_while_the_check_for_existing_data_fails(world, failing):
     world.run(1)
     world.fault = lambda operation: "error" if operation == failing else None
     world.inventories = Inventories(restored=failing != "inventories")
@@ -100,14 +100,14 @@ def test_a_failed_read_creates_nothing(world, failing):
     assert "whether this name already has data" in world.warnings()["volume-waiting"]
 
 
-def test_a_local_volume_of_the_same_name_must_be_imported(world):
+def test_a_durable_volume_is_not_created_if_a_local_one_of_its_name_needs_importing(world):
     local = NodeInventory(data=(LocalMount(MountKind.VOLUME, "db"),))
     world.inventories = Inventories({"i-3": local}, restored=True)
     world.deploy()
     assert "quorate cluster volume import db" in refusal(world) and not world.aws.disks
 
 
-def test_a_volume_that_was_deleted_by_hand_is_not_replaced(world, disk):
+def test_a_manually_deleted_ebs_volume_is_reported_and_not_replaced_by_an_empty_one(world, disk):
     world.remove("db")
     world.run_until(lambda: world.volume().phase is Phase.FREE)
     disk.state = "deleted"
@@ -116,7 +116,7 @@ def test_a_volume_that_was_deleted_by_hand_is_not_replaced(world, disk):
     assert "volume restore db" in world.warnings()["volume-lost"]
 
 
-def test_a_name_with_only_snapshots_starts_empty_only_after_an_operator_deletes_it(world, disk):
+def test_a_durable_volume_with_only_snapshots_left_starts_empty_only_after_a_delete(world, disk):
     take_snapshot(world, disk)
     start_new_stack(world)
     disk.state = "deleted"
@@ -130,7 +130,7 @@ def test_a_name_with_only_snapshots_starts_empty_only_after_an_operator_deletes_
 
 
 @pytest.mark.parametrize("restore_from", ["", "old-backups"])
-def test_another_clusters_volume_blocks_its_name_only_in_a_restored_swarm(world, disk, restore_from):
+def test_another_clusters_durable_volume_blocks_its_name_only_in_a_restored_swarm(world, disk, restore_from):
     start_new_stack(world)
     disk.tags["quorate:data-of"], world.plan = "old", replace(world.plan, restore_from=restore_from)
     world.committed.clear()
@@ -145,14 +145,14 @@ def test_another_clusters_volume_blocks_its_name_only_in_a_restored_swarm(world,
     ("options", "reason"),
     [({"size": "20G"}, "invalid size '20G'"), ({"sise": 1}, "unknown option"), ({"size": 2000}, "quota")],
 )
-def test_unusable_options_fail_the_task_until_they_are_corrected(world, options, reason):
+def test_invalid_durable_volume_options_fail_the_task_until_they_are_corrected(world, options, reason):
     world.deploy(**options)
     assert reason in refusal(world)
     world.deploy()
     assert world.run_until(world.host_of) < 10 and len(world.aws.disks) == 1
 
 
-def test_an_unusable_key_is_reported_and_creation_is_tried_again(world):
+def test_an_unusable_kms_key_is_reported_and_durable_volume_creation_is_retried(world):
     world.aws.key_works = False
     world.deploy()
     assert "KMS key" in refusal(world)
@@ -160,7 +160,7 @@ def test_an_unusable_key_is_reported_and_creation_is_tried_again(world):
     world.run_until(world.host_of, 90)
 
 
-def test_all_volumes_of_a_service_are_created_in_one_zone(world):
+def test_all_durable_volumes_of_a_service_are_created_in_one_zone(world):
     world.deploy(source="db{{.Task.Slot}}")
     world.run_until(world.host_of)
     spec = world.services["db"].spec
@@ -174,7 +174,7 @@ def test_all_volumes_of_a_service_are_created_in_one_zone(world):
     assert world.volume("db2").zone == ZONE_A
 
 
-def test_raising_the_size_grows_the_volume_and_lowering_it_changes_nothing(world, disk):
+def test_raising_a_durable_volumes_size_grows_it_and_lowering_it_changes_nothing(world, disk):
     world.deploy(size=30, iops=4000, snapshots="hourly")
     world.run(8)
     assert (disk.size, disk.settings["Iops"], disk.tags["quorate:snapshots"]) == (30, 4000, "prod/hourly")
@@ -185,7 +185,7 @@ def test_raising_the_size_grows_the_volume_and_lowering_it_changes_nothing(world
 
 
 @pytest.mark.parametrize("options", [{"size": "big"}, {"size": 30}])
-def test_options_that_cannot_be_applied_do_not_keep_a_task_from_its_data(world, disk, options):
+def test_durable_volume_options_that_cannot_be_applied_warn_but_the_task_still_runs(world, disk, options):
     world.fault = lambda operation: "error" if operation == "modify_volume" else None
     world.deploy(**options)
     world.run(8)

@@ -76,7 +76,7 @@ def heal(world):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_no_committed_row_is_lost_and_every_task_runs_again(seed):
+def test_durable_volumes_lose_no_write_under_random_faults_and_every_task_recovers(seed):
     world = play(seed)
     heal(world)
     world.run(1)
@@ -86,7 +86,7 @@ def test_no_committed_row_is_lost_and_every_task_runs_again(seed):
 
 
 @pytest.mark.parametrize("fault", CALL_FAULTS)
-def test_creation_and_a_move_survive_a_fault_at_each_call(fault):
+def test_creating_and_reattaching_a_durable_volume_survive_a_fault_at_any_aws_call(fault):
     def create_and_move(failing_call):
         world = World(tick=0.5)
         world.fault = lambda _: fault if len(world.calls) == failing_call else None
@@ -158,7 +158,9 @@ def _answer_prepare_then_go_silent():
     ],
     ids=["old response", "untagged volume", "early force", "responsive node"],
 )
-def test_the_world_notices_a_missing_rule(scenario, target, name, mutant, monkeypatch):
+def test_the_durable_volume_simulation_fails_when_a_safety_rule_is_removed(
+    scenario, target, name, mutant, monkeypatch
+):
     scenario()
     monkeypatch.setattr(target, name, mutant)
     with pytest.raises(AssertionError):

@@ -48,7 +48,7 @@ def calls_of_a_pass(cluster):
     return [operation for operation, _ in cluster.aws.calls]
 
 
-def test_the_key_adds_no_call_to_a_pass():
+def test_enabling_durable_volumes_adds_no_aws_call_to_a_steward_poll():
     cluster = HealthyCluster()
     cluster.look()
     before = calls_of_a_pass(cluster)
@@ -59,7 +59,7 @@ def test_the_key_adds_no_call_to_a_pass():
     assert cluster.look().volumes == VolumeRegistry(5)
 
 
-def test_without_volumes_the_mover_calls_aws_only_once_in_the_life_of_the_cluster():
+def test_a_cluster_without_durable_volumes_queries_aws_for_them_only_at_first_start():
     world = World(tick=10)
     world.update("web", {"Mode": {"Replicated": {}}, "TaskTemplate": {"Placement": {"Constraints": []}}})
     world.run(10)
@@ -72,7 +72,7 @@ def test_without_volumes_the_mover_calls_aws_only_once_in_the_life_of_the_cluste
     assert world.calls == []
 
 
-def test_idle_volumes_cost_about_two_calls_a_minute():
+def test_idle_durable_volumes_cost_about_two_aws_calls_a_minute():
     world = World(tick=1)
     for name in ("db", "queue", "search"):
         world.deploy(name)
@@ -92,7 +92,7 @@ def test_a_volume_request_wakes_the_leader():
 
 
 @pytest.mark.parametrize("fault", ["denied", "malformed"])
-def test_an_unreadable_registry_does_not_stop_membership(fault):
+def test_an_unreadable_record_of_durable_volumes_does_not_fail_the_stewards_poll(fault):
     cluster = with_key(HealthyCluster())
     store(cluster, VOLUMES_ITEM, "{")
     call = cluster.aws._call
@@ -108,7 +108,7 @@ def test_an_unreadable_registry_does_not_stop_membership(fault):
     assert [problem.split(":")[0] for problem in cluster.observer.troubles] == ["volumes"]
 
 
-def test_a_hanging_step_does_not_block_the_main_loop_and_ends_with_the_term():
+def test_hanging_durable_volume_work_blocks_no_steward_poll_and_ends_with_leadership():
     entered, resume, steps = Event(), Event(), []
 
     def step(snapshot):
@@ -153,21 +153,21 @@ def registry_with(phase, holder="i-w1"):
 
 
 @pytest.mark.parametrize("phase", [Phase.ATTACH, Phase.PREPARE, Phase.USE, Phase.RELEASE])
-def test_a_termination_hook_is_extended_until_the_volume_is_released(phase):
+def test_a_termination_hook_is_extended_while_the_node_holds_a_durable_volume(phase):
     assert hook_actions(registry_with(phase), at=600) == [Heartbeat]
 
 
-def test_a_termination_hook_does_not_wait_for_ec2_another_node_or_a_dead_instance():
+def test_a_termination_hook_waits_for_no_detaching_volume_other_node_or_stopped_host():
     assert hook_actions(registry_with(Phase.DETACH)) == [CompleteHook]
     assert hook_actions(registry_with(Phase.USE, "i-w2")) == [CompleteHook]
     assert hook_actions(registry_with(Phase.USE), ec2="stopped") == [CompleteHook]
 
 
-def test_a_termination_hook_waits_for_an_unknown_registry_until_the_drain_timeout():
+def test_a_termination_hook_waits_until_the_drain_timeout_if_volume_state_is_unknown():
     assert (hook_actions(None), hook_actions(None, at=1000)) == ([], [CompleteHook])
 
 
-def test_the_report_says_where_a_volume_is_and_when_its_snapshot_is_overdue():
+def test_the_leader_reports_a_durable_volumes_instance_and_an_overdue_snapshot():
     world = World(tick=1)
     world.deploy(snapshots="hourly")
     world.deploy("scratch", snapshots="none")
@@ -188,7 +188,7 @@ def test_the_report_says_where_a_volume_is_and_when_its_snapshot_is_overdue():
     assert [event.reason for event in world.events if event.action == "warning"] == ["snapshot-overdue"]
 
 
-def test_a_task_that_finds_no_node_in_its_volumes_zone_counts_as_waiting():
+def test_a_task_with_no_node_in_its_durable_volumes_zone_is_reported_as_waiting():
     world = World(tick=2)
     world.deploy()
     world.run_until(world.host_of)
@@ -200,7 +200,7 @@ def test_a_task_that_finds_no_node_in_its_volumes_zone_counts_as_waiting():
     assert "db is waiting for volume db: no node in its zone, use1-az1" in world.warnings()["volume-waiting"]
 
 
-def test_tasks_that_are_refused_again_and_again_count_as_one_long_wait():
+def test_repeatedly_refused_mounts_of_a_durable_volume_are_reported_as_one_long_wait():
     world = World(tick=1)
     world.deploy()
     world.run_until(world.host_of)
@@ -224,7 +224,7 @@ def test_tasks_that_are_refused_again_and_again_count_as_one_long_wait():
         ((ReportedVolume("db", "vol-1", last_snapshot=0.0, overdue=True),), (0, 1)),
     ],
 )
-def test_the_metrics_count_long_waits_and_overdue_snapshots_and_omit_what_is_unknown(volumes, expected):
+def test_durable_volume_metrics_count_long_waits_and_overdue_snapshots_if_known(volumes, expected):
     snapshot = replace(snapshot_of(whole()), utc=100, reported_volumes=volumes)
     values = health_metrics(LeaderPass(snapshot, snapshot.plan, 0, True))
     assert (values.get(Metric.TASKS_WAITING_FOR_VOLUME), values.get(Metric.OVERDUE_SNAPSHOTS)) == expected

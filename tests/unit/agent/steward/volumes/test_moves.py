@@ -36,7 +36,7 @@ def forced(world):
     return [event.reason for event in world.events if event.action == "forced"]
 
 
-def test_a_drain_adds_little_to_the_time_that_the_stop_and_ec2_take():
+def test_a_drain_moves_a_durable_volume_within_ten_percent_of_the_stop_and_ec2_time():
     world, old = running(tick=0.02)
     world.aws.delay, world.stop_seconds, old.availability = 2.0, 2.0, "drain"
     world.leader.due, world.leader.mover.observer.nodes_changed = 0, True
@@ -51,7 +51,7 @@ def test_a_drain_adds_little_to_the_time_that_the_stop_and_ec2_take():
     ]
 
 
-def test_an_update_on_the_same_node_makes_no_ec2_write():
+def test_a_service_update_on_the_same_node_does_not_reattach_its_durable_volume():
     world, host = running()
     world.hosts["i-1" if host.id == "i-2" else "i-2"].availability = "pause"
     world.calls.clear()
@@ -62,7 +62,7 @@ def test_an_update_on_the_same_node_makes_no_ec2_write():
     assert not {"attach_volume", "detach_volume", "put_item"} & set(world.calls)
 
 
-def test_an_unused_volume_is_detached_after_a_while_and_keeps_its_data():
+def test_an_unused_durable_volume_is_detached_after_a_delay_and_reused_later():
     world, _ = running()
     world.remove("db")
     assert world.run_until(lambda: world.volume().phase is Phase.FREE) > LINGER_SECONDS
@@ -72,7 +72,7 @@ def test_an_unused_volume_is_detached_after_a_while_and_keeps_its_data():
     assert len(world.aws.disks) == 1
 
 
-def test_a_terminating_instance_is_asked_to_release_at_once():
+def test_an_unused_durable_volume_is_released_at_once_by_a_terminating_instance():
     world, host = running()
     world.remove("db")
     host.lifecycle = "Terminating:Wait"
@@ -80,7 +80,7 @@ def test_a_terminating_instance_is_asked_to_release_at_once():
 
 
 @pytest.mark.parametrize("fault", ["hang", "partition"])
-def test_a_writer_that_is_down_is_fenced_only_after_the_unresponsive_timer(fault):
+def test_a_down_nodes_durable_volume_is_force_detached_only_after_the_timeout(fault):
     world, old = running()
     getattr(world, fault)(old)
 
@@ -89,13 +89,13 @@ def test_a_writer_that_is_down_is_fenced_only_after_the_unresponsive_timer(fault
 
 
 @pytest.mark.parametrize("state", ["stopped", "terminated"])
-def test_an_instance_that_is_not_running_is_not_waited_for(state):
+def test_a_durable_volume_moves_at_once_from_an_instance_that_is_not_running(state):
     world, old = running()
     world.power_off(old, state)
     assert moved(world, old) < 8
 
 
-def test_a_writer_that_is_down_keeps_its_volume_while_no_other_task_needs_it():
+def test_a_down_node_keeps_its_durable_volume_while_no_other_task_needs_it():
     world, old = running()
     for host in world.hosts.values():
         host.availability = "active" if host is old else "drain"
@@ -107,7 +107,7 @@ def test_a_writer_that_is_down_keeps_its_volume_while_no_other_task_needs_it():
     world.run_until(lambda: not world.registry.held_by(old.id), 10)
 
 
-def test_a_responsive_node_that_does_not_release_is_reported_and_never_forced():
+def test_a_responsive_node_that_keeps_a_durable_volume_is_reported_and_not_forced():
     world, old = running(tick=2)
     old.reaches_table, old.availability = False, "drain"
     world.run(5 * UNRESPONSIVE)
@@ -116,7 +116,7 @@ def test_a_responsive_node_that_does_not_release_is_reported_and_never_forced():
     assert "volume detach db --force" in world.warnings()["volume-waiting"]
 
 
-def test_a_new_leader_restarts_the_timer_of_a_node_that_is_down():
+def test_a_new_leader_restarts_the_timer_for_force_detaching_a_down_nodes_volume():
     world, old = running()
     world.partition(old)
     world.run(UNRESPONSIVE - 2)
@@ -124,7 +124,7 @@ def test_a_new_leader_restarts_the_timer_of_a_node_that_is_down():
     assert moved(world, old) > UNRESPONSIVE
 
 
-def test_a_deposed_leader_writes_nothing_once_its_proof_has_expired():
+def test_a_deposed_leader_moves_no_durable_volume_once_its_leadership_check_expires():
     world, old = running()
     world.run(4)
     world.depose()
@@ -134,7 +134,7 @@ def test_a_deposed_leader_writes_nothing_once_its_proof_has_expired():
     assert world.aws.items == items and disk_of(world).instance == old.id
 
 
-def test_a_stuck_attachment_is_repeated_with_another_device_name():
+def test_a_stuck_ebs_attachment_is_retried_with_another_device_name():
     world, old = running(tick=1)
     world.aws.stuck, old.availability = {"attaching"}, "drain"
     world.run(10)
@@ -145,13 +145,13 @@ def test_a_stuck_attachment_is_repeated_with_another_device_name():
     moved(world, old)
 
 
-def test_a_stuck_detach_of_a_released_volume_is_forced():
+def test_a_released_durable_volume_that_is_stuck_detaching_moves_after_a_timeout():
     world, old = running(tick=1)
     world.aws.stuck, old.availability = {"detaching"}, "drain"
     assert moved(world, old, 90) > STUCK_DETACH_SECONDS
 
 
-def test_a_late_attach_of_an_earlier_leader_is_undone():
+def test_a_durable_volume_that_a_former_leader_attached_late_still_reaches_its_task():
     world, _ = running(tick=1)
     world.remove("db")
     world.run_until(lambda: world.volume().phase is Phase.FREE)
@@ -161,7 +161,7 @@ def test_a_late_attach_of_an_earlier_leader_is_undone():
     world.run_until(world.host_of)
 
 
-def test_a_volume_that_an_operator_attached_outside_the_cluster_is_left_alone():
+def test_a_durable_volume_attached_outside_the_cluster_is_reported_and_not_detached():
     world, _ = running(tick=2)
     world.remove("db")
     world.run_until(lambda: world.volume().phase is Phase.FREE)
@@ -175,7 +175,7 @@ def test_a_volume_that_an_operator_attached_outside_the_cluster_is_left_alone():
     assert "i-rescue, outside the cluster" in world.warnings()["volume-waiting"]
 
 
-def test_a_second_replica_waits_and_takes_nothing_away():
+def test_a_second_replica_waits_for_a_durable_volume_and_does_not_take_it_over():
     world, host = running(tick=2)
     world.deploy(replicas=2)
     world.run(70)
@@ -183,14 +183,14 @@ def test_a_second_replica_waits_and_takes_nothing_away():
     assert "only one task can use it" in world.warnings()["volume-waiting"]
 
 
-def test_a_task_in_another_zone_is_refused_with_the_constraint_to_add():
+def test_a_task_outside_its_durable_volumes_zone_fails_with_the_constraint_to_add():
     world, _ = running()
     world.deploy(zone=ZONE_B)
     world.run_until(lambda: world.refusals)
     assert f"node.labels.quorate.zone=={ZONE_A}" in world.refusals[0] and len(world.aws.disks) == 1
 
 
-def test_a_zone_outage_does_not_stop_moves_in_another_zone():
+def test_a_zone_outage_does_not_delay_moving_a_durable_volume_within_another_zone():
     world, old = running()
     world.deploy("other", zone=ZONE_B)
     world.run_until(lambda: world.host_of("other"))
@@ -199,7 +199,7 @@ def test_a_zone_outage_does_not_stop_moves_in_another_zone():
     assert moved(world, old) < 8
 
 
-def test_a_restore_needs_nothing_from_a_zone_that_is_down_and_stops_the_old_writer_later(monkeypatch):
+def test_a_durable_volume_is_restored_in_another_zone_and_its_old_task_stopped_later(monkeypatch):
     world, old = running()
     original, rows = world.volume(), list(disk_of(world).rows)
     tags = [{"Tags": [{"Key": "quorate:data-of", "Value": "prod"}]}]
@@ -240,7 +240,7 @@ def test_a_restore_needs_nothing_from_a_zone_that_is_down_and_stops_the_old_writ
         ("running", "failed", False),
     ],
 )
-def test_a_task_claims_its_volume_until_it_ends_or_is_told_to(wanted, state, claims):
+def test_a_task_needs_its_durable_volume_until_it_ends_or_is_told_to_shut_down(wanted, state, claims):
     world, _ = running()
     tasks = [replace(task, wanted=wanted, state=state) for task in world.tasks.values()]
     assert bool(find_claims(world.services.values(), tasks, world.nodes())) is claims
