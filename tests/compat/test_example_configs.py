@@ -21,7 +21,7 @@ def config_digests(examples):
     return digests
 
 
-def test_each_released_example_stack_file_name_keeps_its_content():
+def test_a_swarm_config_of_a_released_example_keeps_its_content_or_is_renamed():
     released = json.loads((HERE / "example_configs.json").read_text())
     current = config_digests(HERE.parents[1] / "examples")
     assert [name for name in current.keys() & released.keys() if current[name] != released[name]] == []

@@ -55,7 +55,7 @@ def test_the_deprecated_layout_gate_function_accepts_only_the_targets_up_and_dow
         layout.gate(3, 2, "sideways")
 
 
-def test_the_without_zone_function_accepts_separate_lists_or_an_occupancy_object():
+def test_the_zone_outage_simulation_accepts_its_released_and_current_arguments():
     nodes = (placement.Node("n1", zone="a"), placement.Node("n2", zone="b"))
     services = (placement.Service("s", "web", 2, max_per_node=1),)
     tasks = (placement.Task("s", "n1"), placement.Task("s", "n2"))
@@ -77,7 +77,7 @@ def test_deprecated_component_functions_keep_their_return_values(monkeypatch):
     assert (type(error), str(error)) == (pulumi.RunError, "no zones")
 
 
-def test_a_journal_subclass_that_overrides_say_receives_every_log_line(capsys):
+def test_a_subclass_that_overrides_the_agent_loggers_released_method_gets_every_line(capsys):
     lines = []
 
     class Recorder(Journal):

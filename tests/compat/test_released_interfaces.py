@@ -63,7 +63,7 @@ def test_released_modules_names_and_signatures_still_exist(release):
     assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
 
 
-def test_released_constants_keep_their_values(release):
+def test_released_constants_can_still_be_imported(release):
     recorded = release.get("constants", {})  # recorded since 299a3ec
     assert not [
         one for path, names in recorded.items() for one in broken_names(path, dict.fromkeys(names.split()))

@@ -70,7 +70,7 @@ def test_a_json_field_that_an_older_release_omits_defaults_to_its_old_behavior()
     assert edited(StewardAnswer("r"), "changed").changed
 
 
-def test_numbers_in_a_recorded_scaling_report_may_be_json_strings():
+def test_a_scaling_report_may_have_numbers_as_json_strings_but_not_nan():
     assert edited(ScalingReport(0.0), at="1.5", nodes="3") == ScalingReport(1.5, nodes=3)
     with pytest.raises(Unknown):
         edited(ScalingReport(0.0), at="nan")

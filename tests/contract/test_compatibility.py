@@ -70,7 +70,7 @@ class Later(Document):
     autolock: bool = added_key(False, reader=READER + 1)
 
 
-def test_a_new_document_key_is_written_only_if_it_differs_from_its_default() -> None:
+def test_a_new_plan_or_user_data_key_is_written_only_if_it_differs_from_its_default() -> None:
     assert Later("c").to_json() == {"schema": 1, "cluster": "c"}
     assert Later("c", "journald").to_json() == {"schema": 1, "cluster": "c", "log_driver": "journald"}
 

@@ -6,7 +6,7 @@ import pytest
 from quorate.contract.volume_options import VolumeOptions, parse_options
 
 
-def test_options_survive_a_round_trip():
+def test_durable_volume_driver_options_are_unchanged_after_parsing_and_formatting():
     given = {"size": "100", "iops": "8000", "throughput": "2000", "zone": "use1-az4", "snapshots": "none"}
     assert parse_options(given) == VolumeOptions(100, "gp3", 8000, 2000, "use1-az4", "none")
     assert parse_options(given).to_driver_opts() == given
@@ -30,12 +30,12 @@ def test_options_survive_a_round_trip():
         ({"size": "10", "snapshots": "weekly"}, "daily, hourly, none"),
     ],
 )
-def test_an_invalid_option_is_named_with_its_limits(given, message):
+def test_an_invalid_durable_volume_option_is_rejected_with_its_name_and_limits(given, message):
     with pytest.raises(ValueError, match=message):
         parse_options(given)
 
 
-def test_the_size_limits_are_those_in_the_ec2_service_model():
+def test_durable_volume_size_limits_match_those_in_the_ec2_api_documentation():
     request = botocore.session.Session().get_service_model("ec2").shape_for("CreateVolumeRequest")
     documentation = request.members["Size"].documentation.replace(",", "").replace(" ", "")
     for kind, lowest, highest in (("gp3", 1, 65536), ("gp2", 1, 16384), ("io1", 4, 16384), ("io2", 4, 65536)):

@@ -43,7 +43,7 @@ def test_the_wheel_installs_only_quorates_top_level_packages(wheel):
     assert names == {"quorate", "quorate_lab", f"quorate_swarm-{__version__}.dist-info"}
 
 
-def test_the_lab_plugins_are_not_installed_on_path(from_git):
+def test_installing_quorate_adds_only_the_quorate_and_quorum_layout_commands(from_git):
     assert {path.name for path in from_git.commands.iterdir()} == {"quorate", "quorum-layout"}
 
 

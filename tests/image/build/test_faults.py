@@ -56,7 +56,7 @@ def test_an_ssh_timeout_fails_the_ami_build_and_leaves_nothing(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_a_failed_provisioner_names_the_package_that_could_not_be_installed(
+def test_a_failed_ami_build_names_the_package_that_could_not_be_installed(
     shop: Workshop, ec2: Any, vars_folder: Path
 ) -> None:
     write_variables("engine", vars_folder, {"engine_version": "20.10.24-never"})

@@ -124,7 +124,7 @@ def test_the_disk_cleanup_service_is_enabled_on_every_node(node, root):
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.disk_guard.__main__'").rc == 0
 
 
-def test_the_volume_plugin_is_installed_but_starts_only_with_durable_volumes(node, root):
+def test_the_image_has_the_durable_volume_plugin_and_its_tools_but_leaves_it_off(node, root):
     assert {"quorate-volumes.service", "quorate-volumes.socket"} <= enabled(root)
     assert not (root / "var/lib/quorate/durable-volumes").exists()
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.volumes.__main__'").rc == 0
@@ -132,12 +132,12 @@ def test_the_volume_plugin_is_installed_but_starts_only_with_durable_volumes(nod
         assert node.file(f"/usr/{program}").exists
 
 
-def test_ebs_volumes_get_the_longest_io_timeout(node):
+def test_the_image_has_a_udev_rule_that_gives_ebs_volumes_the_longest_io_timeout(node):
     rule = node.file("/usr/lib/udev/rules.d/70-quorate-ebs.rules").content_string
     assert 'ATTR{queue/io_timeout}="4294967295"' in rule
 
 
-def test_kernel_parameters_are_written_at_first_boot_and_applied_by_systemd(node, root):
+def test_the_image_enables_the_unit_that_sets_sysctls_at_boot_but_stores_no_values(node, root):
     assert "quorate-sysctl.service" in enabled(root)
     assert node.file("/lib/systemd/systemd-sysctl").exists
     assert not (root / "var/lib/quorate/sysctl.conf").exists()
@@ -154,7 +154,7 @@ def test_the_docker_cli_in_the_image_has_the_same_version_as_the_engine(node: Ho
     assert pinned("engine_version").partition("+")[0] in node.check_output("docker --version")
 
 
-def test_the_image_leaves_no_unnecessary_work_for_the_first_boot(root: Path) -> None:
+def test_the_image_has_few_apparmor_profiles_and_no_systemd_updates_to_delay_boot(root: Path) -> None:
     assert sum(path.is_file() for path in (root / "etc/apparmor.d").iterdir()) < 10
     assert (root / "etc/.updated").stat().st_mtime >= (root / "usr").stat().st_mtime
 
@@ -216,7 +216,9 @@ def test_sshd_listens_only_on_loopback_and_rejects_root_and_passwords(node: Host
     assert node.run("/usr/sbin/sshd -t -h /dev/null -f /etc/ssh/sshd_config").rc in (0, 1)
 
 
-def test_nftables_blocks_containers_from_the_metadata_service(node: Host, root: Path) -> None:
+def test_the_image_enables_an_nftables_rule_that_drops_metadata_service_traffic(
+    node: Host, root: Path
+) -> None:
     assert "nftables.service" in enabled(root)
     assert "ip daddr 169.254.169.254 counter drop" in node.file("/etc/nftables.conf").content_string
 

@@ -82,7 +82,7 @@ def test_the_engine_uses_cgroup_v2(swarm: Site) -> None:
     assert shell.run("docker info -f '{{.CgroupDriver}} {{.CgroupVersion}}'").split() == ["systemd", "2"]
 
 
-def test_containers_are_confined_by_apparmor(swarm: Site) -> None:
+def test_a_booted_node_has_dockers_default_apparmor_profile_in_enforce_mode(swarm: Site) -> None:
     shell = swarm.managers()[0].qemu.console
     assert "docker-default (enforce)" in shell.run("cat /sys/kernel/security/apparmor/profiles")
 

@@ -33,7 +33,7 @@ def assert_metrics_are_published(cluster):
     wait(lambda: Metric.LEADER_PRESENT.series in console.attempt(f'python3 -c "{scrape}"')[1])
 
 
-def test_a_volume_is_served_through_the_routing_mesh_of_a_restored_manager(tmp_path_factory):
+def test_after_a_backup_restore_a_service_keeps_its_volume_and_routing_mesh_port(tmp_path_factory):
     listener = {"name": "files", "port": PORT, "health": {"port": PORT}}
     with vm_cluster(
         tmp_path_factory.mktemp("vms"), workers=1, backup=True, monitoring=True, ingress=[listener]

@@ -28,7 +28,7 @@ def cluster(tmp_path_factory):
             print(cluster.manager.vm.qemu.console.attempt("journalctl -n 60 -u quorate-volumes")[1])
 
 
-def test_a_volume_is_hot_plugged_survives_a_reboot_grows_while_mounted_and_is_ejected(cluster, tmp_path):
+def test_a_durable_volume_on_a_vm_attaches_survives_a_reboot_grows_and_detaches(cluster, tmp_path):
     vm, started = cluster.manager.vm, time.monotonic()
     ec2 = OperatorClients(cluster.fleet.cloud.endpoint).client("ec2")
 

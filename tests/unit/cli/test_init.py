@@ -53,7 +53,7 @@ def offer(monkeypatch, zones_by_type):
     monkeypatch.setattr(zones, "offered_zones", offered)
 
 
-def test_a_generated_lab_project_contacts_only_the_lab_and_costs_nothing(generate):
+def test_init_generates_a_lab_project_with_the_labs_aws_settings_and_no_cost(generate):
     result = generate("--lab")
 
     ours = yaml.safe_load(resource_path("Pulumi.lab.yaml").read_text())["config"]

@@ -177,7 +177,7 @@ def test_scaling_replay_refuses_a_time_span_over_the_limit_before_it_starts(
 
 
 @pytest.mark.parametrize("value", ["web", "cpu", "50%"])
-def test_spaces_around_a_recorded_load_value_do_not_change_a_scaling_replay(
+def test_spaces_around_recorded_names_and_labels_do_not_change_a_scaling_replay(
     replay: Replay, value: str
 ) -> None:
     lines = RECORD.splitlines()

@@ -18,7 +18,7 @@ KEY = f"arn:aws:kms:us-east-1:{ACCOUNT}:key/{'0' * 36}"
 POOL = {"name": "general", "min": 1, "max": 1}
 
 
-def test_without_the_key_nothing_mentions_durable_volumes(deploy):
+def test_a_stack_without_durable_volumes_has_no_resources_or_outputs_for_them(deploy):
     stack = deploy()
     text = json.dumps([stack.outputs, [item.inputs for item in stack.custom]])
     text += "".join(base64.b64decode(item["userData"]).decode() for item in templates_of(stack).values())
@@ -27,7 +27,7 @@ def test_without_the_key_nothing_mentions_durable_volumes(deploy):
     ]
 
 
-def test_the_key_reaches_every_node_and_the_leader_and_outlives_the_stack(deploy):
+def test_enabling_durable_volumes_updates_plan_and_user_data_and_retains_a_kms_key(deploy):
     stack = deploy(durableVolumes=True)
     (key,) = [item for item in stack.custom if item.retained and "durable" in item.name]
 
@@ -37,7 +37,7 @@ def test_the_key_reaches_every_node_and_the_leader_and_outlives_the_stack(deploy
         assert json.loads(base64.b64decode(template["userData"]))["durable_volumes"] == "yes"
 
 
-def test_the_users_key_and_retention_replace_the_defaults(deploy):
+def test_a_custom_kms_key_and_snapshot_retention_override_durable_volume_defaults(deploy):
     stack = deploy(durableVolumes={"key": KEY, "retention": "3d"})
     rules = {
         policy.inputs["policyDetails"]["targetTags"]["quorate:snapshots"]: (
@@ -53,7 +53,7 @@ def test_the_users_key_and_retention_replace_the_defaults(deploy):
     assert not [item for item in stack.custom if item.retained and "durable" in item.name]
 
 
-def test_the_outputs_say_what_remains_after_destroy(deploy):
+def test_stack_outputs_show_how_to_list_the_volumes_and_snapshots_left_after_destroy(deploy):
     outputs = deploy(durableVolumes=True).outputs
     *_, comment, volumes, snapshots = outputs["destroy"].splitlines()
     found = {"VolumeId": "v", "SnapshotId": "s", "Tags": [{"Key": "quorate:volume", "Value": "db"}]}
@@ -74,13 +74,15 @@ def test_the_outputs_say_what_remains_after_destroy(deploy):
         ({"managerPolicies": [f"arn:aws:iam::aws:policy/p{number}" for number in range(10)]}, "at most 9"),
     ],
 )
-def test_settings_that_cannot_work_are_refused(refusal, keys, expected):
+def test_stack_settings_that_cannot_work_with_durable_volumes_are_refused(refusal, keys, expected):
     message, stack = refusal(**{"durableVolumes": True} | keys)
     assert expected in message and not stack.custom
 
 
 @pytest.mark.parametrize("has_plan", [True, False])
-def test_the_key_cannot_be_disabled_while_volumes_exist(deploy, refusal, answers, has_plan):
+def test_the_durable_volumes_setting_cannot_be_disabled_while_volumes_exist(
+    deploy, refusal, answers, has_plan
+):
     before = deploy(durableVolumes=True)
     retired = DurableVolume("key", "shop_db", "use1-az1", VolumeOptions(1), Role.RETIRED)
     registry = VolumeRegistry(1, (retired,))

@@ -66,7 +66,7 @@ def test_an_unknown_setup_script_command_is_a_usage_error(setup):
 
 @pytest.mark.parametrize("old_folder", [False, True])
 @pytest.mark.parametrize("command", ["venv", "ansible"])
-def test_ansible_commands_of_the_first_release_run_in_the_main_environment(
+def test_the_setup_script_keeps_the_first_releases_ansible_command_paths_working(
     setup, tmp_path, command, old_folder
 ):
     assert setup("venv").returncode == 0

@@ -191,7 +191,7 @@ def test_after_a_planned_replacement_of_all_managers_every_slot_holds_a_new_one(
             assert set(members.values()) <= {"new"}
 
 
-def test_five_managers_are_replaced_in_place_with_one_temporary_extra_slot():
+def test_the_planner_replaces_five_managers_safely_with_one_temporary_extra_slot():
     move = plan_move((2, 2, 1), (2, 2, 1), replaced=range(3))
     assert (move.replacements, move.unsafe_steps, len(move.steps)) == (5, 0, 12)
     assert sum(move.config_layouts()[0]) == 6

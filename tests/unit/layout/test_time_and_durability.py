@@ -139,7 +139,7 @@ def test_round_trip_times_must_be_a_square_matrix_of_valid_numbers(matrix):
 @pytest.mark.parametrize(
     "spread", [(1, 1, 1), (2, 2, 1), (2, 1, 1), (3, 2, 2), (1,), (2, 2), (4, 1, 0), (1,) * 6]
 )
-def test_a_committed_raft_write_is_lost_exactly_if_all_its_copies_can_be_destroyed(spread):
+def test_the_node_and_zone_losses_that_a_raft_write_survives_match_brute_force(spread):
     everyone = [zone for zone, count in enumerate(spread) for _ in range(count)]
     majority = len(everyone) // 2 + 1
     holders = [set(chosen) for chosen in combinations(range(len(everyone)), majority)]

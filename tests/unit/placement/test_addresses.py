@@ -62,7 +62,7 @@ def test_address_limits_are_computed_only_for_ipv4_overlays_that_swarm_allocates
     ("service_id", "destinations", "needed"),
     [("s", "b", 1), ("s", "bc", 1), ("s", "bd", 2), ("other", "d", 0)],
 )
-def test_moving_a_task_needs_a_second_address_if_the_new_node_is_not_on_its_network(
+def test_moving_a_task_needs_two_overlay_addresses_if_the_new_node_is_not_attached(
     service_id, destinations, needed
 ):
     back = NetworkUse("back", "back", "", 9, tasks=(("s", "a"), ("s", "b"), ("t", "c")))

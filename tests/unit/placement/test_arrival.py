@@ -32,7 +32,7 @@ def test_the_placement_simulation_gives_a_new_service_only_the_unused_capacity()
     assert [nodes for _, nodes in outcome.reasons] == [3]
 
 
-def test_updated_and_removed_services_release_their_old_reservations() -> None:
+def test_simulated_placement_frees_the_reservations_of_updated_and_removed_services() -> None:
     now = swarm((service("web", 2, 60), "ab"), (service("old", 1, 60), "c"))
     assert with_services(now, [service("web", 3, 90)])[1][0].placed == 2
     assert with_services(now, [service("web", 3, 90)], {"old"})[1][0].placed == 3

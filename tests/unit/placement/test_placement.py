@@ -42,7 +42,7 @@ def test_tasks_whose_reservations_do_not_fit_stay_pending_with_the_reason():
     assert outcome.reasons == (("less than 1536 MiB unreserved", 2),)
 
 
-def test_a_constraint_to_the_lost_zone_leaves_tasks_pending():
+def test_after_a_simulated_zone_outage_tasks_constrained_to_that_zone_stay_pending():
     pinned = Service("s", "pinned", 1, constraints=("node.labels.quorate.zone == a",))
     (outcome,) = without_zone(NODES, [pinned], [Task("s", "a1")], "a")
     assert not outcome.fits
@@ -68,13 +68,13 @@ def test_simulated_placement_puts_no_tasks_on_drained_and_down_nodes():
     assert outcome.reasons == (("not active", 2),)
 
 
-def test_a_global_service_needs_no_tasks_on_lost_nodes():
+def test_after_a_simulated_zone_outage_a_global_service_needs_no_tasks_on_lost_nodes():
     (outcome,) = without_zone(NODES, [Service("s", "agent", None)], spread_out("s", 3), "a")
     assert outcome.fits
     assert outcome.wanted == 2
 
 
-def test_after_an_outage_surviving_tasks_stay_and_new_ones_go_to_the_emptiest_node():
+def test_after_a_simulated_zone_outage_two_services_without_reservations_still_fit():
     first, second = Service("1", "one", 2), Service("2", "two", 2)
     tasks = [Task("1", "a1"), Task("1", "b1"), Task("2", "b1"), Task("2", "a1")]
     assert all(outcome.fits for outcome in without_zone(NODES, [first, second], tasks, "a"))

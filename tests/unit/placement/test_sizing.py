@@ -63,7 +63,7 @@ def test_the_planners_worker_count_is_minimal_for_a_single_service(service, repl
     assert (can_get_stuck(services, count - 1), can_get_stuck(services, count)) == (True, False)
 
 
-def test_a_global_service_reserves_capacity_on_every_node():
+def test_the_planners_worker_count_reserves_room_for_a_global_service_on_every_node():
     web = Service("web", "web", 4, memory=4)
     beside = [Service("logs", "logs", None, memory=memory) for memory in (0, 1, 5)]
     assert [nodes_needed(web, [web, logs], NODE) for logs in beside] == [2, 4, None]

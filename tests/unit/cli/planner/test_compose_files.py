@@ -58,13 +58,13 @@ def test_the_planner_picks_a_compatible_16_gib_instance_type_for_an_8_gib_task(
 @pytest.mark.parametrize(
     "file", sorted(ROOT.glob("examples/*/*.yaml")), ids=lambda f: f"{f.parent.name}/{f.name}"
 )
-def test_every_example_compose_file_works_alone_and_as_an_override(planner, file):
+def test_the_planner_reads_every_example_compose_file_alone_and_as_an_override(planner, file):
     assert planner(POOL, base=file.read_text())["code"] == 0
     base = file.with_name("compose.yaml").read_text()
     assert planner(f"{POOL} --compose more", base=base, more=file.read_text())["code"] == 0
 
 
-def test_the_planner_reports_unmatched_constraint_labels_and_global_services(planner):
+def test_the_planner_reports_an_unused_label_and_a_service_that_matches_no_worker(planner):
     base = web("mode: global", "placement: {constraints: [node.labels.disk==ssd]}") + "  db: {image: db}"
     advice = planner(f"{POOL} --label disc=ssd", base=base)["advice"]
     assert "matching no worker, and not counted (see --label): web" in advice
@@ -99,7 +99,7 @@ def test_a_compose_mistake_is_reported_with_file_line_and_cause(planner, content
         planner(f"{POOL} --compose prod", base=web(), prod=content)
 
 
-def test_yaml_alias_expansion_is_limited_in_stack_files_too(tmp_path, monkeypatch):
+def test_a_pulumi_stack_file_whose_yaml_aliases_expand_too_far_is_refused(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("Pulumi.yaml").write_text("name: quorate\nruntime: python")
     Path("Pulumi.dev.yaml").write_text(ALIASES)

@@ -74,7 +74,7 @@ def test_a_layout_move_starts_from_the_current_voters_and_waits_for_a_down_membe
     assert run_planner(f"{verify} --all-up", ETCD.splitlines()[0])[1]["allowed"]
 
 
-def test_arbiters_alone_do_not_form_a_quorum(run_planner):
+def test_the_planner_does_not_count_arbiters_without_a_data_member_as_a_quorum(run_planner):
     assert run_planner("check 1,1,1 --arbiter c")[0] == 0
     assert run_planner("check 1,1,1 --arbiter b --arbiter c")[1]["failing_zones"] == [["a"], ["b", "c"]]
 

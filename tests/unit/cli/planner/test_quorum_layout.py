@@ -448,7 +448,7 @@ def test_zone_loss_probabilities_give_the_probability_of_losing_a_write():
     assert "loss_probability" not in json.loads(call("check", "1,1,1", "--json").stdout)["durability"]
 
 
-def test_a_layout_move_file_is_written_atomically(tmp_path):
+def test_writing_a_layout_move_file_leaves_no_temporary_file_and_reports_a_bad_path(tmp_path):
     out = tmp_path / "move.json"
     assert call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out)).returncode == 0
     assert json.loads(out.read_text())["kind"] == "quorate-move"
@@ -489,7 +489,7 @@ def test_bash_completes_subcommands_options_and_values():
 
 
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
-def test_zsh_and_fish_completions_list_every_subcommand(shell):
+def test_the_planners_zsh_and_fish_completions_name_its_main_subcommands(shell):
     script = call("completion", shell).stdout
     assert all(
         subcommand in script for subcommand in ("check", "plan", "move", "gate", "live", "--survive"[2:])

@@ -120,7 +120,7 @@ def test_auto_scaling_groups_get_both_lifecycle_hooks_and_a_longer_delete_timeou
         assert group.inputs["forceDelete"] is False
 
 
-def test_a_changed_lifecycle_hook_is_updated_without_replacing_its_group(deploy: Any) -> None:
+def test_lifecycle_hooks_are_separate_resources_so_that_a_change_replaces_no_group(deploy: Any) -> None:
     stack = deploy()
 
     for group in stack.of(GROUP):

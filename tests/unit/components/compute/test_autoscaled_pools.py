@@ -18,7 +18,7 @@ def plan_of(stack: Any) -> str:
     return str(json.loads(item.inputs["item"])["document"]["S"])
 
 
-def test_the_plan_lists_a_pools_limits_zones_headroom_and_instance_types(deploy: Any) -> None:
+def test_the_plan_lists_an_autoscaled_pools_limits_zones_headroom_and_instance_types(deploy: Any) -> None:
     document = plan_of(deploy(workers=[FIXED, SCALED]))
     assert json.loads(document)["autoscaled"] == [
         {
@@ -70,7 +70,7 @@ def test_iam_lets_managers_resize_every_pool_but_no_manager_slot(deploy: Any) ->
     assert holds == [["dynamodb:BatchGetItem"]], "the leader reads holds and writes none"
 
 
-def test_an_unknown_instance_type_is_refused_before_any_resource_is_declared(refusal: Any) -> None:
+def test_an_autoscaled_pools_unknown_instance_type_is_refused_before_any_change(refusal: Any) -> None:
     message, stack = refusal(workers=[{**SCALED, "instanceTypes": ["x9.large"], "prices": {"x9.large": 1}}])
     assert "workers[0].instanceTypes[0] = x9.large: must be an instance type available" in message
     assert not stack.custom
@@ -82,7 +82,7 @@ def test_az_rebalance_is_suspended_for_every_pool(deploy: Any) -> None:
     assert suspended == {"worker-fixed", "worker-web"}
 
 
-def test_a_pools_volume_patterns_change_only_the_plan_and_older_agents_accept_them(deploy: Any) -> None:
+def test_a_pools_disposable_and_replicated_volume_settings_change_only_the_plan(deploy: Any) -> None:
     volumes = {"disposable": ["*_cache"], "replicated": ["/srv/galera"]}
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, {**WEB, "volumes": volumes}])
     previous = {resource.urn: resource.inputs for resource in before.custom}

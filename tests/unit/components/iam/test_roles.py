@@ -171,7 +171,7 @@ DECISIONS = [
         for d in DECISIONS
     ],
 )
-def test_each_iam_role_allows_exactly_the_aws_calls_that_its_nodes_need(
+def test_manager_and_worker_iam_roles_allow_needed_aws_calls_and_deny_risky_ones(
     deploy: Any, action: str, resource: str, context: dict[str, list[str]], allowed: tuple[str, ...]
 ) -> None:
     stack = deploy()

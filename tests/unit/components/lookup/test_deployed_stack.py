@@ -75,7 +75,7 @@ def test_a_renamed_stack_keeps_its_cluster_if_the_cluster_name_is_configured(dep
     assert renamed.outputs == before.outputs
 
 
-def test_a_missing_plan_item_is_rebuilt_from_the_stack_outputs(
+def test_without_a_plan_in_the_table_a_zone_change_is_checked_against_stack_outputs(
     refusal: Any, deployed: Any, answers: Any
 ) -> None:
     lost = answers(outputs=deployed._outputs)
@@ -103,7 +103,7 @@ def test_a_protected_stack_refuses_to_remove_a_manager_deployed_to_run_tasks(dep
     assert "while protect is true" in message and "local volumes" in message and recorded.resources == []
 
 
-def test_the_preview_warns_if_an_older_swarms_ingress_network_is_too_small(deployed, monkeypatch):
+def test_the_pulumi_preview_warns_if_an_older_swarms_ingress_network_is_too_small(deployed, monkeypatch):
     warnings = []
     monkeypatch.setattr("pulumi.log.warn", warnings.append)
     pool = {"name": "general", "min": 0, "max": 300, "instanceTypes": ["t3.small"]}

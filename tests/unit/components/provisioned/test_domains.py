@@ -74,7 +74,7 @@ def test_listeners_share_a_domain_in_the_most_specific_public_route_53_zone(acco
 
 @LONG
 @pytest.mark.parametrize("account", ["in process", "by the CLI"], indirect=True)
-def test_updates_and_destroy_keep_another_certificates_dns_validation_record(account):
+def test_pulumi_up_and_destroy_keep_another_certificates_dns_validation_record(account):
     other = issued_certificate(account.aws, "app.example.com")
     shared = set(records(account.aws))
     up(account, HTTPS)
@@ -154,7 +154,7 @@ def test_invalid_domain_settings_are_refused(listeners, key):
     assert [problem.key for problem in refused.value.problems] == [key]
 
 
-def test_acm_issues_a_certificate_only_with_its_public_validation_record(account, monkeypatch):
+def test_the_simulated_acm_issues_a_certificate_only_with_its_public_dns_record(account, monkeypatch):
     monkeypatch.setattr("moto.settings.ACM_VALIDATION_WAIT", -1)
     arn, name, value = request_certificate(account.aws, "app.example.com")
     change_record(

@@ -94,7 +94,7 @@ def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
     assert account.ec2.describe_placement_groups()["PlacementGroups"] == []
 
 
-def test_instance_and_disk_settings_can_be_set_and_removed_without_replacements(
+def test_instance_and_disk_settings_apply_to_new_instances_and_can_be_removed_again(
     small: Stack, account: Account
 ) -> None:
     # given a stack with default settings, and another security group in its VPC

@@ -107,7 +107,7 @@ def test_workers_may_complete_only_their_pools_hooks_and_managers_their_clusters
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_no_node_may_terminate_another_groups_instance_or_write_its_report(
+def test_iam_lets_no_node_write_anothers_report_or_terminate_one_it_does_not_manage(
     account: Account, group: str
 ) -> None:
     denial, caller = account.calls.denial, account.nodes[group]

@@ -74,7 +74,7 @@ CHANGES: dict[str, Any] = {
 """Changes that a deployed stack accepts, by configuration path. They are applied cumulatively."""
 
 
-def test_changing_each_setting_replaces_no_resource_and_a_refresh_finds_no_drift(
+def test_changing_ten_common_stack_settings_replaces_no_resource_and_leaves_no_drift(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     """The stack can still be destroyed afterwards."""

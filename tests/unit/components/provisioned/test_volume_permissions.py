@@ -98,7 +98,7 @@ def is_denied(call, **arguments):
     return raised.value.response["Error"]["Code"] in DENIED
 
 
-def test_managers_manage_only_their_clusters_volumes_and_delete_nothing(shop):
+def test_iam_lets_managers_manage_only_their_clusters_ebs_volumes_and_delete_none(shop):
     def denial(operation, **arguments):
         return shop.calls.denial(shop.manager, f"ec2.{operation}", **arguments)
 
@@ -134,7 +134,7 @@ def test_managers_manage_only_their_clusters_volumes_and_delete_nothing(shop):
     assert denial("delete_volume", VolumeId=volume) and denial("delete_snapshot", SnapshotId=snapshot)
 
 
-def test_a_worker_gets_its_own_two_items_and_no_ec2_permission(shop):
+def test_iam_lets_a_worker_read_only_its_own_volume_grants_and_report_its_own_mounts(shop):
     def denial(operation, prefix, instance):
         item = {"id": {"S": f"{prefix}#arn:aws:ec2:us-east-1:123456789012:instance/{instance}"}}
         argument = {"Key" if operation == "get_item" else "Item": item}
@@ -148,13 +148,13 @@ def test_a_worker_gets_its_own_two_items_and_no_ec2_permission(shop):
     assert shop.calls.denial(shop.worker, "ec2.describe_volumes")
 
 
-def test_the_leader_reads_the_volume_items_in_the_batch_of_its_other_items(shop):
+def test_iam_lets_a_manager_read_the_plan_and_durable_volume_items_in_one_batch(shop):
     keys = [{"id": {"S": name}} for name in ("plan", "volumes", "request#volume", "mounts#arn", "grants#arn")]
     request = {shop.outputs["table"]: {"Keys": keys}}
     assert shop.calls.denial(shop.manager, "dynamodb.batch_get_item", RequestItems=request) == ""
 
 
-def test_a_destroyed_stacks_volume_is_adopted_and_attached_with_its_retained_key(shop):
+def test_a_new_stack_can_adopt_and_attach_a_durable_volume_of_a_destroyed_stack(shop):
     operator, recovery = user(shop, "operator", "operatorPolicy"), user(shop, "recovery", "recoveryPolicy")
     adopt = {
         "Resources": [shop.old_volume, shop.old_snapshot],
@@ -181,7 +181,7 @@ def test_a_destroyed_stacks_volume_is_adopted_and_attached_with_its_retained_key
     recovery.delete_volume(VolumeId=own)
 
 
-def test_the_snapshot_role_creates_and_expires_snapshots_within_the_boundary(shop):
+def test_the_ebs_snapshot_role_creates_and_expires_snapshots_within_its_iam_boundary(shop):
     volume = new_volume(shop.ec2, shop.zone, shop.key)
     time.sleep(1)  # the lab's minimum time between two snapshots of one volume
     first = shop.cloud.run_lifecycle_policies(hours_ago=15 * 24)
@@ -197,7 +197,7 @@ def test_the_snapshot_role_creates_and_expires_snapshots_within_the_boundary(sho
     assert role["PermissionsBoundary"]["PermissionsBoundaryArn"] == shop.boundary
 
 
-def test_each_new_resource_is_found_again_after_an_interrupted_create(shop):
+def test_each_pulumi_resource_for_durable_volumes_is_found_on_aws_by_its_inputs(shop):
     resources = json.loads(shop.stack.state.read_text())["resources"]
     created = [item for item in resources if "DurableVolumes$aws:" in item["urn"]]
     finder = CreatedResources(shop.boto)

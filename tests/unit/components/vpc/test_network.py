@@ -143,7 +143,7 @@ def test_nat_and_endpoint_egress_each_omit_the_billable_resources_of_the_other(d
     assert not [e for e in deploy().of(ENDPOINT) if e.inputs["vpcEndpointType"] == "Interface"]
 
 
-def test_a_zone_keeps_its_egress_route_until_its_last_node_is_terminated(deploy: Any) -> None:
+def test_a_private_subnet_depends_on_its_routes_so_that_pulumi_deletes_them_after_it(deploy: Any) -> None:
     """Pulumi deletes dependents first, and a private subnet cannot be deleted while a node is in it."""
     stack = deploy()
     zone = "use1-az1"

@@ -83,7 +83,7 @@ def test_only_managers_can_reach_the_sampler_port_of_nodes(deploy: Any) -> None:
     assert readers == {("manager", "manager"), ("manager", "worker")}
 
 
-def test_the_metrics_from_setting_opens_only_the_sampler_port_and_not_for_workers(deploy: Any) -> None:
+def test_the_setting_for_metrics_scrapers_opens_only_the_sampler_port_to_them(deploy: Any) -> None:
     stack = deploy(metricsFrom=["203.0.113.0/24", "sg-0123456789abcdef0"])
 
     for role in NODES:
@@ -98,9 +98,7 @@ def test_the_metrics_from_setting_opens_only_the_sampler_port_and_not_for_worker
 
 
 @pytest.mark.parametrize("port", [22, 80, 2375, 2376, 443, 3389, 8080])
-def test_all_ports_that_swarm_and_the_sampler_do_not_need_are_closed_between_nodes(
-    deploy: Any, port: int
-) -> None:
+def test_security_groups_block_ssh_http_and_docker_api_ports_between_nodes(deploy: Any, port: int) -> None:
     stack = deploy()
 
     assert not any(reaches(stack, a, b, "tcp", port) for a in NODES for b in NODES)

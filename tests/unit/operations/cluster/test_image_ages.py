@@ -31,7 +31,7 @@ def launch(image):
     return ec2.run_instances(ImageId=image, MinCount=1, MaxCount=1)["Instances"][0]["InstanceId"]
 
 
-def test_the_age_is_the_build_time_or_else_the_creation_or_launch_time():
+def test_status_dates_an_ami_by_its_build_time_or_else_its_creation_or_launch_time():
     copied, custom, deleted = built(days_ago=1.5), register("custom"), built(days_ago=100)
     instances = [launch(image) for image in (copied, copied, custom, deleted)]
     boto3.client("ec2", region_name=REGION).deregister_image(ImageId=deleted)
@@ -50,9 +50,7 @@ def test_the_age_is_the_build_time_or_else_the_creation_or_launch_time():
 
 
 @pytest.mark.parametrize("readable", [True, False])
-def test_status_reports_the_amis_of_the_auto_scaling_groups_if_it_can_read_them(
-    readable, capsys, monkeypatch
-):
+def test_status_reports_the_age_of_the_nodes_amis_only_if_it_can_describe_them(readable, capsys, monkeypatch):
     image = built(days_ago=60)
     group = group_states.GroupState("nodes", 1, {"InService": 1}, ids=(launch(image),))
     monkeypatch.setattr(group_states, "group_states", lambda *_: (group,))

@@ -127,7 +127,7 @@ def test_the_status_playbook_does_not_expand_variables(environment):
 
 
 @pytest.mark.parametrize("names", [[], [""], None])
-def test_an_empty_volume_list_in_a_playbook_is_not_consent(names):
+def test_an_empty_volume_list_in_a_playbook_is_not_consent_to_delete_volumes(names):
     assert run_playbook.task_options({"kind": "scale", "delete_volumes": names})["delete_volumes"] is None
 
 
@@ -145,7 +145,7 @@ def test_on_macos_http_proxy_settings_are_read_before_ansible_forks(proxies, exp
     assert expected.items() <= run_playbook._environment(tmp_path).items()
 
 
-def test_a_profile_name_cannot_inject_an_ssh_directive_or_a_shell_command():
+def test_an_aws_profile_name_cannot_inject_an_ssh_directive_or_a_shell_command():
     assert proxy_command(["env", "AWS_PROFILE=$(id) %h"]) == "env 'AWS_PROFILE=$(id) %%h'"
     with pytest.raises(UsageError, match="control characters"):
         proxy_command(["env", "AWS_PROFILE=a\nUser root"])

@@ -44,7 +44,7 @@ def refusal(outage):
     ("logs", "survivor"),
     [([(7, 100), (6, 900)], "i-0"), ([(7, 101), (7, 100)], "i-0"), ([(0, 0), (1, 1)], "i-1")],
 )
-def test_raft_logs_are_compared_by_term_before_index(logs, survivor):
+def test_quorum_recovery_picks_the_newest_raft_log_by_term_and_then_by_index(logs, survivor):
     survivors = {f"i-{n}": SurvivorReport(NOW, *log) for n, log in enumerate(logs)}
     plan = plan_recovery(Outage(NOW, report(5, 900), instances("running", "running"), survivors))
     assert plan.survivor == survivor

@@ -106,7 +106,7 @@ def test_consent_to_restore_covers_only_the_old_stacks_instances_in_the_failed_z
     assert refusal(client, ACCEPTED).code == code
 
 
-def test_a_new_stack_that_has_already_run_the_swarm_is_not_restored_again():
+def test_in_a_zone_outage_restore_is_refused_if_the_new_stack_already_ran_the_swarm():
     client = Region("new")
     client.claimed = Claim("READY", cluster_id="swarm")
     assert refusal(client, ACCEPTED).code == "zone-outage"

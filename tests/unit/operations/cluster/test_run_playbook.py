@@ -70,7 +70,7 @@ def test_each_ansible_exit_code_becomes_a_one_line_error(
     assert str(error).startswith(message) and "\n" not in str(error)
 
 
-def test_progress_is_always_shown_and_ansible_output_only_when_verbose() -> None:
+def test_a_playbook_run_always_shows_progress_but_ansible_output_only_when_verbose() -> None:
     lines = [
         "[WARNING]: No inventory was parsed",
         event("playbook_on_task_start", "TASK [Drain] ****", "quorate_request"),

@@ -162,7 +162,9 @@ def test_status_reports_one_of_two_managers_as_stopped_if_it_is_terminated(clust
     assert "EC2 shows 1 of 2" in run("status").text
 
 
-def test_status_does_not_show_a_manager_removed_while_it_runs_as_stopped(cluster, voters, run, monkeypatch):
+def test_status_succeeds_if_a_roll_removes_a_manager_while_status_is_querying_ec2(
+    cluster, voters, run, monkeypatch
+):
     old, describe = cluster.launch("a0"), stopped_voters.describe_instances
     cluster.report([old, voters[0]])
 

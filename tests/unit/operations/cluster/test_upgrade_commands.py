@@ -67,7 +67,7 @@ def test_status_fails_for_a_frozen_swarm_or_a_stale_leader_report(report, monkey
         ("replace", "20.10.5", ""),
     ],
 )
-def test_a_roll_dry_run_compares_engine_versions_and_changes_nothing(snapshot, kind, engine, code):
+def test_a_manager_roll_dry_run_refuses_an_engine_downgrade_or_too_old_an_agent(snapshot, kind, engine, code):
     requests = Requests(check=Request("c", kind, ("b1",), engine=engine))
     (action,) = decide(
         replace(snapshot, requests=requests, occupancy=Occupancy((), (), ())), Memory()

@@ -55,7 +55,7 @@ def crashes(of: dict, count: int) -> list[dict]:
     return [task(f"t{number}", of, "failed", error="task: non-zero exit (3)") for number in range(count)]
 
 
-def test_a_service_converges_after_the_same_tasks_run_for_five_seconds() -> None:
+def test_a_deployed_service_converges_after_the_same_tasks_run_for_five_seconds() -> None:
     scenario = Scenario(web := service())
     polls = [(0, "a"), (4, "a"), (5, "b"), (9, "b"), (10, "b")]
     assert [scenario.at(at, task(name, web)).state for at, name in polls] == ["converging"] * 4 + [
@@ -80,7 +80,7 @@ def test_deploy_waits_for_the_update_monitor_period_if_it_is_longer_than_usual()
     ],
     ids=lambda tasks: tasks[-1]["ID"],
 )
-def test_only_running_tasks_of_the_current_spec_count_as_ready(tasks: list[dict]) -> None:
+def test_deploy_counts_only_running_tasks_of_the_current_service_spec_as_ready(tasks: list[dict]) -> None:
     scenario = Scenario(service())
     assert [scenario.at(at, *tasks).state for at in (0, 100)] == ["converging"] * 2
 

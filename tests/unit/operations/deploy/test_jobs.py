@@ -46,7 +46,7 @@ def plan(wanted, before=None, *, versions=("26.1.5",), public=True, login="", ro
 
 @pytest.mark.parametrize("rollback", [False, True])
 @pytest.mark.parametrize("mode", ["ReplicatedJob", "GlobalJob"])
-def test_a_job_loses_its_reservations_with_a_note_and_keeps_its_limits(mode, rollback):
+def test_deploy_drops_a_jobs_resource_reservations_with_a_note_and_keeps_its_limits(mode, rollback):
     result = plan(spec(mode), rollback=rollback)
     assert result.specs.services == {"migrate": spec(mode, {})}
     assert len(result.notes) == 1 and "migrate is deployed without its reservations" in result.notes[0]
@@ -61,7 +61,9 @@ def test_a_job_loses_its_reservations_with_a_note_and_keeps_its_limits(mode, rol
         (spec(), ["dev"], True),
     ],
 )
-def test_only_jobs_on_engines_that_may_be_affected_lose_reservations(wanted, versions, dropped):
+def test_deploy_drops_reservations_only_from_jobs_and_only_on_engines_that_leak_them(
+    wanted, versions, dropped
+):
     result = plan(wanted, versions=versions)
     assert (result.specs.services["migrate"] != wanted) == bool(result.notes) == dropped
 
@@ -70,13 +72,13 @@ def test_only_jobs_on_engines_that_may_be_affected_lose_reservations(wanted, ver
     ("options", "recreated"),
     [({}, True), ({"public": False, "login": "x"}, True), ({"public": False}, False)],
 )
-def test_a_job_whose_runs_hold_reservations_is_recreated_if_it_can_still_pull(options, recreated):
+def test_deploy_recreates_a_job_whose_old_runs_hold_reservations_if_its_image_pulls(options, recreated):
     result = plan(spec(reservations={}), after_a_run(spec()), **options)
     assert result.recreated == (("id",) if recreated else ())
     assert ("is recreated" if recreated else "--with-registry-auth") in result.notes[0]
 
 
-def test_a_deployment_warns_if_the_leader_would_duplicate_its_jobs():
+def test_deploy_warns_if_the_leaders_engine_would_run_its_jobs_more_than_once():
     assert "more than once" in plan(spec(reservations={}), elections=2).notes[0]
     assert not plan(spec("Replicated"), elections=2).notes
 
@@ -87,7 +89,7 @@ def test_a_rollback_does_not_rerun_an_unchanged_job_to_drop_its_reservations(mod
     assert (result.specs.services, result.recreated) == ({"migrate": spec(mode)}, ())
 
 
-def test_a_job_is_not_recreated_needlessly():
+def test_deploy_does_not_recreate_a_job_without_reservations_or_a_global_job():
     plain = spec(reservations={})
     assert not plan(spec(), after_a_run(plain)).recreated
     assert not plan(spec("GlobalJob"), after_a_run(spec("GlobalJob"))).recreated
@@ -104,7 +106,9 @@ def test_a_job_is_not_recreated_needlessly():
         (after_a_run(spec("Replicated")), "28.5.2", 2, []),
     ],
 )
-def test_the_steward_warns_about_jobs_that_can_run_again(monkeypatch, stack, version, orchestrators, codes):
+def test_the_steward_warns_about_jobs_that_hold_reservations_or_could_run_twice(
+    monkeypatch, stack, version, orchestrators, codes
+):
     monkeypatch.setattr(job_warnings, "count_job_orchestrators", lambda _: orchestrators)
     engine = SimpleNamespace(services=lambda: stack.services, tasks=lambda services: stack.tasks)
     jobs = job_warnings.JobWarnings(engine, "")

@@ -122,7 +122,7 @@ def test_the_last_good_revision_outlives_any_number_of_failed_deploys(swarm: Con
     assert former_revision(revisions, specs("bad 29")).specs == specs("good")
 
 
-def test_a_revision_keeps_its_file_hashes_only_while_the_service_spec_is_unchanged(swarm: Configs) -> None:
+def test_a_revision_keeps_its_stack_file_hashes_only_while_the_spec_is_unchanged(swarm: Configs) -> None:
     swarm.record("1", fingerprints={"shop_web": {"image": "aa"}})
     swarm.record("1")
     swarm.record("by hand")
@@ -132,7 +132,7 @@ def test_a_revision_keeps_its_file_hashes_only_while_the_service_spec_is_unchang
 @pytest.mark.parametrize(
     ("update", "message"), [("updating", "moving tasks of shop_web"), ("paused", "no revision 7")]
 )
-def test_a_deploy_waits_for_a_drain_that_is_moving_tasks_and_releases_its_lock(
+def test_a_deploy_writes_nothing_while_a_drain_moves_its_tasks_and_releases_its_lock(
     swarm: Configs, update: str, message: str
 ) -> None:
     moving = SwarmService("1", 1, {"Name": "shop_web", "Labels": {"quorate.moving": "{}"}}, update)

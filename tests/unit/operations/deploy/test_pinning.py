@@ -142,7 +142,7 @@ def test_revisions_store_the_replica_count_from_before_an_interrupted_deploy():
     assert StackState((reduced,)).specs == {"db": spec_of(replicas=3)}
 
 
-def test_when_a_deploy_scales_a_service_to_one_replica_swarm_chooses_which_remains():
+def test_deploy_does_not_pin_a_service_that_it_scales_from_two_replicas_to_one():
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(replicas=2), on="w1")
     swarm.all_tasks.append(replace(swarm.all_tasks[0], id="second", slot=2, node="n-w2"))

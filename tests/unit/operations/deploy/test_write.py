@@ -72,7 +72,7 @@ def test_deploy_does_not_overwrite_a_concurrent_service_update():
 
 
 @pytest.mark.parametrize("error", [EngineRefused("service update", 400, "invalid spec"), KeyboardInterrupt()])
-def test_a_rejected_or_interrupted_service_update_leaves_the_service_unchanged(error):
+def test_a_rejected_or_interrupted_deploy_restores_the_replica_count_it_lowered(error):
     engine = FakeEngine([running(1), pending(2), pending(3)])
     engine.write_service = Mock(side_effect=error)
     with pytest.raises(type(error)):

@@ -73,7 +73,7 @@ def test_the_pulumi_program_is_not_bundled_in_the_node_image(node):
     assert not (node / "quorate/components").exists()
 
 
-def test_quorum_layout_on_a_node_queries_the_local_engine(node):
+def test_quorum_layout_on_a_node_offers_only_the_live_command_which_needs_the_engine(node):
     script = (ROOTFS / "agent/usr/local/bin/quorum-layout").read_text()
     script = script.replace("/run/", f"{node}/").replace("/opt/quorate/bin/python -I", f"{sys.executable} -S")
 
@@ -92,7 +92,7 @@ def test_python_wheels_are_selected_for_the_nodes_platform_and_not_the_build_mac
     assert not re.search(r"^[^#\n]*;", LOCK.read_text(), re.MULTILINE)
 
 
-def test_files_bundled_in_the_image_keep_their_modes_from_the_checkout(node):
+def test_files_bundled_in_the_image_keep_their_executable_bit_from_the_checkout(node):
     for archive in (node / "rootfs").iterdir():
         with tarfile.open(archive) as tar:
             for member in tar:

@@ -71,7 +71,7 @@ def test_newer_packer_versions_launch_the_builder_with_imdsv2_required(
     assert bool(re.search(r'metadata_options {[^}]*http_tokens += "required"', source)) is at_launch
 
 
-def test_a_var_file_takes_precedence_over_the_environment_as_in_packer() -> None:
+def test_an_image_build_prefers_a_packer_var_file_to_environment_variables() -> None:
     given = Packer(environment={"PKR_VAR_region": "nowhere", "PKR_VAR_caller_cidr": "10.0.0.1/32"}).given(
         "region"
     )

@@ -53,7 +53,7 @@ def test_reordering_the_zones_moves_no_manager() -> None:
     assert check_changes(settings(zones=ZONES[::-1]), deployed_stack(settings()), "quorate") == ()
 
 
-def test_removing_managers_does_not_mention_a_replacement():
+def test_the_preview_of_reducing_the_manager_count_does_not_mention_a_replacement():
     lines = check_changes(settings(managers=3, acceptExposure=True), deployed_stack(settings()), "quorate")
     assert len(lines) == 5 and not any("replacement" in line for line in lines)
 
@@ -144,7 +144,7 @@ def test_a_protected_stack_refuses_to_remove_the_slot_of_a_manager_that_runs_tas
     assert "manager-use1-az4-1" in warning
 
 
-def test_a_protected_stack_may_remove_new_slots_and_managers_that_never_ran_tasks():
+def test_a_protected_stack_may_add_managers_or_remove_ones_that_never_ran_tasks():
     stack = deployed_stack(settings(managers=3))
     more = settings(managers=5, managersSchedulable=True, protect=True, acceptExposure=True)
     moved = settings(zones=[*ZONES[:2], "use1-az5"], managersSchedulable=True, protect=True)

@@ -19,20 +19,20 @@ def check(zones=ZONES, volume=None, **keys):
     return check_volume_zones(settings, deployed, "quorate")
 
 
-def test_the_zone_of_a_volume_cannot_be_removed_even_without_protect():
+def test_a_stack_cannot_drop_the_zone_of_a_durable_volume_even_if_it_is_unprotected():
     with pytest.raises(SettingsRefused, match=r"must include use1-az4.*volume move data"):
         check(ZONES[:1], workers=[WEB])
     assert check(ZONES[:1], {"role": Role.RETIRED}, workers=[WEB]) == []
 
 
 @pytest.mark.parametrize("workers", [[], [WEB | {"zones": ZONES[:2]}]])
-def test_a_volume_in_use_keeps_a_pool_or_a_schedulable_manager_in_its_zone(workers):
+def test_a_stack_change_that_leaves_an_attached_durable_volume_no_node_is_refused(workers):
     with pytest.raises(SettingsRefused, match="a pool that can launch in use1-az4"):
         check(volume={"holder": "i-1"}, workers=workers, managers_schedulable=False)
     assert check(volume={"holder": "i-1"}, workers=workers, managers_schedulable=True) == []
     assert check(volume={"holder": "i-1"}, workers=[*workers, WEB | {"name": "db"}]) == []
 
 
-def test_an_unused_volume_without_a_pool_is_only_reported():
+def test_a_stack_change_that_leaves_an_unused_durable_volume_no_pool_only_warns():
     (warning,) = check(workers=[WEB | {"zones": ZONES[:2]}])
     assert "no pool can launch a node in use1-az4" in warning

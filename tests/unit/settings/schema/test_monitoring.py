@@ -68,7 +68,7 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
     }
 
 
-def test_one_healthy_data_point_does_not_reset_the_crash_loop_alarm():
+def test_the_crash_loop_alarm_uses_the_maximum_over_five_minutes():
     (alarm,) = [alarm for alarm in alarms_of(settings("true")) if alarm.name == "crash-loop"]
     assert (alarm.statistic, alarm.below, alarm.threshold) == ("Maximum", False, 0)
     assert (alarm.periods, alarm.period_seconds) == (1, 300)

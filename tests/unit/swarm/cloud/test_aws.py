@@ -79,7 +79,7 @@ def test_an_epoch_has_one_holder_and_the_previous_holder_detects_the_loss(aws: A
     assert table.hold_epoch("n2", 2)
 
 
-def test_a_former_leader_cannot_overwrite_its_successors_response(aws: Aws) -> None:
+def test_a_former_leader_cannot_overwrite_its_successors_response_to_a_cli_request(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.write_answer(StewardAnswer("first", epoch=9))
     assert table.write_answer(StewardAnswer("second", epoch=10))

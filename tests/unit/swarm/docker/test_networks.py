@@ -36,7 +36,7 @@ def running(node, desired):
     return task | {"NetworksAttachments": attachments}
 
 
-def test_jobs_and_replaced_tasks_of_a_down_node_each_count_as_one_overlay_address():
+def test_job_tasks_and_replaced_tasks_on_a_down_node_each_use_an_overlay_address():
     tasks = [running("ready", "complete"), running("down", "shutdown"), running("down", "running")]
     back, _ = count(["n"], tasks)
     assert (len(back.tasks), back.nodes) == (3, {"ready", "down"})

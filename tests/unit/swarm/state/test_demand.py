@@ -30,7 +30,7 @@ def demand_of(*tasks: dict[str, Any]) -> Any:
     return read_demand([NODE], [service], tasks)
 
 
-def test_only_unplaced_tasks_with_desired_state_running_count_as_pending_demand() -> None:
+def test_pool_autoscaling_counts_only_pending_tasks_that_should_run_now_as_demand() -> None:
     others = task("without an address", "new"), task("after its delay", "pending", "ready")
     assert demand_of(task("a", "pending"), task("global", "pending", node="n"), *others).pending == (
         PendingTask("a", "s", 1_800_000_000.25, "no suitable node"),
@@ -38,6 +38,6 @@ def test_only_unplaced_tasks_with_desired_state_running_count_as_pending_demand(
     )
 
 
-def test_a_task_of_an_older_service_spec_is_counted_with_its_own_reservation() -> None:
+def test_pool_autoscaling_counts_a_task_of_an_older_spec_with_its_own_reservation() -> None:
     now = demand_of(task("old", "running", node="n", cores=3), task("next", "ready", "ready", "n")).occupancy
     assert now.nodes[0].cpus - len(now.tasks) * now.services[0].cpus == 0

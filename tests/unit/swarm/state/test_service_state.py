@@ -81,7 +81,7 @@ def test_a_services_health_phase_is_derived_from_its_task_history(mode, policy, 
     assert bool(state.cause) != state.healthy
 
 
-def test_a_crash_loop_lasts_until_a_task_has_run_for_ten_minutes():
+def test_a_service_counts_as_crash_looping_until_a_task_has_run_for_ten_minutes():
     service = make_service()
     tasks = history(service, "failed failed failed running/running", step=500)
     state = service_state(service, tasks, now=1500 + RECOVERY_SECONDS)
@@ -105,7 +105,7 @@ def test_the_state_of_a_periodic_service_includes_its_last_and_next_run():
     assert (state.last_run, state.next_run) == (45, 3645)
 
 
-def test_a_services_phase_is_its_worst_replicas_and_any_finished_one_blocks_updates():
+def test_a_service_has_its_worst_replicas_state_and_an_update_reruns_finished_ones():
     service = make_service({"Replicated": {"Replicas": 2}}, ON_FAILURE)
     state = service_state(service, history(service, "complete") + history(service, "pending/running", slot=2))
     assert (state.phase, state.cause) == (Phase.UNSCHEDULABLE, "no suitable node")
@@ -151,7 +151,7 @@ def test_a_replica_counts_as_unable_to_start_after_repeated_task_rejections(task
         ({"MaxAttempts": 1}, "failed failed", False),
     ],
 )
-def test_only_services_that_run_to_completion_count_as_having_finished_work(policy, tasks, finished):
+def test_a_service_has_finished_work_only_if_a_run_completed_or_it_never_restarts(policy, tasks, finished):
     service = make_service(policy=policy)
     assert service_state(service, history(service, tasks)).has_finished_work == finished
 

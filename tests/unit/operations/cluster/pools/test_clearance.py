@@ -20,7 +20,7 @@ def world(monkeypatch):
 
 
 @pytest.mark.parametrize("given", [Clearance(frozenset({"i-w2"})), Clearance(frozenset(ORIGINAL), at=0.0)])
-def test_a_termination_check_that_is_stale_or_for_other_instances_allows_nothing(world, given):
+def test_a_termination_check_that_is_stale_or_for_other_instances_allows_no_removal(world, given):
     with pytest.raises(Failed, match="i-w1 may hold data"):
         terminate(world.pool, "i-w1", given)
     with pytest.raises(Failed, match="may hold data"):
@@ -28,7 +28,7 @@ def test_a_termination_check_that_is_stale_or_for_other_instances_allows_nothing
     assert world.pool.writes == []
 
 
-def test_a_command_suspended_between_terminations_checks_the_volumes_again(world, monkeypatch):
+def test_a_scale_in_suspended_between_terminations_checks_the_nodes_volumes_again(world, monkeypatch):
     end, real = world.pool.end, clearance.time.time
 
     def end_then_sleep(instance, **options):

@@ -106,7 +106,7 @@ def test_with_an_older_steward_the_roll_command_checks_global_service_tasks_itse
     assert_restored(older)
 
 
-def test_a_roll_warns_once_if_it_cannot_reach_the_engine_of_an_older_release_leader(older, monkeypatch):
+def test_a_roll_warns_once_if_it_cannot_check_global_services_under_an_older_steward(older, monkeypatch):
     def read_swarm(_):
         raise Unknown("ssh failed")
 

@@ -15,7 +15,7 @@ from quorate.operations.cluster.pools.scale import NotReady, scale_pool
 from .simulated_pool import ORIGINAL, World
 
 
-def test_a_pool_cannot_grow_beyond_the_free_ingress_addresses():
+def test_a_pool_cannot_grow_beyond_the_free_addresses_of_the_ingress_network():
     report = Report(time.time(), "swarm", "m1", 1, 2, "zone", ingress=ReportedIngress(253, 249, 3))
     require_addresses(report, "general", 1)
     with pytest.raises(RequestFailed, match="network ingress, which has 1 of 253 free"):

@@ -215,7 +215,7 @@ def test_a_roll_treats_a_node_in_a_removed_zone_as_outdated(world):
     assert [instance.id for instance in outdated(world.pool)] == [first.id]
 
 
-def test_a_refusal_that_lists_a_thousand_nodes_fits_into_a_table_item():
+def test_a_drain_refusal_that_lists_a_thousand_nodes_is_shortened_to_fit_in_dynamodb():
     volumes = {f"i-{number}": ("v" * 64,) * 20 for number in range(1000)}
     found = DrainForecast(
         "r", f"{volumes}. Move the data", notes=tuple(map(str, volumes.items())), volumes=volumes
@@ -285,7 +285,7 @@ def test_a_roll_that_an_older_steward_cannot_perform_safely_is_refused(older, se
 
 
 @COMMANDS
-def test_a_roll_changes_nothing_if_an_older_release_leaders_engine_is_unreachable(older, run, monkeypatch):
+def test_roll_and_scale_change_nothing_if_an_older_stewards_engine_is_unreachable(older, run, monkeypatch):
     monkeypatch.setattr(older_leader, "read_swarm", Mock(side_effect=Unknown("no session")))
     with raises_code("data-unknown"):
         run(older)

@@ -55,7 +55,7 @@ def world(monkeypatch):
     return world
 
 
-def test_a_roll_launches_until_a_node_is_in_the_zone_and_returns_to_its_size(world):
+def test_a_roll_launches_nodes_until_one_is_in_a_durable_volumes_zone_then_shrinks(world):
     world.on_step = lambda: world.db.tasks or pytest.fail("the database has no node")
     done = world.roll(interrupt=True)
     assert len(done.came) == len(done.went) > 3
@@ -63,29 +63,29 @@ def test_a_roll_launches_until_a_node_is_in_the_zone_and_returns_to_its_size(wor
     assert world.db.running() and any("needs one in its volume's zone" in line for line in world.lines)
 
 
-def test_a_roll_at_the_pools_max_stops_before_the_task_does(world):
+def test_a_roll_at_the_pools_max_fails_rather_than_stop_a_task_with_a_durable_volume(world):
     world.pool.largest, (task,) = 4, world.db.tasks
     with pytest.raises(Failed, match=r"db cannot move.*at its max of 4"):
         world.roll(interrupt=True)
     assert world.db.tasks == [task] and world.pool.desired == 3
 
 
-def test_a_forced_roll_continues_at_the_pools_max(world):
+def test_a_forced_roll_finishes_even_if_a_durable_volumes_zone_has_no_spare_node(world):
     world.pool.largest = 4
     world.roll(interrupt=True, force=True)
     assert list(world.pool.members.values()) == [NEW] * 3
 
 
-def test_a_roll_without_room_for_a_successor_is_refused_before_it_begins(world):
+def test_a_roll_dry_run_is_refused_if_no_node_can_launch_for_a_durable_volumes_task(world):
     world.pool.largest = 3
     assert "cannot be rescheduled" in world.check_roll(interrupt=True).refused
 
 
-def test_a_move_needs_interrupt(world):
+def test_a_roll_that_moves_a_task_with_a_durable_volume_needs_the_interrupt_option(world):
     assert "--interrupt" in world.check_roll().refused
 
 
-def test_scale_in_keeps_the_last_node_in_the_zone(world):
+def test_scale_in_keeps_the_last_node_in_the_zone_of_a_durable_volume(world):
     (task,) = world.db.tasks
     world.scale(1, interrupt=True, force=True, accept_exposure=True)
     assert world.db.tasks == [task] and [world.pool.zones[key] for key in world.pool.members] == ["c"]
