@@ -26,7 +26,7 @@ class Switchboard:
         self._lab = lab
 
     def zone_down(self, zone: str) -> str:
-        """Cut the power of a zone's hosts. Launches there fail, as do EC2 calls about its instances."""
+        """Cut the power of a zone's hosts. Launches there fail, as do calls on its instances and volumes."""
         hosts = self._hosts_in(zone)
         if not self._post("/zone", zone=zone, action="down"):
             return f"zone {zone} is already down"

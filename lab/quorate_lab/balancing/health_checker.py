@@ -1,4 +1,4 @@
-"""Check each target at its group's interval. Source: "Health checks for your target groups"."""
+"""Run the load balancers' health checks on their targets. Source: "Health checks for your target groups"."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Relay connections that need TLS termination, a PROXY header or source address translation."""
+"""Proxy the load balancer connections that need TLS termination, a PROXY header or source NAT."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Relays:
         """The node address, listener port and target instance of each open connection."""
 
     async def follow(self, ports: Iterable[NodePort]) -> None:
-        """Listen on exactly the ports that need a relay, and reset connections to targets in `to_reset`."""
+        """Listen on the listener ports that need a TCP proxy, and reset connections to dropped targets."""
         self._ports = {
             (port.node.address, port.listener.port, port.listener.certificate): port
             for port in ports

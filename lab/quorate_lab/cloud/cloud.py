@@ -340,7 +340,7 @@ class Cloud:
         return True
 
     def delay_launch_hooks(self, pending: float, early_answers: int) -> None:
-        """Set `Timing.pending` and `Timing.early_answers` for future launches."""
+        """Delay future launch hooks by `pending` seconds, then reject the first `early_answers` responses."""
         from quorate_lab.cloud.scaling.group import ReconciledGroup
 
         with self._lock:

@@ -18,39 +18,39 @@ FAILING = ("create", "snapshot")
 
 
 class Disks(Protocol):
-    """Stores the contents of volumes and snapshots by their IDs, and presents volumes to instances."""
+    """The interface that stores EBS volume and snapshot contents, and exposes volumes as block devices."""
 
     def attach(self, volume_id: str, size_gib: int, instance_id: str) -> None:
-        """Make the volume appear on the instance, now or whenever it has power."""
+        """Expose an EBS volume as a block device on an instance, now or when it is next powered on."""
 
     def detach(self, volume_id: str, *, force: bool) -> bool:
-        """Remove the volume from its instance. Without `force`, return False if the instance holds it."""
+        """Detach an EBS volume, and return whether it is detached. One that is still in use needs `force`."""
 
     def grow(self, volume_id: str, size_gib: int) -> None:
-        """Enlarge the volume, and its device if it is attached."""
+        """Enlarge an EBS volume, and its block device if it is attached."""
 
     def copy(self, source_id: str, target_id: str) -> None:
-        """Copy a volume or snapshot as it is at one instant."""
+        """Make a point-in-time copy of an EBS volume's or snapshot's contents under a new ID."""
 
     def delete(self, disk_id: str) -> None:
         """Delete the contents of a volume or snapshot."""
 
 
 class EbsSettings:
-    """How EBS behaves in one cloud. Without `disks`, volumes have no contents and no devices."""
+    """The simulated EBS's delays, injected faults and storage. Without `disks`, volumes hold no data."""
 
     def __init__(self, timing: Timing) -> None:
         self.timing = timing.ebs
         self.clock = timing.clock
         self.disks: Disks | None = None
         self.holding = False
-        """Whether stuck operations stay stuck."""
+        """Whether EBS operations that an injected fault has made stuck must stay stuck."""
         self._default_timing = timing.ebs
         self._stuck: Counter[str] = Counter()
         self._failing: Counter[str] = Counter()
 
     def change(self, document: Mapping[str, Any]) -> None:
-        """Apply `delays` in seconds, and how many of the next operations get `stuck` or `fail`.
+        """Set the EBS `delays` in seconds, and how many of the next operations get `stuck` or `fail`.
 
         Raises UsageError for an unknown key or operation.
         """
@@ -66,13 +66,13 @@ class EbsSettings:
         self.holding = True
 
     def reset(self) -> None:
-        """Restore the default delays, inject no more faults, and let stuck operations finish."""
+        """Restore the default EBS delays, stop injecting faults, and let stuck operations finish."""
         self.timing, self.holding = self._default_timing, False
         self._stuck.clear()
         self._failing.clear()
 
     def end_of(self, operation: str) -> float:
-        """Return when an operation that starts now will end, or infinity if it gets stuck."""
+        """Return when an EBS operation that starts now will end, or infinity if a fault makes it stuck."""
         if _take(self._stuck, operation):
             return math.inf
         return self.clock() + float(getattr(self.timing, operation))
@@ -81,7 +81,7 @@ class EbsSettings:
         return not self.holding if end == math.inf else end <= self.clock()
 
     def fails(self, operation: str) -> bool:
-        """Return whether an operation that starts now will end in the `error` state."""
+        """Return whether an injected fault makes this EBS operation fail, and consume that fault."""
         return _take(self._failing, operation)
 
 

@@ -23,14 +23,14 @@ _SUMMARY = ("PolicyId", "Description", "State", "Tags")
 
 
 class LifecyclePolicies:
-    """The policies of all regions. The caller must hold the cloud's lock."""
+    """Stores Data Lifecycle Manager policies and serves their API. The caller must hold the cloud's lock."""
 
     def __init__(self) -> None:
         self.by_region: dict[str, dict[str, dict[str, Any]]] = {}
         """Each region's policies by ID, as GetLifecyclePolicy returns them."""
 
     def answer(self, call: Call, query: str) -> Answer:
-        """Execute a call, whose action is its HTTP method and path."""
+        """Execute a Data Lifecycle Manager REST call, and return its response."""
         policies = self.by_region.setdefault(call.region, {})
         method, _, path = call.action.partition(" /")
         collection, _, name = path.rstrip("/").partition("/")
@@ -86,7 +86,7 @@ def _new_policy(region: str, request: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _settings(request: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings in a request, with the defaults that the service fills in."""
+    """Return a Data Lifecycle Manager policy's settings from a request, with AWS's defaults filled in."""
     settings = {key: request[key] for key in _SETTINGS if key in request}
     if details := settings.get("PolicyDetails"):
         details.setdefault("PolicyType", "EBS_SNAPSHOT_MANAGEMENT")

@@ -24,11 +24,11 @@ _UNIT_DAYS = {"DAYS": 1, "WEEKS": 7, "MONTHS": 30, "YEARS": 365}
 
 
 class _Denied(Exception):
-    """The policy's role lacks a permission."""
+    """The error raised when a Data Lifecycle Manager policy's IAM role is unusable or lacks a permission."""
 
 
 class PolicyRun:
-    """One run of a policy's schedules. The caller must hold the cloud's lock."""
+    """Runs a Data Lifecycle Manager policy's schedules once. The caller must hold the cloud's lock."""
 
     def __init__(
         self, region: str, policy: Mapping[str, Any], judge: Callable[[Principal, Call], CallDenial | None]
@@ -40,7 +40,7 @@ class PolicyRun:
         self.errors: list[str] = []
 
     def run(self, age: timedelta) -> None:
-        """Snapshot the policy's volumes as if that were `age` ago, and delete its expired snapshots."""
+        """Snapshot the policy's tagged EBS volumes, backdated by `age`, and delete expired snapshots."""
         details = self._policy["PolicyDetails"]
         targets = {(tag["Key"], tag["Value"]) for tag in details["TargetTags"]}
         try:
@@ -79,7 +79,7 @@ class PolicyRun:
         self.created.append(snapshot.id)
 
     def _older_than_retention(self, schedule: Mapping[str, Any]) -> Iterator[Any]:
-        """Yield the snapshots that age-based retention deletes. It keeps a deleted volume's last one."""
+        """Yield the EBS snapshots older than the retention period, except a deleted volume's newest one."""
         rule = schedule["RetainRule"]
         if not rule.get("Interval"):
             return
@@ -97,7 +97,7 @@ class PolicyRun:
         return snapshots[:-count] if count else []
 
     def _snapshots_of(self, schedule: Mapping[str, Any]) -> list[Any]:
-        """Return a schedule's snapshots, oldest first."""
+        """Return the EBS snapshots that a Data Lifecycle Manager schedule has created, oldest first."""
         filters = {
             f"tag:{_POLICY_TAG}": [self._policy["PolicyId"]],
             f"tag:{_SCHEDULE_TAG}": [schedule["Name"]],

@@ -19,7 +19,7 @@ _RETRY_SECONDS = 1.0
 
 
 class Reconciler:
-    """Keeps Auto Scaling groups at their desired capacity, and handles Spot and terminated instances."""
+    """A thread that reconciles Auto Scaling groups, and completes Spot interruptions and EBS operations."""
 
     def __init__(self, lock: RLock, timing: Timing, publish: Callable[[], None]) -> None:
         self._lock = lock

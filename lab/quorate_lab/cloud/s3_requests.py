@@ -22,7 +22,7 @@ _LISTINGS = {"": "ListObjects", "list-type": "ListObjectsV2", "versions": "ListO
 
 
 def parse_s3(environ: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Return the operation and its parameters. An unlisted operation is named after its method and query."""
+    """Return an S3 request's operation name and parameters. Unknown ones are named by method and query."""
     bucket, _, key = environ.get("PATH_INFO", "/").removeprefix("/").partition("/")
     query = dict(parse_qsl(environ.get("QUERY_STRING", ""), keep_blank_values=True))
     verb, selector = environ["REQUEST_METHOD"].title(), "&".join(sorted(query.keys() - _OPTIONS))

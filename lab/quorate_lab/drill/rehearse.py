@@ -46,7 +46,7 @@ class DrillResult:
 
     @property
     def as_predicted(self) -> bool:
-        """Whether a leader survived the outage as predicted and, if so, the test service recovered."""
+        """Whether the outage kept or lost quorum as predicted and, if it kept it, the service recovered."""
         if self.predicted != self.seen:
             return False
         return self.seen == NO_LEADER or self.seconds_to_full_count is not None

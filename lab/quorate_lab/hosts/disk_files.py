@@ -13,13 +13,13 @@ _NOISE_BYTES = 1 << 16
 
 
 class DiskFiles:
-    """One file per volume or snapshot, named by its ID. A volume that was never attached has none."""
+    """Stores each EBS volume or snapshot in a file named by its ID. A blank volume needs no file yet."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
 
     def sized(self, volume_id: str, size_gib: int) -> Path:
-        """Return a volume's file, after creating or enlarging it."""
+        """Return the path of an EBS volume's backing file, after creating or resizing it to `size_gib`."""
         file = self._folder / volume_id
         if not file.exists():
             self._folder.mkdir(parents=True, exist_ok=True)

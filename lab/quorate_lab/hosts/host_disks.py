@@ -23,7 +23,7 @@ from quorate_lab.hosts.loop_device import LoopDevice
 from quorate_lab.hosts.names import Names
 
 _COPY_SECONDS = 30.0
-"""How long to wait for a volume to receive no write during a whole copy."""
+"""How long to retry copying a volume that is written to during each attempt."""
 
 
 @dataclass
@@ -35,7 +35,7 @@ class _Attachment:
 
 
 class HostDisks:
-    """The volumes of a lab's hosts. Implements the cloud's `Disks` protocol, and is thread-safe."""
+    """Attaches simulated EBS volumes to lab hosts as loop devices. Thread-safe."""
 
     def __init__(self, names: Names, warn: Callable[[str], None]) -> None:
         self._names = names
@@ -73,7 +73,7 @@ class HostDisks:
                     attachment.device.follow_size()
 
     def copy(self, source_id: str, target_id: str) -> None:
-        """Copy a disk at one instant, without flushing it. Raises Failed if it is written continuously."""
+        """Make a crash-consistent copy of an EBS volume or snapshot. Raises Failed if writes never pause."""
         with self._lock:
             attachment = self._attachments.get(source_id)
             device = attachment.device if attachment else None
@@ -96,7 +96,7 @@ class HostDisks:
     # Calls from the hosts
 
     def power_on(self, instance_id: str) -> None:
-        """Show a booting host the volumes that are attached to its instance."""
+        """Create block devices on a booting lab host for the EBS volumes attached to its instance."""
         with self._lock:
             self._allocated.setdefault(instance_id, [])
             for volume_id, attachment in self._attachments.items():
@@ -106,7 +106,7 @@ class HostDisks:
 
     @contextmanager
     def power_cut(self, instance_id: str) -> Iterator[None]:
-        """Cut off a host's volumes, and release their devices after the block has killed the host.
+        """Fail all I/O to a lab host's EBS volumes, and free their devices after the block kills the host.
 
         Killing the host first would unmount the volumes cleanly.
         """
@@ -122,7 +122,7 @@ class HostDisks:
                 device.close()
 
     def _is_held(self, attachment: _Attachment) -> bool:
-        """Return whether the host has the volume mounted, or has no power and so cannot release it."""
+        """Return whether an EBS volume needs a forced detach, as its host has it mounted or is off."""
         if attachment.instance_id not in self._allocated:
             return True
         return attachment.device is not None and attachment.device.is_mounted()
@@ -152,7 +152,7 @@ class HostDisks:
 
 @contextmanager
 def _containers_paused(device: LoopDevice) -> Iterator[None]:
-    """Stop the processes of the containers that have this device mounted, during the block."""
+    """Pause (SIGSTOP) the containers that have this loop device mounted, during the `with` block."""
     paused = []
     depth = _pid_namespace_depth(Path("/proc/self")) + 2  # a host, then a container
     try:

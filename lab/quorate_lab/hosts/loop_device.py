@@ -1,4 +1,4 @@
-"""Loop devices that the kernel releases by itself, also after a crash. Source: loop(4)."""
+"""Allocate Linux loop devices that the kernel frees automatically, even after a crash. Source: loop(4)."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ _ALLOCATION_TRIES = 20
 
 
 class LoopDevice:
-    """A block device for a file. It exists until it is closed and nothing has it mounted or open.
+    """A Linux loop device backed by a file. It exists until it is closed and no longer mounted or open.
 
     Every ioctl goes to the descriptor that configured the device, so none can reach another program's.
     """
 
     def __init__(self, file: Path) -> None:
-        """Allocate a device. Raises OSError if this machine has none."""
+        """Allocate a loop device backed by `file`. Raises OSError if none is available."""
         with file.open("r+b") as backing:
             self.name, self._handle = _allocate(backing.fileno())
 
@@ -54,16 +54,16 @@ class LoopDevice:
         return False
 
     def completed_writes(self) -> tuple[int, int] | None:
-        """Return how many writes and discards have completed, or None while a request is in flight."""
+        """Return the loop device's counts of completed writes and discards, or None if I/O is in flight."""
         counters = [int(word) for word in (self.sysfs / "stat").read_text().split()]
         return None if counters[8] else (counters[4], counters[11])
 
     def follow_size(self) -> None:
-        """Adopt the file's current size."""
+        """Resize the loop device to the current size of its backing file."""
         fcntl.ioctl(self._handle, _SET_CAPACITY)
 
     def cut(self) -> None:
-        """Fail all further I/O, as a power cut would. File data that was not flushed is lost.
+        """Make all further I/O to the loop device fail, as a power cut would. Unflushed data is lost.
 
         The device shrinks to one sector. A size of zero would disable the range check of older kernels.
         """

@@ -188,7 +188,7 @@ class HostBoot:
         self.dockerd.run(self._off)
 
     def _start_volume_plugin(self) -> None:
-        """Start the plugin and wait for its socket, which systemd opens before the engine on a real node."""
+        """Start the Docker volume plugin and wait for its socket, which the engine needs at startup."""
         if not self._has_program("volumes"):
             return
         self._start_thread("volumes", lambda: self._keep_running("volumes"))

@@ -49,7 +49,7 @@ class FilteredHost:
 
 @dataclass(frozen=True)
 class FilteredNode:
-    """A load balancer node, as input for the security group rules. `balancing` filters its clients."""
+    """A load balancer node's addresses and security groups, used to filter its traffic to targets."""
 
     name: str
     address: str

@@ -52,7 +52,7 @@ class SecurityGroups:
     def lets_out(
         self, ids: Iterable[str], protocol: str, port: int, address: str, its: tuple[str, ...]
     ) -> bool:
-        """Return whether any security group in `ids` allows egress to an address in the groups `its`."""
+        """Return whether a security group in `ids` allows egress to `address`, or to its groups (`its`)."""
         return any(
             rule.group in its
             or (rule.cidr is not None and IPv4Address(address) in IPv4Network(rule.cidr, False))

@@ -24,7 +24,10 @@ _CREATING: Final = threading.Lock()
 
 
 def _delay_if_throttled(response: Any, attempts: int, **_: Any) -> float | None:
-    """Delay the retry of a throttled AWS call. It has had no effect, so even a create is safe to repeat."""
+    """Return the seconds to wait before retrying a throttled AWS call, or None to not retry it.
+
+    A throttled call has had no effect, so even a create is safe to repeat.
+    """
     throttled = response and response[1].get("Error", {}).get("Code") in THROTTLED
     return 0.02 if throttled and attempts < 6 else None
 

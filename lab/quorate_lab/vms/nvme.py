@@ -1,4 +1,4 @@
-"""A VM's EBS volumes: NVMe controllers on PCIe root ports, with the volume ID as their serial number."""
+"""Attach EBS volumes to a QEMU VM as NVMe devices, with the volume ID as their serial number."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from quorate_lab.vms import qmp
 
 
 class NvmePorts:
-    """Remembers which volume is in which port, so that a VM boots with the volumes that it had."""
+    """Hot-plugs EBS volumes into a VM's PCIe ports, and remembers them for the VM's next boot."""
 
     def __init__(self, monitor: Path, count: int) -> None:
         self._monitor = monitor
@@ -22,7 +22,7 @@ class NvmePorts:
         self._leaving: set[str] = set()
 
     def argv(self) -> list[str]:
-        """Return QEMU's options for the monitor, the ports and the attached volumes."""
+        """Return the QEMU options for a VM's monitor socket, PCIe ports and attached EBS volumes."""
         self._leaving.clear()
         options = ["-qmp", f"unix:{self._monitor},server=on,wait=off"] if self._ports else []
         for chassis, port in enumerate(self._ports, start=1):
@@ -33,7 +33,7 @@ class NvmePorts:
         return options
 
     def plug(self, volume_id: str, file: Path, *, running: bool) -> None:
-        """Add a volume. Raises Failed if no port is free."""
+        """Attach an EBS volume's file to the VM as an NVMe device. Raises Failed if no PCIe port is free."""
         used = {port for port, _ in self._volumes.values()}
         port = next((port for port in self._ports if port not in used), None)
         if port is None:
@@ -45,7 +45,7 @@ class NvmePorts:
             qmp.execute(self._monitor, "device_add", device)
 
     def unplug(self, volume_id: str, *, running: bool) -> bool:
-        """Ask the guest to eject a volume, and return whether it has. Call this until it returns True."""
+        """Ask the VM to eject an EBS volume, and return whether it has. Call this until it returns True."""
         if running:
             if volume_id not in self._leaving:
                 qmp.execute(self._monitor, "device_del", {"id": volume_id})
@@ -60,7 +60,7 @@ class NvmePorts:
 
     @contextmanager
     def paused(self) -> Iterator[None]:
-        """Stop the running VM during the block, after completing its requests."""
+        """Pause the running VM during the `with` block, after its pending disk I/O has completed."""
         qmp.execute(self._monitor, "stop")
         try:
             yield

@@ -14,7 +14,7 @@ from quorate_lab.vms.qemu import Qemu
 
 
 class VmDisks:
-    """Implements the cloud's `Disks` protocol. `vm_of` returns an instance's VM."""
+    """Attaches simulated EBS volumes to QEMU VMs as NVMe devices. `vm_of` returns an instance's VM."""
 
     def __init__(self, names: Names, vm_of: Callable[[str], Qemu]) -> None:
         self._files = DiskFiles(names.disks)
@@ -27,7 +27,10 @@ class VmDisks:
         self._holders[volume_id] = vm
 
     def detach(self, volume_id: str, *, force: bool) -> bool:
-        """Eject a volume. QEMU cannot take a device from a guest, so `force` cuts the VM's power."""
+        """Ask a VM to eject an EBS volume, and return whether it has.
+
+        QEMU cannot remove a device without the guest's cooperation, so `force` powers off the VM.
+        """
         vm = self._holders.get(volume_id)
         if vm is None:
             return True

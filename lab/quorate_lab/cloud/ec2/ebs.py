@@ -33,7 +33,7 @@ _DEVICE = re.compile(r"(?:/dev/)?(?:sd(?P<sd>[a-z])|xvd(?P<xvd>[a-d]?[a-z]))\d*"
 
 
 class Ebs:
-    """The EBS operations of one region. The caller must hold the cloud's lock."""
+    """Simulates one region's EBS volume and snapshot operations. The caller must hold the cloud's lock."""
 
     settings: ClassVar[EbsSettings]
     """The settings of all regions, set by `ec2.install`."""
@@ -48,7 +48,7 @@ class Ebs:
     # Requests
 
     def create(self, request: Mapping[str, Any]) -> EbsVolume:
-        """Start creating a volume from CreateVolume's parameters, or return that of their client token."""
+        """Start creating an EBS volume, and return it. A repeated client token returns the earlier volume."""
         token = request.get("ClientToken")
         if token in self._tokens:
             earlier, volume_id = self._tokens[token]
@@ -126,7 +126,7 @@ class Ebs:
         return volume
 
     def detach(self, volume_id: str, instance_id: str | None, device: str | None, force: bool) -> EbsVolume:
-        """Start detaching a volume. A forced request also ends an earlier one that is stuck or busy."""
+        """Start detaching an EBS volume. `force` also completes an earlier detach that is stuck or busy."""
         volume = self.volume(volume_id)
         attachment = volume.attachment
         if attachment is None:
@@ -180,7 +180,7 @@ class Ebs:
             volume.phase, volume.outcome, volume.ends_at = "deleting", None, self.settings.end_of("delete")
 
     def create_snapshot(self, volume_id: str, description: str) -> EbsSnapshot:
-        """Copy a volume now. The snapshot stays pending for a while."""
+        """Snapshot an EBS volume's current contents. The snapshot is `pending` until its delay has passed."""
         volume, now = self.volume(volume_id), self.settings.clock()
         _require_ready(volume)
         last = volume.last_snapshot_at
@@ -209,7 +209,7 @@ class Ebs:
     # Transitions
 
     def advance(self) -> list[float]:
-        """End the transitions that are due. Return when the others are due."""
+        """Complete the EBS operations whose delay has passed. Return the completion times of the others."""
         ends: list[float | None] = []
         for volume in list(self._backend.volumes.values()):
             if volume.ends_at is not None and self.settings.has_ended(volume.ends_at):
@@ -222,7 +222,7 @@ class Ebs:
         return [end for end in ends if end is not None and end != math.inf]
 
     def release(self, instance: Any) -> None:
-        """Cut off the volumes of an instance that is being terminated. moto then detaches them."""
+        """Forcibly remove a terminating instance's EBS block devices. moto then marks them as detached."""
         for _, mapping in instance.get_block_device_mapping:
             self.volume(mapping.volume_id).ends_at = None
             if self.settings.disks:
@@ -315,7 +315,7 @@ def _require_ready(volume: EbsVolume) -> None:
 
 
 def _attachment_point(device: str) -> str | None:
-    """Return the letters of a device name, which `/dev/sdf` and `xvdf` share, or None if it is invalid."""
+    """Return a device name's drive letters (`f` for `/dev/sdf` and `xvdf`), or None if it is invalid."""
     match = _DEVICE.fullmatch(device)
     return match["sd"] or match["xvd"] if match else None
 

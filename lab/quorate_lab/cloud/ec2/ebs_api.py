@@ -13,10 +13,10 @@ from quorate_lab.cloud.ec2.ebs import Ebs
 
 
 class EbsApi(ElasticBlockStore):
-    """Replaces moto's volume and snapshot actions, which check little and finish at once."""
+    """Handles EC2's volume and snapshot calls, with the validation and delays that moto's handlers lack."""
 
     def _current_ebs(self) -> Ebs:
-        """Return the region's EBS, after ending the transitions that are due."""
+        """Return the region's simulated EBS, after completing the operations whose delay has passed."""
         self.error_on_dryrun()
         ebs: Ebs = self.ec2_backend.ebs
         ebs.advance()

@@ -1,4 +1,4 @@
-"""The sizes and performance settings that each volume type accepts.
+"""Validate the size, IOPS and throughput of an EBS volume against the limits of its type.
 
 Sources: EC2 API Reference, CreateVolume; EBS User Guide, "Amazon EBS volume types".
 """
@@ -25,7 +25,7 @@ _GP3_BASELINE = {"Iops": 3000, "Throughput": 125}
 
 
 def checked(settings: dict[str, Any]) -> dict[str, Any]:
-    """Return Size, VolumeType, Iops and Throughput with their defaults. Raises EC2's error if invalid."""
+    """Return an EBS volume's settings with defaults filled in. Raises EC2's error if they are invalid."""
     kind = settings["VolumeType"]
     if kind == "gp3":
         settings = settings | {name: settings[name] or value for name, value in _GP3_BASELINE.items()}

@@ -1,4 +1,4 @@
-"""Volumes, modifications and snapshots with the intermediate states that moto lacks."""
+"""Simulated EBS volumes, modifications and snapshots, with the intermediate states that moto lacks."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from moto.ec2.models.elastic_block_store import Snapshot, Volume
 
 @dataclass
 class Modification:
-    """One ModifyVolume request. The new size applies from `optimizing` on."""
+    """The progress of one ModifyVolume request. The volume has its new size from the `optimizing` state."""
 
     volume_id: str
     original: dict[str, Any]
@@ -36,7 +36,7 @@ class Modification:
 
 
 class EbsVolume(Volume):
-    """A volume. Those that an instance launch creates are ready and attached at once."""
+    """A simulated EBS volume with intermediate states. Those created at instance launch skip them."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -74,7 +74,7 @@ class EbsVolume(Volume):
 
 
 class EbsSnapshot(Snapshot):
-    """A snapshot that keeps its volume's size and key from when it was taken."""
+    """A simulated EBS snapshot, which records its volume's size and KMS key at the time it was taken."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

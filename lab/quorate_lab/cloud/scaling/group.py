@@ -237,10 +237,9 @@ class ReconciledGroup(FakeAutoScalingGroup):
                 self.begin_termination(member, now, "an Availability Zone that was removed from the group")
 
     def _rebalance_zones(self, now: float) -> None:
-        """Launch an instance in the zone with the fewest.
+        """Rebalance the Auto Scaling group's zones by launching an instance in the zone with the fewest.
 
-        The surplus one is terminated once it is in service.
-
+        Once it is in service, scale-in terminates one in the zone with the most.
         Source: "Availability Zone rebalancing".
         """
         if self.suspended("AZRebalance") or self.suspended("Launch") or self.next_launch > now:

@@ -1,4 +1,4 @@
-"""Data Lifecycle Manager policies that take snapshots of tagged volumes."""
+"""The lab's Pulumi resource type for Data Lifecycle Manager policies that snapshot tagged EBS volumes."""
 
 from __future__ import annotations
 

@@ -196,7 +196,7 @@ def instances_in(aws: AwsClients, name: str, value: str) -> list[str]:
 
 
 def interfaces(aws: AwsClients, name: str, value: str) -> list[str]:
-    """Return the IDs of the instances, NAT gateways and endpoints that use a subnet or security group."""
+    """Return the IDs of a security group's instances, or a subnet's instances, NAT gateways and endpoints."""
     filters = [{"Name": name, "Values": [value]}]
     holders = instances_in(aws, name, value)
     if name == "subnet-id":

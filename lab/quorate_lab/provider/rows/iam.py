@@ -22,7 +22,7 @@ def document(policy: Any) -> str:
 
 
 def retag(aws: AwsClients, thing: str, key: dict[str, str], old: Values, new: Values) -> None:
-    """Changes the tags of a role or instance profile."""
+    """Update the tags of an IAM role, managed policy or instance profile to match its new Pulumi inputs."""
     before, after = old.get("tags", {}), new.get("tags", {})
     removed = [name for name in before if name not in after]
     changed = {name: value for name, value in after.items() if before.get(name) != value}

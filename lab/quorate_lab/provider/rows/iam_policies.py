@@ -1,4 +1,4 @@
-"""Customer managed policies."""
+"""The lab's Pulumi resource type for customer managed IAM policies."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class ManagedPolicy(Row):
 
 
 def _delete_versions(aws: AwsClients, arn: str, keep: int) -> None:
-    """Delete all versions except the default and the newest `keep` others."""
+    """Delete all versions of a managed IAM policy, except the default and the newest `keep` others."""
     response: Any = aws.lookup("iam", "list_policy_versions", GONE, PolicyArn=arn) or {"Versions": []}
     others = [version for version in response["Versions"] if not version["IsDefaultVersion"]]
     for version in sorted(others, key=lambda version: version["CreateDate"], reverse=True)[keep:]:

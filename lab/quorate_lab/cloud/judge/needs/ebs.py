@@ -1,4 +1,4 @@
-"""Permissions for volumes, snapshots and tags, including the KMS calls that EBS makes for the caller.
+"""List the IAM permissions that EBS and tagging calls need, including EBS's KMS calls for the caller.
 
 Sources: "Actions, resources, and condition keys for Amazon EC2"; "Grant permission to tag Amazon EC2
 resources during creation"; "Requirements for Amazon EBS encryption". On AWS, a missing KMS permission makes
@@ -22,7 +22,7 @@ _KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance"}
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    """Return the IAM permissions that an EBS or EC2 tagging call needs, or None if it is not supported."""
     volume = call.text("VolumeId") or ""
     match call.action:
         case "CreateVolume":
@@ -65,7 +65,7 @@ def _on_existing(call: JudgedCall, resource_id: str, pairs: _Pairs | None = None
 
 
 def _on_new(call: JudgedCall, kind: str, pairs: _Pairs) -> list[AccessRequest]:
-    """Return the permissions to create a resource, and to tag it if the request has tags."""
+    """Return the IAM permissions to create an EBS volume or snapshot, and to apply any requested tags."""
     tags = _tags(call.parameters, "TagSpecification.")
     pairs = [("ec2:Region", call.region), *pairs, *_request_tags(tags)]
     needed = [call.needs(call.name, _arn(call, kind, "*"), pairs, _KNOWN)]
@@ -76,7 +76,7 @@ def _on_new(call: JudgedCall, kind: str, pairs: _Pairs) -> list[AccessRequest]:
 
 
 def _on_key(call: JudgedCall, key_id: str | None, *actions: str) -> list[AccessRequest]:
-    """Return the permissions on a customer managed key. An unknown key fails the operation instead."""
+    """Return the KMS permissions that an EBS call needs: none for an AWS managed or unknown key."""
     if _key_arn(call, key_id) is None:
         return []
     context = {"aws:ebs:id": call.text("VolumeId") or "vol-*"}
