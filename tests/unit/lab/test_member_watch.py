@@ -15,7 +15,7 @@ from ...lab.agent.cluster import MemberWatch
 @pytest.mark.parametrize(
     ("listed", "lost"), [((None, None, None), False), (("reachable", "unreachable", "unreachable"), True)]
 )
-def test_a_node_list_without_raft_members_does_not_count_as_a_lost_quorum(
+def test_the_test_suites_quorum_monitor_ignores_a_node_list_without_raft_members(
     listed: tuple[str | None, ...], *, lost: bool
 ) -> None:
     def nodes(*reachabilities: str | None) -> tuple[Node, ...]:

@@ -112,7 +112,7 @@ def test_an_engine_that_cannot_join_its_swarm_is_reported_with_the_next_step(
     assert expected in problem and bool(problem) == bool(expected)
 
 
-def test_lab_status_assumes_that_a_manager_without_a_zone_label_is_in_the_lost_zone():
+def test_lab_status_assumes_the_worst_case_zone_for_a_manager_without_a_zone_label():
     """With managers spread 2, 1, 1 and one unlabelled, losing the first zone may lose three."""
     zones = ["use1-az1", "use1-az1", "use1-az2", "use1-az4", ""]
     nodes = [manager(zone, name=str(number)) for number, zone in enumerate(zones)]
@@ -144,7 +144,7 @@ def test_the_cluster_id_is_read_from_a_nodes_certificate(tmp_path):
     assert read_cluster_id(tmp_path / "elsewhere") is None
 
 
-def test_lab_status_reports_the_boot_failure_if_no_engine_responds(tmp_path):
+def test_lab_status_reports_a_hosts_join_failure_even_if_no_engine_responds(tmp_path):
     failed = HostState(
         "ip-a", "manager", "az", "10.0.0.1", None, "i-1", "failed", reason="user-data: malformed"
     )

@@ -44,7 +44,7 @@ def test_simulated_cloudwatch_alarms_evaluate_real_data_points_before_missing_on
         ([(300, 1), (330, 1), (331, 0), (370, 0), (400, 0)], [(330, "OK"), (390, "ALARM")]),
     ],
 )
-def test_an_alarm_waits_for_first_data_and_reacts_faster_to_zeros_than_gaps(samples, changes):
+def test_a_cloudwatch_alarm_warms_up_and_fires_sooner_on_bad_than_on_missing_data(samples, changes):
     evaluation = Evaluation(ALARM, created=0)
     evaluation.advance(samples, now=2000)
     assert [(at, state) for at, _, state in evaluation.history] == changes

@@ -83,7 +83,7 @@ def test_auto_scaling_refuses_a_desired_capacity_outside_min_and_max(aws: Aws, s
     aws.wait_for_states(["InService"])
 
 
-def test_new_min_and_max_sizes_adjust_the_desired_capacity(aws: Aws) -> None:
+def test_new_min_and_max_sizes_adjust_an_auto_scaling_groups_desired_capacity(aws: Aws) -> None:
     aws.group(desired=2)
     aws.wait_for_states(["InService"] * 2)
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MinSize=3)

@@ -146,7 +146,7 @@ def test_a_second_simulated_cloud_in_one_process_is_refused_and_the_first_surviv
     assert aws.ec2.describe_vpcs()["Vpcs"]
 
 
-def test_waiting_for_a_change_in_the_simulated_cloud_ends_early_only_if_instances_do(aws: Aws) -> None:
+def test_a_wait_on_the_simulated_cloud_ends_early_only_if_an_ec2_instance_changes(aws: Aws) -> None:
     before = aws.cloud.version
     aws.ec2.describe_instances()
     aws.network("use1-az1")

@@ -100,7 +100,7 @@ def test_expired_instance_credentials_are_refused_and_new_ones_are_issued(aws: A
     aws.with_credentials(new).client("sts").get_caller_identity()
 
 
-def test_a_temporary_access_key_without_its_session_token_is_refused(aws: Aws) -> None:
+def test_a_temporary_aws_access_key_with_the_wrong_session_token_is_refused(aws: Aws) -> None:
     credentials = aws.cloud.credentials(_node(aws))
     assert credentials is not None
     without = aws.with_credentials(replace(credentials, token="other"))

@@ -74,7 +74,7 @@ def ebs(shared):
     shared.aws.cloud.faults.clear()
 
 
-def test_a_volume_passes_through_every_intermediate_state(ebs):
+def test_a_simulated_ebs_volume_goes_through_each_state_from_creation_to_deletion(ebs):
     volume, instance = ebs.create(), ebs.instance()
     assert ebs.state(volume) == "creating"
     assert error_of(ebs.attach, volume, instance) == "IncorrectState"
@@ -95,7 +95,7 @@ def test_a_volume_passes_through_every_intermediate_state(ebs):
     assert error_of(ebs.settle, volume) == "InvalidVolume.NotFound"
 
 
-def test_a_client_token_creates_one_volume_even_if_the_response_is_lost(ebs):
+def test_retrying_ebs_create_volume_with_its_client_token_creates_no_second_volume(ebs):
     tags = [{"ResourceType": "volume", "Tags": [{"Key": "test", "Value": "lost"}]}]
     request = {"ClientToken": next(TOKENS), "TagSpecifications": tags}
     ebs.aws.cloud.faults.add(Fault("lost", action="ec2:CreateVolume", times=1))
@@ -120,11 +120,11 @@ def test_a_client_token_creates_one_volume_even_if_the_response_is_lost(ebs):
         ({"KmsKeyId": "alias/aws/ebs"}, "InvalidParameterDependency"),
     ],
 )
-def test_invalid_volume_settings_are_rejected(ebs, request_, code):
+def test_the_simulated_ebs_rejects_a_new_volume_with_invalid_settings(ebs, request_, code):
     assert error_of(ebs.create, **request_) == code
 
 
-def test_attachments_need_the_same_zone_a_free_device_name_and_a_free_slot(ebs):
+def test_an_ebs_attachment_needs_the_same_zone_a_free_device_name_and_a_free_slot(ebs):
     instance, first, second = ebs.instance(), ebs.volume(), ebs.volume()
     ebs.attach(first, instance)
 
@@ -140,7 +140,7 @@ def test_attachments_need_the_same_zone_a_free_device_name_and_a_free_slot(ebs):
     assert error_of(ebs.attach, second, instance, "/dev/sdg") == "AttachmentLimitExceeded"
 
 
-def test_termination_detaches_a_volume_and_keeps_it(ebs):
+def test_terminating_an_instance_detaches_its_ebs_data_volume_without_deleting_it(ebs):
     volume, instance = ebs.volume(), ebs.instance()
     ebs.attach(volume, instance)
 
@@ -150,7 +150,7 @@ def test_termination_detaches_a_volume_and_keeps_it(ebs):
     assert error_of(ebs.attach, volume, instance) == "IncorrectState"
 
 
-def test_a_stuck_attachment_spoils_its_device_name_and_a_stuck_detachment_needs_force(ebs):
+def test_a_stuck_ebs_attach_recurs_on_its_device_name_and_a_stuck_detach_needs_force(ebs):
     volume, instance = ebs.volume(), ebs.instance()
     ebs.control("PUT", stuck={"attach": 1, "detach": 1})
     ebs.attach(volume, instance)
@@ -169,7 +169,7 @@ def test_a_stuck_attachment_spoils_its_device_name_and_a_stuck_detachment_needs_
     assert "expected one of create, attach" in ebs.control("PUT", stuck={"mount": 1}).json()["error"]
 
 
-def test_a_volume_grows_four_times_a_day_one_change_at_a_time_and_never_shrinks(ebs):
+def test_ebs_refuses_to_shrink_a_volume_overlap_resizes_or_resize_five_times_a_day(ebs):
     volume = ebs.volume()
     modify, modifications = ebs.ec2.modify_volume, ebs.ec2.describe_volumes_modifications
     assert error_of(modify, VolumeId=volume, Size=9) == "InvalidParameterValue"
@@ -188,7 +188,7 @@ def test_a_volume_grows_four_times_a_day_one_change_at_a_time_and_never_shrinks(
     assert modify(VolumeId=volume, Size=20)["VolumeModification"]["TargetSize"] == 20
 
 
-def test_a_disabled_key_fails_attachments_at_once_and_creations_later(ebs):
+def test_a_disabled_kms_key_fails_ebs_attachments_at_once_and_new_volumes_later(ebs):
     kms = ebs.aws.client("kms")
     key = kms.create_key()["KeyMetadata"]["KeyId"]
     request = {"Encrypted": True, "KmsKeyId": key, "ClientToken": next(TOKENS)}
@@ -202,7 +202,7 @@ def test_a_disabled_key_fails_attachments_at_once_and_creations_later(ebs):
     assert error_of(ebs.create, **request) == "IdempotentParameterMismatch"
 
 
-def test_a_snapshot_is_restorable_in_any_zone_once_it_has_completed(ebs):
+def test_an_ebs_snapshot_can_be_restored_in_another_zone_only_once_it_has_completed(ebs):
     key = ebs.aws.client("kms").create_key()["KeyMetadata"]["Arn"]
     volume = ebs.volume(Encrypted=True, KmsKeyId=key)
     taken = ebs.ec2.create_snapshot(VolumeId=volume)
@@ -219,7 +219,7 @@ def test_a_snapshot_is_restorable_in_any_zone_once_it_has_completed(ebs):
     assert (restored["Size"], restored["KmsKeyId"], restored["AvailabilityZoneId"]) == (10, key, OTHER_ZONE)
 
 
-def test_creations_and_snapshots_fail_on_request(ebs):
+def test_an_injected_ebs_fault_puts_new_volumes_and_snapshots_in_the_error_state(ebs):
     volume = ebs.volume()
     ebs.control("PUT", fail={"create": 1, "snapshot": 1})
     snapshot = ebs.ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
@@ -228,7 +228,7 @@ def test_creations_and_snapshots_fail_on_request(ebs):
     assert ebs.ec2.describe_snapshots(SnapshotIds=[snapshot])["Snapshots"][0]["State"] == "error"
 
 
-def test_a_zone_outage_fails_calls_on_its_volumes_but_not_restores_elsewhere(ebs):
+def test_a_zone_outage_fails_calls_on_its_ebs_volumes_but_not_restores_elsewhere(ebs):
     volume, instance = ebs.volume(), ebs.instance()
     snapshot = ebs.ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
     ebs.attach(volume, instance)

@@ -232,7 +232,7 @@ def test_attaching_a_target_group_registers_instances_and_detaching_drains_them(
     assert front.health(web) == dict.fromkeys(instances, "draining")
 
 
-def test_registering_targets_can_be_limited_by_a_target_group_tag(front: Front) -> None:
+def test_an_iam_policy_can_limit_registering_targets_to_target_groups_with_a_tag(front: Front) -> None:
     aws = front.aws
     ours = front.target_group("ours", Tags=[{"Key": "owner", "Value": "us"}])
     theirs = front.target_group("theirs", Tags=[{"Key": "owner", "Value": "them"}])

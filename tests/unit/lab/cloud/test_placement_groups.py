@@ -18,7 +18,7 @@ def failure(aws: Any, group: str = "group") -> str:
     return str(aws.eventually(message))
 
 
-def test_a_spread_placement_group_holds_seven_per_zone_and_cannot_be_deleted_in_use(aws: Any) -> None:
+def test_a_placement_group_limits_instances_per_zone_and_cannot_be_deleted_in_use(aws: Any) -> None:
     aws.ec2.create_placement_group(GroupName="racks", Strategy="spread")
     template, (_, subnets) = (
         aws.template(Placement={"GroupName": "racks"}),

@@ -78,7 +78,7 @@ def test_a_command_succeeds_despite_a_burst_of_aws_throttling(aws, table):
     assert pool.size().desired == 1
 
 
-def test_launches_in_progress_do_not_hide_a_launch_failure(aws, table):
+def test_a_pools_launch_failure_is_reported_even_with_other_launches_in_progress(aws, table):
     began = datetime.now(UTC)
     pool, _ = create_pool(aws, table, 5, "Pending:Wait", hooks={"up": LAUNCHING})
     aws.cloud.close_zone("use1-az1")
@@ -121,7 +121,7 @@ def test_an_ec2_query_for_many_addresses_stays_within_the_filter_value_limit(aws
     assert list(Aws("us-east-1").instances_at(own, raw["PrivateIpAddress"], raw["VpcId"], addresses)) == [own]
 
 
-def test_cached_aws_responses_are_discarded_after_a_write(aws, table):
+def test_the_agent_discards_its_cached_aws_responses_after_a_write(aws, table):
     create_pool(aws, table, 1)
     agent, counter = Aws("us-east-1"), ("operator", "autoscaling:DescribeAutoScalingGroups")
     agent.reuse_seconds, before = 60, aws.cloud.calls()[counter]

@@ -90,7 +90,7 @@ def test_the_operator_iam_policy_allows_only_ssh_to_this_clusters_nodes(account:
     assert {code_of(attempt) for attempt in attempts} == {"AccessDeniedException"}
 
 
-def test_a_node_cannot_log_in_to_another_node(account: Account) -> None:
+def test_a_nodes_iam_role_cannot_send_ssh_keys_or_start_sessions_to_another_node(account: Account) -> None:
     node = account.aws.with_credentials(account.aws.cloud.credentials(account.other))
     intruder = Account(account.aws, node, account.ours, account.other)
     assert code_of(lambda: intruder.send(account.ours)) == "AccessDeniedException"

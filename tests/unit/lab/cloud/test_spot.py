@@ -57,7 +57,7 @@ def test_during_a_spot_notice_only_the_spot_requests_status_shows_the_interrupti
     assert request(aws, second) == ("active", "fulfilled")
 
 
-def test_a_spot_notice_starts_the_termination_hook_and_heartbeats_cannot_delay_it(
+def test_a_spot_notice_runs_the_termination_hook_but_ec2_terminates_on_schedule(
     aws: Aws,
 ) -> None:
     first = spot_group(aws, hooks={"down": TERMINATING}, timeout=900, CapacityRebalance=True)

@@ -16,7 +16,7 @@ def test_a_3_2_layout_survives_only_the_loss_of_the_smaller_zone():
     assert kept(list(zone_losses({"a": 3, "b": 2}))) == {"a": False, "b": True}
 
 
-def test_zone_pair_outages_are_predicted_for_a_layout_that_survives_only_some():
+def test_a_lab_drill_predicts_which_zone_pair_outages_a_2_1_1_1_layout_survives():
     survived = {"b+c", "b+d", "c+d"}
     pairs = kept(list(pair_losses({"a": 2, "b": 1, "c": 1, "d": 1})))
     assert pairs == {pair: pair in survived for pair in ("a+b", "a+c", "a+d", "b+c", "b+d", "c+d")}

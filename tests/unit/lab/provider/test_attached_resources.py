@@ -46,7 +46,7 @@ def inputs(make: Any, boto: Boto) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.parametrize("token", [ATTACHMENT, GATEWAY_ROUTE, DEFAULT_GROUP, LOG_GROUP, FLOW_LOG])
-def test_the_lab_provider_finds_an_attachment_it_created_and_reads_it_back_unchanged(
+def test_the_lab_provider_finds_reads_and_deletes_resources_added_to_a_vpc_or_role(
     make: Any, inputs: dict[str, dict[str, Any]], token: str
 ) -> None:
     given, provider = inputs[token], make.provider

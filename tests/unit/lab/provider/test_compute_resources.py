@@ -250,7 +250,7 @@ def test_updating_auto_scaling_group_limits_and_tags_keeps_its_desired_capacity(
     make.provider.delete(GROUP, changed.id, changed.inputs)
 
 
-def test_changing_initial_lifecycle_hooks_replaces_a_group_but_retention_does_not(
+def test_an_auto_scaling_group_is_replaced_for_new_initial_hooks_not_for_retention(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     more = {"desiredCapacity": 0, "minSize": 0, "initialLifecycleHooks": [hook("leave", "TERMINATING")]}

@@ -60,7 +60,7 @@ def test_the_lab_provider_refuses_the_simulated_cloud_of_another_lab(cloud: Any)
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "another")
 
 
-def test_the_lab_provider_refuses_an_endpoint_that_does_not_identify_itself_as_a_lab(cloud: Any) -> None:
+def test_the_lab_provider_refuses_to_run_without_the_variable_that_identifies_a_lab(cloud: Any) -> None:
     with pytest.raises(Refused, match="QUORATE_LAB_NONCE is not set"):
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "")
 
@@ -100,7 +100,7 @@ def test_an_aws_provider_setting_that_the_lab_would_ignore_is_refused() -> None:
         Configuration.parse(given("http://127.0.0.1:1", defaultTags='{"tags":{"a":"b"}}'))
 
 
-def test_the_lab_provider_reports_an_unresponsive_simulated_cloud_in_one_line(cloud: Any) -> None:
+def test_the_lab_provider_reports_an_aws_server_error_as_a_one_line_unknown_outcome(cloud: Any) -> None:
     from quorate_lab.cloud.faults import Fault
 
     provider = Provider.configure(Configuration.everywhere(cloud.endpoint, "us-east-1"), cloud.nonce)

@@ -72,7 +72,7 @@ def test_the_lab_provider_names_a_missing_required_resource_property(offline_pro
         (ROLE, {"assumeRolePolicy": "{not json"}, "assumeRolePolicy"),
     ],
 )
-def test_the_lab_provider_refuses_a_property_value_of_the_wrong_type(
+def test_the_lab_provider_refuses_an_invalid_property_value_and_names_the_property(
     offline_provider: Provider, token: str, inputs: dict[str, Any], wrong: str
 ) -> None:
     assert wrong in reasons(offline_provider, token, **inputs)
@@ -216,7 +216,9 @@ class TestPreviewOutputs:
         assert outputs["latestVersion"] is UNKNOWN
         assert outputs["arn"] == "arn:x"
 
-    def test_a_tag_change_keeps_the_launch_template_version(self, offline_provider: Provider) -> None:
+    def test_the_preview_of_a_launch_template_tag_change_keeps_the_templates_version(
+        self, offline_provider: Provider
+    ) -> None:
         old = LiveResource("lt-1", {"name": "t", "imageId": "ami-1"}, {"latestVersion": 1})
         outputs = offline_provider.preview_outputs(
             TEMPLATE, {"name": "t", "imageId": "ami-1", "tags": {"a": "b"}}, old

@@ -32,7 +32,7 @@ def role(make):
     return make("aws:iam/role:Role", name="snapshots", assumeRolePolicy=trust).outputs["arn"]
 
 
-def test_a_policy_is_created_validated_updated_and_deleted(make, role):
+def test_the_lab_provider_validates_and_manages_a_data_lifecycle_manager_policy(make, role):
     for invalid in (policy_inputs(role, hours=5), policy_inputs(role, description="cluster: daily")):
         with pytest.raises(Failed, match="InvalidRequestException"):
             make(POLICY, **invalid)
@@ -47,7 +47,7 @@ def test_a_policy_is_created_validated_updated_and_deleted(make, role):
     assert make.provider.read(POLICY, policy.id, policy.inputs) is None
 
 
-def test_a_run_snapshots_tagged_volumes_and_expires_snapshots_as_its_role(make, role, cloud, boto):
+def test_data_lifecycle_manager_uses_its_role_to_take_and_expire_ebs_snapshots(make, role, cloud, boto):
     def run(**request):
         return requests.post(f"{cloud.endpoint}/quorate-lab/dlm", json=request, timeout=30).json()
 

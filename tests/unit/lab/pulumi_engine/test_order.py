@@ -70,7 +70,7 @@ def test_no_resource_deletion_starts_after_a_lab_deploy_is_halted() -> None:
     assert deleted == ["subnet"]
 
 
-def test_a_replaced_resource_is_deleted_before_its_dependencies() -> None:
+def test_the_lab_deletes_a_subnet_before_the_vpc_that_it_depends_on() -> None:
     old_vpc, old_subnet = resource("vpc"), resource("subnet", "vpc")
     deleted: list[str] = []
     delete_all([old_vpc, old_subnet], lambda item: deleted.append(item.urn) is None, lambda: False)

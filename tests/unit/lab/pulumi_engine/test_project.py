@@ -78,7 +78,7 @@ def test_the_lab_finds_the_pulumi_program_in_the_projects_main_directory(project
         ("just text", "expected a map"),
     ],
 )
-def test_an_invalid_pulumi_project_file_is_reported_in_one_line(
+def test_an_invalid_value_or_syntax_in_a_pulumi_stack_file_is_reported_in_one_line(
     project: Path, given: str, message: str
 ) -> None:
     with pytest.raises(UsageError, match=message) as caught:

@@ -52,6 +52,6 @@ UNEXPECTED = {
 
 
 @pytest.mark.parametrize("kind", [*EXPECTED, *UNEXPECTED])
-def test_only_link_local_aws_and_swarm_traffic_is_expected_from_a_vm(kind: str) -> None:
+def test_a_vms_traffic_counts_as_expected_only_if_it_is_aws_swarm_or_link_control(kind: str) -> None:
     flow = flow_of((EXPECTED | UNEXPECTED)[kind], OWN)
     assert (strangers({flow: 64}, {NEIGHBOUR}) == {}) == (kind in EXPECTED), flow

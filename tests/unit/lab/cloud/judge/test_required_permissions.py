@@ -356,7 +356,9 @@ NOT_ENOUGH: dict[str, tuple[str, Callable[[Any, Node], Any], Callable[[Node], li
 
 
 @pytest.mark.parametrize("case", NOT_ENOUGH)
-def test_an_iam_permission_for_one_resource_does_not_allow_a_call_on_another(node: Node, case: str) -> None:
+def test_an_aws_call_outside_an_iam_permissions_resources_or_conditions_is_denied(
+    node: Node, case: str
+) -> None:
     service, request, statements = NOT_ENOUGH[case]
     node.may(*statements(node))
     client = node.client(service)

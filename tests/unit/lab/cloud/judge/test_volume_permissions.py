@@ -52,7 +52,7 @@ def ec2(node):
     return node.client("ec2")
 
 
-def test_a_restore_needs_the_snapshot_the_tags_and_both_keys(node, ec2, volume):
+def test_an_ebs_restore_needs_permissions_on_the_snapshot_tags_and_both_kms_keys(node, ec2, volume):
     snapshot = node.aws.ec2.create_snapshot(VolumeId=volume, **tagged("snapshot"))["SnapshotId"]
     assert_needs_exactly(
         node,
@@ -67,7 +67,7 @@ def test_a_restore_needs_the_snapshot_the_tags_and_both_keys(node, ec2, volume):
     )
 
 
-def test_an_attachment_needs_the_volume_the_instance_and_the_key(node, ec2, volume):
+def test_attaching_an_ebs_volume_needs_permissions_on_it_its_instance_and_kms_key(node, ec2, volume):
     assert_needs_exactly(
         node,
         lambda: ec2.attach_volume(VolumeId=volume, InstanceId=node.instance, Device="/dev/sdf"),
@@ -78,7 +78,7 @@ def test_an_attachment_needs_the_volume_the_instance_and_the_key(node, ec2, volu
     )
 
 
-def test_a_snapshot_needs_its_volume_and_its_own_tags(node, ec2, volume):
+def test_an_ebs_snapshot_needs_permissions_on_the_volume_the_snapshot_and_its_tags(node, ec2, volume):
     assert_needs_exactly(
         node,
         lambda: ec2.create_snapshot(VolumeId=volume, **tagged("snapshot")),
@@ -88,7 +88,7 @@ def test_a_snapshot_needs_its_volume_and_its_own_tags(node, ec2, volume):
     )
 
 
-def test_later_tags_are_limited_by_their_keys_and_are_not_tags_at_creation(node, ec2, volume):
+def test_permission_to_tag_new_ebs_volumes_does_not_allow_tagging_existing_ones(node, ec2, volume):
     only_state = {"ForAllValues:StringEquals": {"aws:TagKeys": ["state"]}}
     node.may(tagging(VOLUMES, "CreateVolume"), allow("ec2:CreateTags", VOLUMES, **OURS, **only_state))
 
