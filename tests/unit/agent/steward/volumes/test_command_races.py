@@ -28,7 +28,7 @@ def restore(operator):
     operator.world.committed["db"] = list(disk(operator.world).rows)
 
 
-def test_delete_spares_a_volume_that_was_retired_after_the_preview(operator, monkeypatch):
+def test_volume_delete_spares_a_volume_that_was_retired_after_the_preview(operator, monkeypatch):
     world = deploy(operator)
     operator.run("snapshot db")
     world.remove("db")
@@ -58,7 +58,7 @@ def test_a_forced_detach_spares_a_volume_that_was_not_in_the_preview(operator, m
     assert world.volume().phase is Phase.USE
 
 
-def test_a_deleted_name_gets_its_adopted_volume_even_if_adopt_was_killed(operator):
+def test_a_killed_volume_adopt_still_gives_a_deleted_volumes_name_the_adopted_data(operator):
     world = deploy(operator)
     own = disk(world)
     other = replace(own, id="vol-0ld", instance="", state="available", rows=[-1.0], history=[])
@@ -79,7 +79,7 @@ def test_a_deleted_name_gets_its_adopted_volume_even_if_adopt_was_killed(operato
     assert disk(world) is other
 
 
-def test_an_import_from_one_node_does_not_continue_that_from_another(operator):
+def test_volume_import_refuses_to_resume_an_interrupted_import_from_another_node(operator):
     first = operator.deploy_local()
     second = next(host for host in operator.world.hosts.values() if host.id not in {first.id, "i-manager"})
     operator.set_local(second.id, {"db"})
