@@ -55,7 +55,7 @@ def test_the_deprecated_layout_gate_function_accepts_only_the_targets_up_and_dow
         layout.gate(3, 2, "sideways")
 
 
-def test_the_zone_outage_simulation_accepts_its_released_and_current_arguments():
+def test_placement_without_zone_can_still_be_called_as_in_the_first_release():
     nodes = (placement.Node("n1", zone="a"), placement.Node("n2", zone="b"))
     services = (placement.Service("s", "web", 2, max_per_node=1),)
     tasks = (placement.Task("s", "n1"), placement.Task("s", "n2"))

@@ -100,7 +100,7 @@ def _clients(
     groups: SecurityGroups,
     instances: Sequence[InstanceClient],
 ) -> tuple[list[str], list[str]]:
-    """Return the instances whose egress rules block a listener port, and the sources allowed to reach it."""
+    """Return the addresses of instances that may not send to a listener, and the networks that it accepts."""
     number, address = port.listener.port, port.node.address
     # A rule that references a security group applies only between private addresses.
     private = address == port.node.private_address

@@ -82,7 +82,7 @@ class HostPower:
             self._boot = None
 
     def set_clock(self, seconds: float) -> None:
-        """Offset the clock of the host's agents by `seconds`. Raises Failed if the host is off."""
+        """Offset the clock that Quorate's processes on the host see. Raises Failed if the host is off."""
         boot = self._boot
         if boot is None:
             raise Failed(f"host {self.host.spec.name} is switched off: its clock cannot be set")

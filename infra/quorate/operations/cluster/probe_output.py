@@ -35,7 +35,7 @@ class ProbeOutput:
     def add_to_report(self, report: Report) -> Report:
         """Append the output to the first warnings about health checks."""
         warnings = list(report.warnings)
-        found = [(index, task) for index, one in enumerate(warnings) if (task := unhealthy_task(one))]
+        found = [(index, task) for index, warning in enumerate(warnings) if (task := unhealthy_task(warning))]
         for index, task in found[:MAX_PROBES]:
             message = f"{warnings[index].message}; {self.describe(*task)}"
             warnings[index] = replace(warnings[index], message=message)

@@ -66,7 +66,9 @@ def with_probe_output(
     """Append `describe(task ID, hostname)` to the errors of the first tasks that failed a health check."""
     result = list(services)
     found = [
-        (index, one.task) for index, one in enumerate(result) if one.task and UNHEALTHY in one.task.error
+        (index, progress.task)
+        for index, progress in enumerate(result)
+        if progress.task and UNHEALTHY in progress.task.error
     ]
     for index, task in found[:MAX_PROBES]:
         error = f"{task.error}; {describe(task.id, task.node)}"

@@ -135,11 +135,11 @@ def slot_removal_warnings(settings: Settings, living: DeployedStack) -> list[str
     ]
 
 
-def _removed_schedulable_slots(settings: Settings, living: DeployedStack) -> list[str]:
-    deployed = living.managers_schedulable
+def _removed_schedulable_slots(settings: Settings, stack: DeployedStack) -> list[str]:
+    deployed = stack.managers_schedulable
     if not (settings.managers_schedulable if deployed is None else deployed):
         return []
-    return sorted(living.slots.keys() - {slot.name for slot in slots(settings.zones, settings.spread)})
+    return sorted(stack.slots.keys() - {slot.name for slot in slots(settings.zones, settings.spread)})
 
 
 def _changed_vpc(settings: Settings, deployed: DeployedStack) -> Iterator[Problem]:

@@ -57,7 +57,7 @@ def test_a_restore_dry_run_warns_about_images_with_an_old_agent_or_engine(client
     assert all(name in warning for name, warning in zip(named, warnings, strict=True))
 
 
-def test_a_restore_dry_run_treats_a_deregistered_ami_as_having_no_tags():
+def test_checking_a_backup_restore_tolerates_an_instance_whose_ami_is_deregistered():
     ec2 = boto3.Session("none", "none", region_name="us-east-1").client(
         "ec2", endpoint_url="http://127.0.0.1:1"
     )

@@ -10,7 +10,7 @@ GP2, IO2 = Disk(type="gp2"), Disk(type="io2", iops=1000)
 
 
 @pytest.mark.parametrize("disk", [Disk(), Disk(iops=6000), Disk(iops=6000, throughput=500), GP2, IO2])
-def test_an_older_stacks_launch_template_is_unchanged_if_its_disk_settings_match(disk):
+def test_pulumi_up_keeps_a_launch_template_whose_disk_has_the_configured_settings(disk):
     deployed = DeployedDisk(disk.iops, disk.throughput)
 
     assert (template_disk(disk, deployed), template_suffix(disk, deployed)) == (disk, "")

@@ -229,20 +229,20 @@ class Moves:
         """Move the service off the nodes if it is due, and return the number of attempts so far."""
         tasks, moves = self._tasks[service.id], self._draft.before.moves.get(service.id, 0)
         leaving = {node.id for node in nodes if self._is_due(service, node)}
-        there = {task.node for task in tasks if task.occupies} & leaving
-        if not there:
+        node_ids = {task.node for task in tasks if task.occupies} & leaving
+        if not node_ids:
             # The move is complete. Reset the count for the next drain.
             return 0
         if (
-            there <= service.moving_from
+            node_ids <= service.moving_from
             or self.moved_too_often(service)
             or self._reason_to_leave_alone(service)
         ):
             return moves
-        count = sum(task.occupies and task.node in there for task in tasks)
+        count = sum(task.occupies and task.node in node_ids for task in tasks)
         mode = MoveMode.STOP_FIRST if self._has_to_stop(service) else MoveMode.START_FIRST
         self._draft.do(
-            MoveService(service.id, tuple(sorted(leaving)), count, bool(there & self._hurried), mode)
+            MoveService(service.id, tuple(sorted(leaving)), count, bool(node_ids & self._hurried), mode)
         )
         return moves + 1
 
@@ -324,9 +324,9 @@ class Moves:
         if service.update in HALTED:
             # Any write would resume the update.
             failed = [task for task in self._tasks[service.id] if task.error]
-            said = f": {max(failed, key=lambda task: task.created).error}" if failed else ""
+            detail = f": {max(failed, key=lambda task: task.created).error}" if failed else ""
             whose = "a replacement task failed" if service.touched else "its last update failed"
-            return f"{whose}, and Swarm has paused the update{said}"
+            return f"{whose}, and Swarm has paused the update{detail}"
         if service.update in UPDATING and not service.touched:
             return "another update is in progress"
         if is_being_resized(service, self._tasks[service.id]):

@@ -78,18 +78,18 @@ def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
     if any(_is_spot(view, host) for host in view.assignments):
         draft.poll_within(SPOT_POLL_SECONDS)
     leaving = _leaving(view, draft)
-    kept = {one.id for one in leaving if one.slot and _keep_for_services(view, one, moves, draft)}
+    kept = {host.id for host in leaving if host.slot and _keep_for_services(view, host, moves, draft)}
     # The time for which a manager was kept does not count against its drain timeout.
     held = {key: at for key, at in draft.before.kept_at.items() if key in draft.after.terminating_since}
     draft.after = replace(draft.after, kept_at=held | dict.fromkeys(kept, draft.now))
-    for one in leaving:
-        nodes = view.nodes_of(one)
-        if one.id in kept or (one.slot and not _may_drain_manager(view, one, draft)):
+    for host in leaving:
+        nodes = view.nodes_of(host)
+        if host.id in kept or (host.slot and not _may_drain_manager(view, host, draft)):
             continue
-        if not one.listed.terminating_wait:
-            _empty_early(view, one, nodes, moves, draft)
+        if not host.listed.terminating_wait:
+            _empty_early(view, host, nodes, moves, draft)
         elif not any(node.member for node in nodes):
-            _empty_nodes(view, one, [node for node in nodes if not node.down], moves, draft)
+            _empty_nodes(view, host, [node for node in nodes if not node.down], moves, draft)
 
 
 def end_retained(view: ClusterView, draft: Draft) -> None:

@@ -48,7 +48,7 @@ def check_handover(
     } | dict(answer.counts)
     if failure := moves.failure([old.id]):
         return Handover(failure, True, counts)
-    staying = [one for one in view.assignments if one.slot == answer.roll.slot and one.stays]
+    staying = [host for host in view.assignments if host.slot == answer.roll.slot and host.stays]
     new = list(filter(None, map(view.only_ready_node, staying)))
     workload, now = view.snapshot.workload, view.snapshot.utc
     required = global_health(workload, [old], now, successors={node.id for node in new}).required

@@ -295,13 +295,13 @@ def _describe_stuck(
     if not view.snapshot.workload_known:
         return ("the steward cannot read services and tasks",)
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
-    there = {
+    service_ids = {
         task.service for task in view.snapshot.workload.tasks if task.occupies and task.node in response.nodes
     }
     tasks = sorted(
         (task.state == "running", service.id not in response.counts, describe_task(service, task, hostnames))
         for service in view.snapshot.workload.services
-        if service.id in there or service.name in short
+        if service.id in service_ids or service.name in short
         for task in stuck_tasks(moves.tasks_of(service), response.nodes)
     )
     counts = [f"{name}: {text}" for name, text in short.items()]

@@ -234,7 +234,7 @@ class ClusterView:
             # A group is deleted after its last instance terminates. Trust this only for groups removed from
             # the plan: if a planned group is missing, the response is faulty.
             return all(planned.name != slot for planned in self.plan.slots) and all(
-                one.name != pool for one in self.plan.pools
+                planned.name != pool for planned in self.plan.pools
             )
         if any(instance.id == node.instance for instance in group.instances):
             # Auto Scaling still lists the instance, which contradicts EC2.

@@ -169,9 +169,13 @@ class VolumeCommand:
         return EXIT_SUCCESS
 
 
-def _preview_lines(preview: VolumeOperation, verb: str) -> list[str]:
+def _preview_lines(preview: VolumeOperation, subcommand: str) -> list[str]:
     effects = (f"  {effect}" for effect in preview.effects)
-    return [f"{preview.request.subject} {verb}:", *effects, *(f"note: {note}" for note in preview.notes)]
+    return [
+        f"{preview.request.subject} {subcommand}:",
+        *effects,
+        *(f"note: {note}" for note in preview.notes),
+    ]
 
 
 def _print_lines(lines: Iterable[str], **settings: Any) -> None:

@@ -285,8 +285,12 @@ class _Roll:
         """Return the schedulable nodes that are up to date. An earlier roll may have failed on one."""
         if self.pace.instances:
             return []
-        old, active = {one.id for one in outdated(self.pool)}, reported_nodes(self.table, self.pool)
-        return [one.id for one in self.pool.instances() if one.id not in old and active.get(one.id)]
+        old, active = {instance.id for instance in outdated(self.pool)}, reported_nodes(self.table, self.pool)
+        return [
+            instance.id
+            for instance in self.pool.instances()
+            if instance.id not in old and active.get(instance.id)
+        ]
 
     def _in_place(self) -> bool:
         # Auto Scaling launches into the zone that lost a node, so a selected zone keeps its size.

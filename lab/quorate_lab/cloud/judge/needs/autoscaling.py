@@ -56,9 +56,9 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
 
 
 def _on_group(call: JudgedCall, group: StoredGroup) -> AccessRequest:
-    """Return the IAM permission on an Auto Scaling group, with the group's tags as condition keys.
+    """Return the IAM permission that a call needs on an Auto Scaling group.
 
-    Each tag appears under both tag prefixes.
+    The group's tags are condition keys under both `aws:ResourceTag/` and `autoscaling:ResourceTag/`.
     """
     tags = [(f"{prefix}{key}", value) for prefix in _TAG_KEYS for key, value in group.tags.items()]
     return call.needs(call.name, group.arn, tags, [f"{prefix}*" for prefix in _TAG_KEYS])

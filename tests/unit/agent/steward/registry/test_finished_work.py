@@ -98,7 +98,7 @@ def test_ecr_login_renewal_of_a_finished_service_is_postponed_and_reported(polic
     assert "service app: it has finished" in swarm.notes
 
 
-def test_one_finished_replica_postpones_ecr_login_renewal_while_another_runs():
+def test_ecr_renewal_skips_a_service_with_a_finished_replica_to_avoid_rerunning_it():
     app = service(ON_FAILURE, replicas=2)
     assert not Swarm(app, [task(app, "complete"), task(app, "running", slot=2, age=9 * HOUR)]).renews()
 

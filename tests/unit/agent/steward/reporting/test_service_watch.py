@@ -70,7 +70,7 @@ def test_service_updates_without_task_history_are_not_reported_as_a_crash_loop()
         swarm.end("shutdown", "")
 
 
-def test_the_task_history_of_a_service_that_has_long_been_running_is_not_read():
+def test_crash_loop_detection_makes_no_task_query_for_a_long_running_service():
     swarm = Swarm()
     assert not swarm.warnings(700) and swarm.reads == 0
 
