@@ -66,11 +66,11 @@ class DatabaseCluster(UpgradeSite):
 
 
 @contextmanager
-def database_cluster(tmp_path, managers=1, pool=None, **settings):
+def database_cluster(tmp_path, managers=1, pool=None, customize=lambda image: None, **settings):
     """Yield a `DatabaseCluster` whose client is already trying to write. The database is not deployed yet.
 
     `pool` overrides the default of two workers in `ZONE`, and `None` values remove its keys. `settings` are
-    stack configuration strings.
+    stack configuration strings. `customize` can add files to the first image.
     """
     assert loop_device.available(), "durable volumes in the lab need loop devices"
     workers = {"name": "general", "min": 1, "desired": 2, "max": 4, "instanceTypes": ["t3.small"]}
@@ -89,7 +89,7 @@ def database_cluster(tmp_path, managers=1, pool=None, **settings):
         cluster = DatabaseCluster(Lab(directory))
         cluster.config = {f"quorate:{key}": value for key, value in config.items()}
         cluster.lab.start()
-        cluster.publish_image()
+        customize(cluster.publish_image())
         shorten_timers(cluster.lab, "base", unresponsive=UNRESPONSIVE_SECONDS)
         cluster.outputs = cluster.lab.deploy(cluster.config)
         cluster.lab.wait_healthy(240)

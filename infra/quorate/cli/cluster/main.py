@@ -40,6 +40,7 @@ COMMANDS = Group(
         Subcommand("rebalance", "quorate.cli.cluster.rebalance", "Spread tasks evenly", aliases=["level"]),
         Subcommand("pin", "quorate.cli.cluster.pin", "Move a pinned service to another copy of its data"),
         Subcommand("unpin", "quorate.cli.cluster.unpin", "Start a pinned service without its data"),
+        Subcommand("volume", "quorate.cli.cluster.volume.main", "List, back up, restore and import volumes"),
         Subcommand("scale", "quorate.cli.cluster.scale", "Resize a worker pool"),
         Subcommand("roll", "quorate.cli.cluster.roll", "Replace outdated managers or a pool's nodes"),
         Subcommand("replace", "quorate.cli.cluster.replace", "Replace one manager or worker"),
