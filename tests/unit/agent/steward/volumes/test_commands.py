@@ -10,7 +10,6 @@ from quorate.contract.labels import LABEL_ZONE_PIN
 from quorate.contract.volume_requests import SNAPSHOT, VolumeRequest
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.swarm.state.durable_mounts import durable_mounts
-from quorate.swarm.state.reduced_count import counted_spec
 
 from .operator_model import LOCAL_ROWS, Killed, Operator
 from .world import ZONE_A, ZONE_B, Leader
@@ -424,12 +423,13 @@ def test_volume_import_needs_the_node_option_if_several_nodes_have_a_copy(operat
     assert operator.local[other] == {"db"}
 
 
-@pytest.mark.parametrize("step", ["copy", "snapshot"])
+@pytest.mark.parametrize("step", ["copy", "snapshot", "remove"])
 def test_volume_import_is_abandoned_if_the_service_is_started_meanwhile(step, operator):
     command, _ = import_scenario(operator)
     world = operator.world
+    original = world.services["db"].spec
     kill_at_step(operator, step, command)
-    world.update("db", counted_spec(world.services["db"], 1))
+    world.update("db", original)
 
     world.run_until(lambda: world.registry.operation.finished)
 
@@ -479,3 +479,19 @@ def test_the_leader_does_not_carry_out_an_outdated_or_expired_volume_request(ope
     world.request(VolumeRequest("late", SNAPSHOT, "db", at="2020-01-01T00:00:00Z", after=last.id))
     world.run(5)
     assert world.registry.operation.state == "refused" and len(world.aws.snapshots) == 1
+
+
+def test_restore_reports_a_responsive_node_that_keeps_writing_to_the_retired_volume(operator):
+    restore_scenario(operator)
+    world = operator.world
+    old, writer = disk(world), world.host_of()
+    writer.reaches_table = False
+    with pytest.raises(Failed, match=f"{writer.id} has not released the retired volume"):
+        operator.run("restore db --yes")
+    assert old.id in writer.containers
+
+    operator.run("detach db --force --yes")
+
+    writer.reaches_table = True
+    world.run_until(lambda: world.host_of() and list(world.host_of().containers) == [disk(world).id])
+    assert disk(world) is not old and not old.instance

@@ -160,10 +160,14 @@ def _stop(run: Run) -> bool:
     return stop_services(run, local_users(run))
 
 
-def _require_stopped(run: Run, consequence: str = "Repeat the import") -> None:
+def _require_stopped(run: Run) -> None:
     for service in local_users(run):
         if is_running(run, service):
-            raise Abort(f"{service.name} was started on the local volume, which is kept. {consequence}")
+            if copy := run.draft.registry.active(run.name):
+                run.draft.retire(copy.key)  # It is outdated now, so no deployment may switch to it.
+            raise Abort(
+                f"{service.name} was started on the local volume, so the copy is retired. Repeat the import"
+            )
 
 
 def _copy(run: Run) -> bool:
@@ -198,7 +202,7 @@ def _snapshot(run: Run) -> bool:
 
 
 def _switch(run: Run) -> bool:
-    _require_stopped(run, f"To import it again, first run `quorate cluster volume delete {run.name}`")
+    _require_stopped(run)
     for service in local_users(run):
         update_service(run, service, _with_driver(run, with_pin(service.spec, None)))
     return not local_users(run)

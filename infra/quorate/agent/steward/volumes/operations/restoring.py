@@ -22,11 +22,14 @@ from quorate.agent.steward.volumes.operations.services import (
     require_restartable,
     stop_services,
 )
+from quorate.contract.durable_volumes import Phase, Role
 from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import VolumeOptions
 from quorate.swarm.state.ebs import EbsSnapshot
 from quorate.swarm.state.volume_zone import excluding_constraints
 from quorate.timestamps import format_timestamp
+
+OLD_WRITER_SECONDS = 30.0  # until a responsive node that keeps the retired volume is reported
 
 
 def _plan_restore(run: Run) -> None:
@@ -125,6 +128,21 @@ def _create(run: Run) -> bool:
     return run.staged.ready
 
 
+def _await_old_writer(run: Run) -> bool:
+    """A node that reaches Swarm but not the table keeps serving clients from the retired volume."""
+    holders = [
+        volume.holder
+        for volume in run.draft.registry.named(run.name)
+        if (volume.role, volume.phase) == (Role.RETIRED, Phase.RELEASE) and run.view.node_of(volume.holder)
+    ]
+    if holders and run.lasted() >= OLD_WRITER_SECONDS:
+        raise Abort(
+            f"the data is restored, but {holders[0]} has not released the retired volume, and its task may "
+            f"still write to it. Run `quorate cluster volume detach {run.name} --force`"
+        )
+    return not holders
+
+
 def _snapshot(run: Run) -> bool:
     return complete_snapshot(run, run.active)
 
@@ -136,7 +154,10 @@ def _stop(run: Run) -> bool:
 
 
 _CREATE = Step("create", "creating the new volume", _create, STEP_SECONDS)
-RESTORE_VOLUME = Procedure(_plan_restore, [_CREATE])
+RESTORE_VOLUME = Procedure(
+    _plan_restore,
+    [_CREATE, Step("fence", "stopping any task on the old volume", _await_old_writer, final=True)],
+)
 MOVE_VOLUME = Procedure(
     _plan_move,
     [
