@@ -66,7 +66,14 @@ class DatabaseCluster(UpgradeSite):
 
 
 @contextmanager
-def database_cluster(tmp_path, managers=1, pool=None, customize=lambda image: None, **settings):
+def database_cluster(
+    tmp_path,
+    managers=1,
+    pool=None,
+    customize=lambda image: None,
+    unresponsive=UNRESPONSIVE_SECONDS,
+    **settings,
+):
     """Yield a `DatabaseCluster` whose client is already trying to write. The database is not deployed yet.
 
     `pool` overrides the default of two workers in `ZONE`, and `None` values remove its keys. `settings` are
@@ -90,7 +97,7 @@ def database_cluster(tmp_path, managers=1, pool=None, customize=lambda image: No
         cluster.config = {f"quorate:{key}": value for key, value in config.items()}
         cluster.lab.start()
         customize(cluster.publish_image())
-        shorten_timers(cluster.lab, "base", unresponsive=UNRESPONSIVE_SECONDS)
+        shorten_timers(cluster.lab, "base", unresponsive=unresponsive)
         cluster.outputs = cluster.lab.deploy(cluster.config)
         cluster.lab.wait_healthy(240)
         with (

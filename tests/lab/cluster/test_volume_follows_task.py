@@ -57,7 +57,9 @@ def test_a_volume_follows_a_drain_and_a_termination_and_survives_the_loss_of_its
 
 
 def test_a_volume_on_a_single_manager_survives_its_replacement_and_a_swarm_restore(tmp_path):
-    with database_cluster(tmp_path, workers="[]", managersSchedulable="true", backup="true") as cluster:
+    trial = {"workers": "[]", "managersSchedulable": "true", "backup": "true"}
+    # A demoted leader takes about 20 s to reconnect, and must not be fenced meanwhile.
+    with database_cluster(tmp_path, unresponsive=60, **trial) as cluster:
         client, site = cluster.client, Site(cluster.lab)
         first = cluster.deploy_database()
 

@@ -59,12 +59,13 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
             _send_heartbeat(host, draft)
         elif not (assessment := assess_release(view, host, draft)).allowed:
             _hold(host, assessment, draft)
+        elif all(node.down for node in nodes) and (volumes := _unreleased_volumes(view, host, waited)):
+            # A demoted leader can be down until it reconnects. Once removed, it would never stop its tasks.
+            text = f"{host.id} terminates once it has released {volumes}"
+            _wait(host, text, draft, _drain_seconds(view) + draft.timers.unresponsive)
         elif nodes:
             # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
             draft.do(*(Remove(node.id, code=Code.TERMINATING) for node in nodes if node.down))
-        elif volumes := _unreleased_volumes(view, host, waited):
-            text = f"{host.id} terminates once it has released {volumes}"
-            _wait(host, text, draft, _drain_seconds(view) + draft.timers.unresponsive)
         elif host.ec2 is not None or host.listed.zone in view.snapshot.zones:
             # The instance has left the swarm, never joined, or is no longer listed by EC2.
             draft.do(CompleteHook(host.group.name, host.id, code=Code.TERMINATING))

@@ -10,7 +10,7 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
-from quorate.agent.steward.state.actions import CompleteHook, Heartbeat
+from quorate.agent.steward.state.actions import CompleteHook, Heartbeat, Remove
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.volumes import background
 from quorate.agent.steward.volumes.report import VolumeStatus
@@ -140,8 +140,9 @@ def test_hanging_durable_volume_work_blocks_no_steward_poll_and_ends_with_leader
         assert steps == [snapshot]
 
 
-def hook_actions(registry, *, ec2="running", at=0.0):
-    scene = changed(whole(), {"hosts": {"w1": {"lifecycle": "Terminating:Wait", "node": None, "ec2": ec2}}})
+def hook_actions(registry, *, ec2="running", at=0.0, node=None):
+    host = {"lifecycle": "Terminating:Wait", "node": node, "state": "down", "ec2": ec2}
+    scene = changed(whole(), {"hosts": {"w1": host}})
     snapshot = snapshot_of(replace(scene, at=at))
     snapshot = replace(snapshot, plan=replace(snapshot.plan, durable_volumes=PLAN.durable_volumes))
     decision = decide(replace(snapshot, volumes=registry), Memory(terminating_since={"i-w1": 0.0}))
@@ -228,3 +229,8 @@ def test_durable_volume_metrics_count_long_waits_and_overdue_snapshots_if_known(
     snapshot = replace(snapshot_of(whole()), utc=100, reported_volumes=volumes)
     values = health_metrics(LeaderPass(snapshot, snapshot.plan, 0, True))
     assert (values.get(Metric.TASKS_WAITING_FOR_VOLUME), values.get(Metric.OVERDUE_SNAPSHOTS)) == expected
+
+
+def test_a_node_that_is_down_stays_in_the_swarm_until_its_volume_is_released():
+    assert hook_actions(registry_with(Phase.RELEASE), node="n-w1") == []
+    assert hook_actions(registry_with(Phase.DETACH), node="n-w1") == [Remove]
