@@ -157,6 +157,25 @@ def test_disk_cleanup_keeps_and_reports_needed_images_and_user_data(node, contai
     assert problem.startswith("its disk is 96% full, and no image can be removed (1 in warmImages, 1 used by")
 
 
+def test_disk_cleanup_keeps_only_the_newest_finished_task_that_records_a_bind_mount(node):
+    node.add_images("first", "second", "third", "other")
+    for age, name in enumerate(["third", "second", "first"]):
+        node.add_container(
+            f"run-{name}",
+            name,
+            "exited",
+            age=DAY + age,
+            mount={"Type": "bind", "Source": "/srv/a", "RW": True},
+        )
+    node.add_container(
+        "run-other", "other", "exited", age=2 * DAY, mount={"Type": "bind", "Source": "/srv/b", "RW": True}
+    )
+
+    node.run_guard(full=True)
+
+    assert sorted(node.deletions) == ["first", "run-first", "run-second", "second"]
+
+
 def test_disk_cleanup_removes_an_image_that_only_a_finished_task_used(node):
     node.add_images("old")
     node.tags["old"].append("mirror:1")

@@ -12,7 +12,7 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import quote
 
-from quorate.agent.sampler.inventory import ANONYMOUS_NAME
+from quorate.agent.sampler.inventory import ANONYMOUS_NAME, LABEL_SERVICE
 from quorate.errors import Failed, Unknown
 from quorate.swarm.docker.local_socket import UnixHTTPConnection, socket_path
 from quorate.swarm.state.volumes import is_runtime_path
@@ -65,7 +65,7 @@ class LocalImages:
         """Return the images. Containers are listed last, so that they are as recent as possible."""
         with _parsing():
             images = self._list("/images/json")
-            containers = [_read_container(raw) for raw in self._list("/containers/json?all=1")]
+            containers = list(_read_containers(self._list("/containers/json?all=1")))
             return [_read_image(raw, containers) for raw in images]
 
     def resolve(self, name: str) -> str | None:
@@ -153,17 +153,23 @@ def _image_name(event: Mapping[str, Any]) -> str:
     return str(actor["ID"] if event["Type"] == "image" else actor["Attributes"]["image"])
 
 
-def _is_known_only_by_container(mount: Mapping[str, Any]) -> bool:
-    if mount["Type"] == "bind":
-        return bool(mount["RW"]) and not is_runtime_path(mount["Source"])
-    return bool(ANONYMOUS_NAME.fullmatch(mount.get("Name", "")))
-
-
-def _read_container(raw: Mapping[str, Any]) -> Container:
-    finished = raw["State"] in _FINISHED
-    records_data = any(map(_is_known_only_by_container, raw["Mounts"] or ()))
-    disposable = finished and _LABEL_TASK in (raw["Labels"] or {}) and not records_data
-    return Container(raw["Id"], raw["ImageID"], float(raw["Created"]), finished, disposable)
+def _read_containers(listed: Iterable[Mapping[str, Any]]) -> Iterator[Container]:
+    """Yield the containers, newest first. Only the newest with a service's bind mount counts as its record."""
+    recorded: set[tuple[str, str]] = set()
+    for raw in sorted(listed, key=lambda raw: -float(raw["Created"])):
+        labels, mounts = raw["Labels"] or {}, raw["Mounts"] or ()
+        binds = {
+            (labels.get(LABEL_SERVICE, ""), mount["Source"])
+            for mount in mounts
+            if mount["Type"] == "bind" and mount["RW"] and not is_runtime_path(mount["Source"])
+        }
+        records_data = binds - recorded or any(
+            ANONYMOUS_NAME.fullmatch(mount.get("Name", "")) for mount in mounts
+        )
+        recorded |= binds
+        finished = raw["State"] in _FINISHED
+        disposable = finished and _LABEL_TASK in labels and not records_data
+        yield Container(raw["Id"], raw["ImageID"], float(raw["Created"]), finished, disposable)
 
 
 def _read_image(raw: Mapping[str, Any], containers: Iterable[Container]) -> Image:
