@@ -154,7 +154,7 @@ def _image_name(event: Mapping[str, Any]) -> str:
 
 
 def _read_containers(listed: Iterable[Mapping[str, Any]]) -> Iterator[Container]:
-    """Yield the containers, newest first. Only the newest with a service's bind mount counts as its record."""
+    """Yield the containers, newest first. The newest with a service's bind mount counts as its record."""
     recorded: set[tuple[str, str]] = set()
     for raw in sorted(listed, key=lambda raw: -float(raw["Created"])):
         labels, mounts = raw["Labels"] or {}, raw["Mounts"] or ()
