@@ -1,19 +1,106 @@
 """`quorate cluster volume` with real PostgreSQL, under the exported policies."""
 
+import secrets
+from functools import partial
+
 import pytest
 
 from quorate.contract.durable_volumes import TAG_DATA_OF
 
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
-from .postgres import push_postgres
+from .postgres import DATA, push_postgres
+from .released_agents import install_released_agent
 
 pytestmark = pytest.mark.part("volumes")
+
+ZONES = ["use1-az2", "use1-az4"]
+LOCAL = f"/var/lib/docker/volumes/{VOLUME}/_data"
+ADD_FILES = """
+import os, sys
+os.mkdir(extra := sys.argv[1] + "/extra", 0o750)
+with open(f"{extra}/file", "w") as file:
+    file.write(sys.argv[2])
+os.link(f"{extra}/file", f"{extra}/hard")
+os.symlink("file", f"{extra}/soft")
+os.setxattr(f"{extra}/file", "user.origin", b"test")
+os.chown(f"{extra}/file", 1234, 5678)
+os.chown(extra, 65534, 65534)
+os.chmod(f"{extra}/file", 0o2644)
+"""
+
+
+class Killed(Exception):
+    pass
+
+
+def kill_at(cluster, command, text):
+    def kill(line):
+        if text in line:
+            raise Killed
+
+    with pytest.raises(Killed):
+        cluster.run(command, on_line=kill)
+
+
+def add_files(cluster, instance):
+    """Add files with special metadata to the local volume. Return their content and their description."""
+    content = secrets.token_hex()
+    assert cluster.lab.exec(instance, ["python3", "-c", ADD_FILES, LOCAL, content]).returncode == 0
+    return content, added_files(cluster, instance)
+
+
+def added_files(cluster, instance):
+    """Describe the added files where the database's container sees them."""
+    host = cluster.lab.host(instance)
+    container = cluster.docker(host.docker_host, "ps", "--quiet", f"--filter=name={SERVICE}").strip()
+    pid = cluster.docker(host.docker_host, "inspect", "--format={{.State.Pid}}", container).strip()
+    extra = f"/proc/{pid}/root{DATA}/extra"
+    listed = ["find", extra, "-printf", "%P %U %G %m %n %l %y\n"]
+    read = "import os, sys; print(open(sys.argv[1]).read(), os.getxattr(sys.argv[1], 'user.origin'))"
+    found = cluster.lab.exec(instance, listed).stdout.splitlines()
+    content = cluster.lab.exec(instance, ["python3", "-c", read, f"{extra}/hard"]).stdout
+    assert len(found) == 4 and content
+    return sorted(found), content
+
+
+def listed(cluster):
+    volumes = cluster.run("volume list")["volumes"]
+    return [(volume["storage"], volume["zone"]) for volume in volumes if volume["name"] == VOLUME]
 
 
 def allow_recovery(cluster):
     policy = cluster.outputs["recoveryPolicy"]
     cluster.aws("iam").put_user_policy(UserName="operator", PolicyName="recovery", PolicyDocument=policy)
+
+
+def test_a_database_is_imported_moved_and_restored_after_the_loss_of_its_zone(tmp_path):
+    with database_cluster(tmp_path, pool={"zones": ZONES}) as cluster:
+        client = cluster.client
+        assert cluster.hosts("manager")[0].zone not in ZONES
+        source = cluster.deploy_database(volume={})
+        home = cluster.lab.host(source).zone
+        (other,) = set(ZONES) - {home}
+        _, files = add_files(cluster, source)
+
+        kill_at(cluster, f"volume import {VOLUME} --size 1 --yes", "copying")
+        assert cluster.run(f"volume import {VOLUME} --size 1 --yes")["zone"] == home
+        assert added_files(cluster, client.wait_for_commit()) == files
+        assert cluster.lab.exec(source, ["test", "-e", LOCAL]).returncode == 1
+        assert "without its driver" in cluster.deployer.deploy(cluster.compose_file({})).said
+
+        cluster.run(f"volume move {VOLUME} --zone {other} --yes")
+        assert cluster.lab.host(client.wait_for_commit()).zone == other
+        client.assert_safe()
+
+        saved = {commit.number for commit in client.commits}
+        snapshot = cluster.run(f"volume snapshot {VOLUME}")["snapshot"]
+        cluster.lab.switches.zone_down(other)
+        assert cluster.run(f"volume restore {VOLUME} --zone {home} --yes")["snapshot"] == snapshot
+        assert cluster.lab.host(client.wait_for_commit()).zone == home
+        assert saved <= client.rows()
+        assert {("durable", home), ("retired", home), ("retired", other)} <= set(listed(cluster))
+        assert cluster.control("GET", "denials")["denials"] == []
 
 
 def test_a_new_stack_adopts_the_volume_of_a_destroyed_one(tmp_path):
@@ -51,3 +138,38 @@ def test_a_new_stack_adopts_the_volume_of_a_destroyed_one(tmp_path):
             ]
         finally:
             cluster.aws("iam").delete_user_policy(UserName="operator", PolicyName="recovery")
+
+
+def test_a_lone_manager_of_0_2_0_is_upgraded_with_its_database(tmp_path):
+    """Follows the steps in the storage guide."""
+    released = partial(install_released_agent, release="877d1ca")
+    settings = {"workers": "[]", "managersSchedulable": "true", "durableVolumes": "false"}
+    with database_cluster(tmp_path, customize=released, **settings) as cluster:
+        client = cluster.client
+        old = cluster.deploy_database(volume={})
+        content, files = add_files(cluster, old)
+        cluster.docker(cluster.manager(), "service", "scale", f"{SERVICE}=0")
+
+        cluster.publish_image()
+        outputs = cluster.lab.deploy(
+            cluster.config | {"quorate:durableVolumes": "true", "quorate:managers": "3"}
+        )
+        policy = outputs["operatorPolicy"]
+        cluster.aws("iam").put_user_policy(UserName="operator", PolicyName="quorate", PolicyDocument=policy)
+        cluster.lab.wait_healthy(240)
+        assert "older agent" in cluster.run(f"volume import {VOLUME} --check", 3)
+
+        demoted = cluster.operator.cluster("docker", "--", "node", "demote", cluster.lab.host(old).name)
+        assert demoted.returncode == 0, demoted.stderr
+        command = f"volume import {VOLUME} --node {old} --size 1"
+        eventually(lambda: cluster.run(f"{command} --check"), seconds=120, pause=3)
+
+        kill_at(cluster, f"{command} --yes", "streaming")
+        zone = cluster.run(f"{command} --yes")["zone"]
+        assert added_files(cluster, cluster.deploy_database(zone=zone)) == files
+        logs = [path for path in cluster.lab.directory.glob("**/*.log") if path.is_file()]
+        assert logs and not [path for path in logs if content.encode() in path.read_bytes()]
+
+        cluster.run("upgrade --interrupt")
+        assert old not in cluster.voters()
+        client.assert_safe()
