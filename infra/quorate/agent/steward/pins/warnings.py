@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from quorate.agent.steward.pins.home_rules import is_available, is_gone
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.reports import ReportedWarning
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.swarm.rules.local_data import unpinned
 from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import PinState
@@ -37,7 +38,9 @@ def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWar
                 message = f"{stopped}, which takes no tasks. Run `quorate cluster undrain {instance}`"
                 yield ReportedWarning("pin-node-unavailable", name, message)
         elif not any(may_run_on(unpinned([service], view.plan, ())[0], node) for node in nodes):
-            remedy = f"Change them, or copy the data and run `quorate cluster pin {name} NODE`"
+            remedy = (
+                f"Change them, run `{IMPORT_COMMAND}`, or copy the data and `quorate cluster pin {name} NODE`"
+            )
             yield ReportedWarning(
                 "pin-conflict", name, f"{stopped}, which its own constraints exclude. {remedy}"
             )

@@ -13,6 +13,7 @@ from dataclasses import replace
 from quorate.contract.engines import AGENT_FIRST, engine_release, is_older
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import DONE, REPLACE, ReasonCode, Request, RollProgress, StewardAnswer
+from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed, Say, forecast
 from quorate.operations.cluster.managers.slots import (
@@ -120,7 +121,8 @@ def _require_no_data(table: RequestTable, request: Request) -> None:
     # Operators cannot read the plan, but a leader refuses to undrain managers that may not run tasks.
     if "managersSchedulable" not in forecast(table, replace(request, kind="undrain")).refused:
         raise RequestFailed(
-            "the managers may run tasks, and the leader's agent cannot list their volumes. Move any data off "
-            "them, then pass --interrupt and --delete-volumes without names",
+            "the managers may run tasks, and the leader's agent cannot list their volumes. Keep any data with "
+            f"`{IMPORT_COMMAND}` (see docs/guides/storage.md#import-from-020-nodes), then pass --interrupt "
+            "and --delete-volumes without names",
             ReasonCode.DATA_UNKNOWN,
         )
