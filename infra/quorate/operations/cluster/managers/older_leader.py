@@ -121,7 +121,7 @@ def _require_no_data(table: RequestTable, request: Request) -> None:
     # Operators cannot read the plan, but a leader refuses to undrain managers that may not run tasks.
     if "managersSchedulable" not in forecast(table, replace(request, kind="undrain")).refused:
         raise RequestFailed(
-            "the managers may run tasks, and the leader's agent cannot list their volumes. Keep any data with "
+            "the managers may run tasks, and the leader's agent cannot list their volumes. Keep data with "
             f"`{IMPORT_COMMAND}` (see docs/guides/storage.md#import-from-020-nodes), then pass --interrupt "
             "and --delete-volumes without names",
             ReasonCode.DATA_UNKNOWN,
