@@ -27,6 +27,6 @@ def test_the_test_suites_quorum_monitor_ignores_a_node_list_without_raft_members
     responses = iter([nodes("reachable", "reachable", "reachable"), nodes(*listed)])
     cluster: Any = SimpleNamespace(nodes_now=lambda: next(responses))
     watch = MemberWatch(cluster)
-    watch._look()
-    watch._look()
+    watch._poll()
+    watch._poll()
     assert bool(watch.lost_quorum) == lost

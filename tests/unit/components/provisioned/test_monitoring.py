@@ -43,7 +43,7 @@ def test_every_alarm_notifies_the_configured_address_and_names_a_command_and_run
             import_module(f"quorate.cli.cluster.{command}").parser().parse_args(options.split()).cluster
             == "shop"
         )
-        assert f"## {anchor.replace('-', ' ')}\n" in (ROOT / page).read_text().lower()
+        assert f"## {anchor.replace('-', ' ')}\n" in (ROOT / page).read_text().lower().replace("-", " ")
 
 
 def test_only_managers_may_publish_metrics_to_their_namespace_and_from_the_vpc(outputs, cloud):
