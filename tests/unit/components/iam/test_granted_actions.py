@@ -104,9 +104,11 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
     # The inventory plugin describes instances. GetCallerIdentity needs no permission.
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
-    recovery = json.loads(deploy().outputs["recoveryPolicy"])["Statement"]
-    assert any("ec2:TerminateInstances" in statement["Action"] for statement in recovery)
-    needed.remove("ec2:TerminateInstances")
+    needed.discard("deadline:DeleteVolume")  # `deadline` is an attribute, and also an AWS service.
+    recovery = json.loads(deploy(durableVolumes=True).outputs["recoveryPolicy"])["Statement"]
+    for action in ("ec2:TerminateInstances", "ec2:DeleteVolume", "ec2:CreateTags"):
+        assert any(action in statement["Action"] for statement in recovery)
+        needed.remove(action)
     # The calls of AWS's session-manager-plugin.
     needed |= {"ssmmessages:OpenDataChannel", "ssm:ResumeSession", "ssm:TerminateSession"}
     assert {action for statement in operator_statements(deploy) for action in statement["Action"]} == needed

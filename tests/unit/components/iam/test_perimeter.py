@@ -94,7 +94,8 @@ def test_the_iam_permission_tables_in_the_docs_are_up_to_date() -> None:
 
 def test_the_docs_list_exactly_the_actions_that_a_permissions_boundary_must_allow(deploy: Any) -> None:
     stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
-    documents = [json.loads(policy.inputs["policy"]) for policy in stack.of("aws:iam/rolePolicy:RolePolicy")]
+    policies = [*stack.of("aws:iam/rolePolicy:RolePolicy"), *stack.of("aws:iam/policy:Policy")]
+    documents = [json.loads(policy.inputs["policy"]) for policy in policies]
     table = (
         (ROOT / "docs/reference/iam.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
     )

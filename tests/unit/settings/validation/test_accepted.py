@@ -126,7 +126,7 @@ def test_zones_outside_the_region_are_refused_with_the_available_zones(settings:
 
 
 # These accept `true` or a structure, so Pulumi.yaml cannot give them a type.
-SWITCHES = ("backup", "logs", "monitoring")
+SWITCHES = ("durableVolumes", "backup", "logs", "monitoring")
 
 
 def test_pulumi_yaml_declares_every_key_with_the_same_default_as_the_code() -> None:
