@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.rows.iam import GONE, document, retag
 from quorate_lab.provider.schema import Property, Shape
@@ -14,7 +14,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 _MAX_VERSIONS: Final = 5
 
 
-class ManagedPolicy(Row):
+class ManagedPolicy(ResourceType):
     token = "aws:iam/policy:Policy"
     page = PAGE + "iam_policy"
     properties: ClassVar = {
@@ -26,10 +26,10 @@ class ManagedPolicy(Row):
     name_property = "name"
     regional = False
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         request = pick(inputs, PolicyName="name", PolicyDocument="policy")
         policy = aws.call("iam", "create_policy", Tags=tag_list(inputs.get("tags", {})), **request)["Policy"]
-        return Made(policy["Arn"], {"arn": policy["Arn"]}, finished=True)
+        return Created(policy["Arn"], {"arn": policy["Arn"]}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         response = aws.lookup("iam", "get_policy", GONE, PolicyArn=id_)
