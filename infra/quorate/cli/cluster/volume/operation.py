@@ -57,14 +57,14 @@ def add_name(parser: Parser, **settings: Any) -> None:
 
 def volume_name(text: str) -> str:
     if not VOLUME_NAME.fullmatch(text):
-        raise invalid_value(text, "a volume name of 2 to 255 letters, digits, -, _ and .")
+        raise invalid_value(text, "expected 2 to 255 letters, digits, hyphens, underscores or periods")
     return text
 
 
 def identifier(text: str) -> str:
     """Accept the name or ID of a zone, snapshot, node or cluster. An empty one would select the default."""
     if not VOLUME_NAME.fullmatch(text):
-        raise invalid_value(text, "a name or an ID")
+        raise invalid_value(text, "expected a name or an ID")
     return text
 
 
