@@ -101,7 +101,7 @@ def test_docker_reruns_finished_replicated_tasks_on_a_forced_update_but_not_a_dr
 
     def last_runs():
         states = swarm.states()
-        assert all(state.has_finished_work and state.reruns_on_update for state in states.values())
+        assert all(state.has_finished_work for state in states.values())
         return {name: state.last_run for name, state in states.items()}
 
     before = eventually(last_runs)

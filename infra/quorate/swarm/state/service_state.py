@@ -84,7 +84,10 @@ class Slot:
 
     @property
     def ended(self) -> bool:
-        """Whether its work is over, for now or for good. Replacing its task would run the work again."""
+        """Whether its work has ended, until its next run or for good.
+
+        Replacing its task would run the work again.
+        """
         return self.phase in {Phase.WAITING, Phase.FINISHED, Phase.FAILED}
 
 
@@ -103,8 +106,6 @@ class ServiceState:
     desired: int
     last_run: float | None
     next_run: float | None
-    reruns_on_update: bool
-    """Whether a write to the spec could run work again that has ended. Any write restarts a job."""
     has_finished_work: bool = False
     """Whether its tasks have been seen to run to completion, so that no drain or rebalance may update it.
 
@@ -150,7 +151,6 @@ def service_state(
         desired=desired,
         last_run=max(exits, default=None),
         next_run=min(waiting, default=None),
-        reruns_on_update=service.is_job or any(slot.ended for slot in slots),
         has_finished_work=any(_has_finished_work(service, slot) for slot in slots),
     )
     for slot in slots:

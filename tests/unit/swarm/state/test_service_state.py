@@ -77,7 +77,8 @@ def history(service, text, step=45, **fields):
 def test_a_services_health_phase_is_derived_from_its_task_history(mode, policy, tasks, phase, reruns):
     service = make_service(mode, policy)
     state = service_state(service, reversed(history(service, tasks)), now=200)
-    assert (state.phase, state.reruns_on_update) == (phase, reruns)
+    assert state.phase == phase
+    assert service.is_job or any(slot.ended for slot in state.slots) == reruns
     assert bool(state.cause) != state.healthy
 
 
@@ -109,7 +110,7 @@ def test_a_service_has_its_worst_replicas_state_and_an_update_reruns_finished_on
     service = make_service({"Replicated": {"Replicas": 2}}, ON_FAILURE)
     state = service_state(service, history(service, "complete") + history(service, "pending/running", slot=2))
     assert (state.phase, state.cause) == (Phase.UNSCHEDULABLE, "no suitable node")
-    assert (state.ready, state.desired, state.reruns_on_update) == (1, 2, True)
+    assert (state.ready, state.desired, state.has_finished_work) == (1, 2, True)
 
 
 def test_a_jobs_state_depends_only_on_its_current_run():
