@@ -133,7 +133,7 @@ def test_a_rebooted_node_rejoins_even_if_join_is_killed_repeatedly(swarm: Site, 
 
 @pytest.fixture(scope="module")
 def partitioned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmSpec]:
-    """The manager's disk laid out as in an AMI: a partition on a larger volume."""
+    """The manager's disk as in an AMI: a partition on a larger volume."""
     disk = BuildPaths().disk("manager")
     size = json.loads(output_of(["qemu-img", "info", "--output=json", disk.image]))["virtual-size"]
     raw = tmp_path_factory.mktemp("partitioned") / "volume.raw"

@@ -41,7 +41,7 @@ class Maker:
         self.provider.delete(token, resource.id, resource.inputs)
 
     def unchanged(self, token: str, resource: LiveResource) -> bool:
-        """Return whether a read gives back the inputs that were written."""
+        """Return whether a read returns the inputs that were written."""
         seen = self.provider.read(token, resource.id, resource.inputs)
         assert seen is not None
         return (

@@ -153,7 +153,7 @@ class VolumeClient:
         return stored if stored and (operation is None or stored.after == operation.request.id) else None
 
     def acknowledge(self, request: VolumeRequest) -> None:
-        """Delete the request, so that the same command starts anew."""
+        """Delete the request, so that the same command starts a new operation."""
         self.table.delete(VOLUME_REQUEST_ITEM, when("#request = :id", id=request.id))
 
     def _stored(self) -> VolumeRequest | None:
