@@ -11,6 +11,7 @@ import sys
 
 # `image-NAME` runs `make test-image-NAME`. Any other part runs the tests marked `part("NAME")`.
 PARTS = {
+    "acceptance": "scripts/acceptance against the lab",
     "account": "access, deploys, registries and existing VPCs under real policies",
     "aging": "service states, jobs, full disks and networks, and a cluster after 100 deployments",
     "autoscaling": "services and pools under load",
@@ -21,8 +22,10 @@ PARTS = {
     "debian-13": "tests marked `every_engine`, on Debian 13's Docker Engine",
     "deploy": "`deploy` compared with `docker stack deploy`",
     "drains": "drains under traffic, with the steward killed at each step",
+    "drill": "`cluster drill` under traffic, also when the command is killed",
     "engines": "tests marked `every_engine` on Docker Engine 28, mixed engines, and the agent on arm64",
     "eventual-consistency": "every command under stale reads, pagination and throttling",
+    "everyday": "logs, exec, forward, migrations, secrets from AWS and scheduled jobs",
     "examples": "the stacks in examples/",
     "frozen-engines": "recovery of a frozen engine, and no restart of one that is only cut off",
     "https": "the HTTPS tutorial and the Traefik example (needs micromamba)",
@@ -42,10 +45,12 @@ PARTS = {
     "pulumi-cli": "the program and the lab's provider under the Pulumi CLI",
     "replacements": "replacement of unresponsive nodes, and stack upgrades",
     "restore": "restores onto new instances, under faults",
+    "roles": "an IAM role per service, through refreshes, drains and a lost quorum",
     "runbooks": "the documented runbooks, executed as written",
     "safety": "data protection, isolated membership repair and the replacement limit",
     "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
     "upgrade": "manager replacement, engine upgrades of aged swarms, and mixed releases",
+    "verify": "`cluster verify` on a healthy cluster and under faults",
     "volumes": "durable volumes: PostgreSQL through faults, snapshots, restores and imports",
     "wordpress": "the WordPress and Galera example",
     "image-disk": "build and inspect a manager disk",
