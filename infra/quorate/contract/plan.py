@@ -15,6 +15,7 @@ from quorate.contract.hook_times import DRAIN_SECONDS
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM
 from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener
 from quorate.contract.pool_scaling import AutoscaledPool
+from quorate.contract.service_roles import PlannedRole
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed
 
@@ -82,6 +83,11 @@ class Plan(Document):
     monitoring: bool = added_key(False)
     pin_volumes: bool = added_key(False)
     durable_volumes: DurableVolumesConfig | None = added_key(None)  # noqa: RUF009
+    service_roles: tuple[PlannedRole, ...] = added_key(())
+
+    def role_arn(self, name: str) -> str | None:
+        """Return the ARN of one of `serviceRoles`, or None if the stack has no such role."""
+        return next((role.arn for role in self.service_roles if role.name == name), None)
 
     def zones_of(self, pool: str) -> tuple[ZoneId, ...]:
         """Return the zones of a pool: all of the cluster's, unless the pool lists its own."""

@@ -13,6 +13,8 @@ OVERLAY_PORT = 4789
 """UDP: VXLAN packets of overlay networks."""
 SAMPLES_PORT = 9377
 """TCP: each node's sampler serves metrics to the managers."""
+CREDENTIALS_PORT = 9378
+"""TCP, with `serviceRoles`: managers issue credentials to nodes, which serve them on each task's loopback."""
 
 HEALTH_PORT = 8404
 """TCP: the health service responds to load balancer health checks."""

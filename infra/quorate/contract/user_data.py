@@ -68,6 +68,7 @@ class UserData(Document):
     container_log_group: str = added_key(UNSET)
     sysctls: str = added_key(UNSET, reader=4)
     durable_volumes: str = added_key("no")
+    service_roles: str = added_key("no")
 
     @property
     def manages(self) -> bool:
@@ -77,6 +78,11 @@ class UserData(Document):
     def mounts_durable_volumes(self) -> bool:
         """Whether the node runs the `quorate-ebs` plugin."""
         return self.durable_volumes == "yes"
+
+    @property
+    def serves_roles(self) -> bool:
+        """Whether the node gives tasks the credentials of their IAM roles. The plan lists the roles."""
+        return self.service_roles == "yes"
 
     @property
     def images_to_pull(self) -> tuple[str, ...]:
