@@ -1,0 +1,1 @@
+"""Read the output of tasks, from their nodes and from CloudWatch Logs."""

@@ -1,0 +1,104 @@
+"""Log lines, and the engine's format for a stream of them."""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from functools import lru_cache
+
+from quorate.errors import Unknown
+
+NANOSECONDS = 10**9
+_PREFIX = re.compile(
+    rb"(?P<second>[-0-9]{10}T[:0-9]{8})\.(?P<fraction>\d{9})Z "
+    rb"\S*?com\.docker\.swarm\.task\.id=(?P<task>\w+)\S* "
+)
+_HEADER_BYTES = 8
+_STDOUT, _STDERR, _ENGINE_ERROR = 1, 2, 3
+_SPLIT_BYTES = 16 * 1024
+"""The engine splits a longer line into messages of this size, which share a timestamp."""
+
+
+class IncompleteStream(Unknown):
+    """The engine ended a log stream with an error, usually because a node is disconnected."""
+
+
+@dataclass(frozen=True, slots=True)
+class LogLine:
+    """One line of a task's output, without its line break.
+
+    `at_ns`: the Unix time in nanoseconds. `task`: the task's ID.
+    `stream`: stdout or stderr, or an empty string if the source does not record it.
+    """
+
+    at_ns: int
+    task: str
+    text: str
+    stream: str = ""
+
+
+class SeenLines:
+    """Drops the lines that an earlier read has returned, so that reads can overlap."""
+
+    def __init__(self) -> None:
+        self._newest: dict[tuple[str, str], int] = {}
+
+    def unseen(self, lines: Iterable[LogLine]) -> Iterator[LogLine]:
+        # Only the lines of one stream of one task are in chronological order.
+        for line in lines:
+            if line.at_ns > self._newest.get((line.task, line.stream), 0):
+                self._newest[line.task, line.stream] = line.at_ns
+                yield line
+
+    def newest_ns(self, task: str | None = None) -> int:
+        """Return the time of the newest line of a task or of all tasks, or 0."""
+        return max((at for (other, _), at in self._newest.items() if task in {None, other}), default=0)
+
+
+def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
+    """Yield the lines of a response to a request with `timestamps` and `details`."""
+    unfinished: dict[tuple[str, str], tuple[int, list[bytes]]] = {}
+    for name, message in _messages(stream):
+        prefix = _PREFIX.match(message)
+        if prefix is None:
+            raise IncompleteStream(message.decode(errors="replace").strip()[:300])
+        task, text = prefix["task"].decode(), message[prefix.end() :]
+        if not name:
+            text = text.replace(prefix[0], b"")  # A terminal's stream repeats it within a split line.
+        at_ns = _second_ns(prefix["second"]) + int(prefix["fraction"])
+        _, parts = unfinished.pop((task, name), (0, []))
+        parts.append(text)
+        if len(text) >= _SPLIT_BYTES and not text.endswith(b"\n"):
+            unfinished[task, name] = at_ns, parts
+        else:
+            yield LogLine(at_ns, task, _decode(parts), name)
+    for (task, name), (at_ns, parts) in unfinished.items():
+        yield LogLine(at_ns, task, _decode(parts), name)
+
+
+def _messages(stream: io.BufferedIOBase) -> Iterator[tuple[str, bytes]]:
+    """Yield each message with the name of its stream. A task with a terminal has no frames or names."""
+    header = stream.read(_HEADER_BYTES)
+    if header and header[0] > _ENGINE_ERROR:
+        yield "", header + stream.readline()
+        yield from (("", line) for line in stream)
+        return
+    while header:
+        size = int.from_bytes(header[4:])
+        message = stream.read(size)
+        if len(header) < _HEADER_BYTES or len(message) < size:
+            raise IncompleteStream("the log stream is truncated")
+        yield {_STDOUT: "stdout", _STDERR: "stderr"}.get(header[0], ""), message
+        header = stream.read(_HEADER_BYTES)
+
+
+@lru_cache(maxsize=64)
+def _second_ns(second: bytes) -> int:
+    return int(datetime.fromisoformat(f"{second.decode()}Z").timestamp()) * NANOSECONDS
+
+
+def _decode(parts: list[bytes]) -> str:
+    return b"".join(parts).removesuffix(b"\n").removesuffix(b"\r").decode(errors="replace")

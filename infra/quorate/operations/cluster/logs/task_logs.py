@@ -1,0 +1,119 @@
+"""Read the output of tasks through a manager's engine, in bounded time.
+
+Swarm ends a log stream only when every node with a matching task has responded, and the leader does not
+notice that a terminated node's connection is dead (SwarmKit's manager/logbroker). So tasks are read
+separately, and a read is abandoned when it stays silent.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import dataclass, field
+from operator import attrgetter
+
+from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
+from quorate.operations.cluster.logs.lines import (
+    NANOSECONDS,
+    IncompleteStream,
+    LogLine,
+    SeenLines,
+    parse_stream,
+)
+from quorate.swarm.state.services import ServiceTask
+
+SILENCE_SECONDS = 10.0
+_CONNECTIONS = 6
+"""sshd allows 10 sessions on a connection, and the caller needs some of them."""
+_NOT_STARTED = frozenset(
+    {"new", "allocated", "pending", "assigned", "accepted", "preparing", "ready", "rejected"}
+)
+_OVERLAP_NS = NANOSECONDS
+"""A task's two streams are timestamped separately, so its newest line may not be the last one written."""
+
+
+@dataclass(frozen=True)
+class TaskLogs:
+    """Lines in chronological order, and the tasks that could not be read completely."""
+
+    lines: list[LogLine] = field(default_factory=list)
+    unread: list[ServiceTask] = field(default_factory=list)
+
+
+def last_lines(docker_host: str, tasks: Iterable[ServiceTask], count: int) -> TaskLogs:
+    """Return the last `count` lines of all `tasks` together. Raises Unknown if the engine fails."""
+    with closing(EngineApi(docker_host)) as api:
+        logs = read_tasks(api, tasks, tail=count)
+    return TaskLogs(logs.lines[max(len(logs.lines) - count, 0) :], logs.unread)
+
+
+class OutputPoller:
+    """Returns each line of some tasks once. Poll while they run, and once more after they have exited.
+
+    Unlike a followed stream, which never ends, this shows when the output is complete. A poller outlives a
+    connection, so it can continue through a new leader.
+    """
+
+    def __init__(self) -> None:
+        self._seen = SeenLines()
+        self._complete: set[str] = set()
+
+    def poll(self, docker_host: str, tasks: Iterable[ServiceTask]) -> TaskLogs:
+        """Return the new lines. Raises Unknown if the engine fails; polling again loses nothing."""
+        wanted = [task for task in tasks if task.id not in self._complete and has_started(task)]
+        with closing(EngineApi(docker_host)) as api:
+            logs = read_tasks(api, wanted, since_ns=lambda task: self._seen.newest_ns(task.id) - _OVERLAP_NS)
+        self._complete |= {task.id for task in wanted if not task.alive and task not in logs.unread}
+        return TaskLogs(list(self._seen.unseen(logs.lines)), logs.unread)
+
+
+def has_started(task: ServiceTask) -> bool:
+    """Return whether a task can have written output."""
+    return bool(task.node) and task.state not in _NOT_STARTED
+
+
+def read_tasks(
+    api: EngineApi,
+    tasks: Iterable[ServiceTask],
+    *,
+    tail: int | None = None,
+    since_ns: Callable[[ServiceTask], int] = lambda _: 0,
+) -> TaskLogs:
+    """Read up to `tail` lines of each task. Raises Unknown if the manager's engine fails."""
+    logs, silent_nodes = TaskLogs(), set[str]()
+
+    def read(task: ServiceTask) -> None:
+        if task.node in silent_nodes:
+            logs.unread.append(task)
+            return
+        try:
+            for line in stream_lines(api, f"/tasks/{task.id}", tail, since_ns(task), SILENCE_SECONDS):
+                logs.lines.append(line)
+        except Silent:
+            silent_nodes.add(task.node)
+            logs.unread.append(task)
+        except (IncompleteStream, NotFound):
+            logs.unread.append(task)
+
+    pool = ThreadPoolExecutor(_CONNECTIONS)
+    try:
+        list(pool.map(read, filter(has_started, tasks)))
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
+    logs.lines.sort(key=attrgetter("at_ns"))
+    return logs
+
+
+def stream_lines(
+    api: EngineApi, path: str, tail: int | None, since_ns: int, silence: float | None
+) -> Iterator[LogLine]:
+    """Yield the lines of the task or service at `path`. Without a limit on `silence`, follow it."""
+    query = dict.fromkeys(["stdout", "stderr", "timestamps", "details"], "1")
+    query["tail"] = "all" if tail is None else str(tail)
+    if since_ns > 0:
+        query["since"] = f"{since_ns // NANOSECONDS}.{since_ns % NANOSECONDS:09d}"
+    if silence is None:
+        query["follow"] = "1"
+    with api.stream(f"{path}/logs", query, silence) as response:
+        yield from parse_stream(response)
