@@ -47,8 +47,11 @@ def merge_mounts(mounts: Iterable[LocalMount]) -> tuple[LocalMount, ...]:
     return tuple(LocalMount(*key, tuple(sorted(names))) for key, names in sorted(services.items()))
 
 
-def write_inventory(mounts: Iterable[LocalMount]) -> str:
-    return json.dumps({"schema": SCHEMA, "agent": __version__, "mounts": [asdict(mount) for mount in mounts]})
+def write_inventory(mounts: Iterable[LocalMount], disk_percent: int | None = None) -> str:
+    listed = [asdict(mount) for mount in mounts]
+    return json.dumps(
+        {"schema": SCHEMA, "agent": __version__, "disk_percent": disk_percent, "mounts": listed}
+    )
 
 
 def read_inventory(document: str | bytes) -> tuple[LocalMount, ...]:
@@ -63,3 +66,9 @@ def read_agent_version(document: str | bytes) -> str:
     """Return the agent version in a valid inventory, or an empty string if it has none."""
     version = json.loads(document).get("agent")
     return version[:40] if isinstance(version, str) else ""
+
+
+def read_disk_percent(document: str | bytes) -> int | None:
+    """Return the disk usage in a valid inventory, or None if it has none."""
+    percent = json.loads(document).get("disk_percent")
+    return percent if type(percent) is int and 0 <= percent <= 100 else None

@@ -130,9 +130,8 @@ class _Handler(BaseHTTPRequestHandler):
         elif path == INVENTORY_PATH:
             if self.server.inventory is None:
                 raise Unknown("this sampler has no inventory")
-            self._send(
-                HTTPStatus.OK, "application/json", write_inventory(self.server.inventory.read()).encode()
-            )
+            inventory = write_inventory(self.server.inventory.read(), disk_percent())
+            self._send(HTTPStatus.OK, "application/json", inventory.encode())
         else:
             keys = parse_qs(query)
             lines = self.server.history.lines(float(keys.get("since", ["0"])[0]), keys.get("service", ()))

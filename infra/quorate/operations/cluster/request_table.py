@@ -22,6 +22,7 @@ from quorate.contract.items import (
     ROLL_ITEM,
     SCALING_ITEM,
 )
+from quorate.contract.node_list import NODE_LIST_ITEM, NodeList
 from quorate.contract.node_reports import NodeReport, node_report_item
 from quorate.contract.plan import Plan, read_plan
 from quorate.contract.pool_rolls import is_abandoned
@@ -102,6 +103,10 @@ class RequestTable(Table):
     def report(self) -> Report | None:
         """Return the leader's latest status report."""
         return self.read_item(REPORT_ITEM, Report.from_json)
+
+    def node_list(self) -> NodeList | None:
+        """Return the leader's latest list of nodes. An older leader writes none, so check its age."""
+        return self.read_item(NODE_LIST_ITEM, NodeList.from_document)
 
     def scaling_report(self) -> ScalingReport | None:
         """Return the leader's latest autoscaling report."""

@@ -56,3 +56,5 @@ class Inventories:
     invalid_labels: Mapping[str, str] = field(default_factory=dict)
     agents: Mapping[str, str] = field(default_factory=dict)
     """The agent version of each instance that has responded; empty if it is too old to report one."""
+    disks: Mapping[str, int] = field(default_factory=dict)
+    """The percentage of each instance's disk that is in use, if it was in the latest response."""
