@@ -11,13 +11,14 @@ from yaml import MappingNode, Node, ScalarNode, SequenceNode
 from quorate.cli.command import nearest
 from quorate.cli.planner.inputs.arguments import shortened
 from quorate.errors import UsageError
-from quorate.yaml_limits import LimitedLoader
+from quorate.yaml_limits import LimitedLoader, check_size
 
 NULL, MERGE = "tag:yaml.org,2002:null", "tag:yaml.org,2002:merge"
 
 
 def parse(content: str, name: str) -> Node | None:
     """Return the root node, or None for an empty file. Raise UsageError if it is invalid or too large."""
+    check_size(content.encode(), name)
     stream = io.StringIO(content)
     stream.name = name
     try:
