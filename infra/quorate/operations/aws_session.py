@@ -18,9 +18,12 @@ THROTTLED_ATTEMPTS = 8
 ROLE_CACHE = "~/.aws/cli/cache"
 
 
-def new_session(region: str | None = None) -> boto3.Session:
-    """Return a session that outlasts throttling, and asks for an MFA code once per role session."""
-    return boto3.Session(botocore_session=_configured(region))
+def new_session(region: str | None = None, profile: str | None = None) -> boto3.Session:
+    """Return a session that outlasts throttling, and asks for an MFA code once per role session.
+
+    A `profile` overrides all credentials in the environment.
+    """
+    return boto3.Session(botocore_session=_configured(region, profile))
 
 
 def default_session() -> boto3.Session:
@@ -36,8 +39,10 @@ def prompt_for_mfa(region: str | None) -> None:
         credentials.get_frozen_credentials()
 
 
-def _configured(region: str | None) -> Any:
+def _configured(region: str | None, profile: str | None = None) -> Any:
     session: Any = botocore.session.get_session()
+    if profile:
+        session.set_config_variable("profile", profile)
     if region:
         session.set_config_variable("region", region)
     session.register("needs-retry", _delay_if_throttled)

@@ -61,7 +61,8 @@ def test_publishing_an_image_for_an_unknown_cluster_warns(capsys):
 
     image.run(["publish", "--stack", "prod", "--stack", "other"])
 
-    (warning,) = capsys.readouterr().err.splitlines()
+    account, warning = capsys.readouterr().err.splitlines()
+    assert account.startswith("publishing images: account 123456789012, region ")
     assert "no cluster named prod is running in eu-west-1" in warning
 
 

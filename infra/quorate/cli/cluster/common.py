@@ -56,10 +56,18 @@ def add_check(parser: Parser) -> None:
 
 
 def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
-    """Return the selected cluster and region."""
+    """Return the selected cluster and region. A command that changes the cluster prints its account once."""
+    from quorate.cli.account import announce_account
     from quorate.operations.cluster.find_cluster import find_target
 
-    return find_target(*_selection(arguments).values())
+    cluster, region = find_target(*_selection(arguments).values())
+    given = vars(arguments)
+    # Every command that changes a cluster has --check.
+    changes = given.get("check") is False and not given.get("list") and given.get("apply", True)
+    if changes and not given.get("announced"):
+        arguments.announced = True
+        announce_account(f"cluster {cluster}", region)
+    return cluster, region
 
 
 def open_table(arguments: argparse.Namespace) -> RequestTable:

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from itertools import product
 from pathlib import Path
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options, publish_images
 from quorate.cli.image.target import select_target
@@ -63,6 +64,7 @@ def _build(arguments: argparse.Namespace) -> int:
         _print_plan(plan, as_json=arguments.json)
         return 0
 
+    announce_account("images", region)
     if not configured_region:
         write_variables("region", source, {"region": region})
     for pin in pins:

@@ -6,6 +6,7 @@ import argparse
 import json
 from collections.abc import Sequence
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_account
@@ -36,10 +37,12 @@ def run(argv: Sequence[str]) -> int:
 def ami(arguments: argparse.Namespace) -> int:
     """Build each role's AMI and print its ID in each region."""
     from quorate.operations.image.build import build_ami
+    from quorate.operations.image.variables import read_variables
 
     select_account()
     shop = options.workshop(arguments)
     shop.packer.version()
+    announce_account("images", read_variables("region", options.variables(arguments))["region"])
     for role in arguments.roles or options.ROLES:
         manifest = build_ami(shop, role, without_ssm_agent=arguments.without_ssm_agent)
         amis = json.loads(manifest.read_text())["amis"]

@@ -6,6 +6,7 @@ import argparse
 import json
 from collections.abc import Sequence
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_account
@@ -44,6 +45,8 @@ def prune(arguments: argparse.Namespace) -> int:
     rule = RetentionRule(arguments.newest, arguments.days)
     region = ImageRegion.of(select_account().region(arguments))
     delete = arguments.yes and not getattr(arguments, "check", False)
+    if delete:
+        announce_account("images", region.name)
     decisions = publish.prune(region, options.ROLES, rule, prefix=arguments.prefix, really=delete)
     if arguments.json:
         images = [

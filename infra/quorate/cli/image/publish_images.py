@@ -9,6 +9,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, complain, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import Target, select_target
@@ -71,6 +72,9 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
             if manifest["role"] == "manager":
                 require_no_downgrade(region, cluster, traits)
     check = getattr(arguments, "check", False)
+    if not check:
+        for region in sorted(regions):
+            announce_account("publishing images", region)
     outcomes = publish_manifests(manifests, ImageRegion.of, arguments.prefix, target.clusters, check=check)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     for warning in _warnings(target, sorted(regions), arguments.prefix):

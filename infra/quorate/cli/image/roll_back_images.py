@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.publish_images import print_outcomes
@@ -45,6 +46,8 @@ def roll_back(arguments: argparse.Namespace) -> int:
     region = ImageRegion.of(target.region(arguments))
     roles, cluster = arguments.roles or target.roles, next(iter(target.clusters), "")
     check = getattr(arguments, "check", False)
+    if not check:
+        announce_account("images", region.name)
     if cluster and "manager" in roles:
         (plan,) = publish.roll_back(["manager"], region, arguments.prefix, cluster, check=True)
         traits = read_traits(region.name, [plan["image"], plan["previous"]])

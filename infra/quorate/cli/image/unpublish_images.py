@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_target
@@ -39,6 +40,8 @@ def run(argv: Sequence[str]) -> int:
     cluster, check = target.clusters[0], arguments.check
     with on_interrupt("Some labels may remain. Run the command again"):
         region = ImageRegion.of(target.region(arguments))
+        if not check:
+            announce_account("images", region.name)
         labels = unpublish(options.ROLES, region, cluster, arguments.prefix, check=check)
     if arguments.json:
         document = {"cluster": cluster, "region": region.name, "labels": labels, "check": check}

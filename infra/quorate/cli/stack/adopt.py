@@ -9,6 +9,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.errors import EXIT_SUCCESS, Failed
 
@@ -37,10 +38,12 @@ def run(argv: Sequence[str]) -> int:
 
 
 def adopt(arguments: argparse.Namespace) -> int:
+    from quorate.operations.aws_errors import translate_aws_errors
     from quorate.operations.aws_session import new_session
+    from quorate.operations.credentials import caller_account
     from quorate.operations.programs import output_of
     from quorate.operations.stack.created_resources import CreatedResources
-    from quorate.operations.stack.interrupted_creates import name_of, repair
+    from quorate.operations.stack.interrupted_creates import name_of, repair, require_account
 
     if shutil.which("pulumi") is None:
         raise Failed("`pulumi` is not on PATH. Install it from https://www.pulumi.com/docs/install/")
@@ -48,6 +51,9 @@ def adopt(arguments: argparse.Namespace) -> int:
     stack = ["--stack", arguments.stack] if arguments.stack else []
     state = json.loads(output_of([*pulumi, "stack", "export", *stack]))
     region = arguments.region or output_of([*pulumi, "config", "get", "aws:region", *stack]).strip()
+    _use_credentials(arguments.stack)
+    with translate_aws_errors("sts GetCallerIdentity"):
+        require_account(state, caller_account(region)[0])
     repaired = repair(state, CreatedResources(new_session(region).client).find)
     if arguments.json:
         print(json.dumps({"schema": 1, "found": dict(repaired.found), "absent": list(repaired.absent)}))
@@ -64,6 +70,7 @@ def adopt(arguments: argparse.Namespace) -> int:
         if not arguments.json:
             print("Nothing was changed. Pass --yes to update and refresh the stack's state")
         return EXIT_SUCCESS
+    announce_account("stack", region)
     with tempfile.TemporaryDirectory(prefix="quorate-stack-") as folder:
         file = Path(folder) / "state.json"
         file.touch(mode=0o600)
@@ -73,3 +80,12 @@ def adopt(arguments: argparse.Namespace) -> int:
     if not arguments.json:
         print("The stack's state was updated. Run `pulumi up`")
     return EXIT_SUCCESS
+
+
+def _use_credentials(name: str | None) -> None:
+    from quorate.operations.credentials import use_stack_credentials
+    from quorate.project import find_project
+
+    project = find_project()
+    if project and project.stacks():
+        use_stack_credentials(project.stack(name))

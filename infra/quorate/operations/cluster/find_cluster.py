@@ -10,6 +10,7 @@ import sys
 from contextlib import suppress
 
 from quorate.errors import UsageError
+from quorate.operations.credentials import use_stack_credentials
 from quorate.project import Project, Stack, find_project
 from quorate.resources import source_checkout
 
@@ -36,7 +37,7 @@ def find_target(cluster: str | None, region: str | None, stack: str | None = Non
         cluster = _use_stack(project.stack(stack))
     else:
         cluster = cluster or os.environ.get("QUORATE_CLUSTER")
-        if cluster and not region and (owner := _stack_of(cluster)):
+        if cluster and (owner := _stack_of(cluster, region)):
             _use_stack(owner)
     return find_cluster(cluster), find_region(region)
 
@@ -75,19 +76,28 @@ def _user_project() -> Project | None:
     return project if project and project.root != source_checkout() else None
 
 
-def _stack_of(cluster: str) -> Stack | None:
+def _stack_of(cluster: str, region: str | None) -> Stack | None:
     """Return the project's stack for a named cluster. An unreadable project does not block the command."""
     owners = []
     with suppress(UsageError):
         if project := _user_project():
             for name in project.stacks():
                 with suppress(UsageError):
-                    if (stack := project.stack(name)).cluster == cluster:
+                    stack = project.stack(name)
+                    if stack.cluster == cluster and (not region or _is_in_region(stack, region)):
                         owners.append(stack)
+    if len(owners) > 1 and region:
+        return None
     if len(owners) > 1:
         names = ", ".join(stack.name for stack in owners)
         raise UsageError(f"several stacks ({names}) have a cluster named {cluster}. Use --stack or --region")
     return owners[0] if owners else None
+
+
+def _is_in_region(stack: Stack, region: str) -> bool:
+    """Return whether a stack is on AWS in `region`. --region is the way past an encrypted profile."""
+    readable = isinstance(stack.config.get("aws:profile", ""), str)
+    return readable and not stack.is_lab and stack.region == region
 
 
 def _use_stack(stack: Stack) -> str:
@@ -96,8 +106,7 @@ def _use_stack(stack: Stack) -> str:
         return _use_lab(cluster, f"the lab of project {stack.project} is not running. Run `quorate lab up`")
     if stack.region:
         os.environ["AWS_REGION"] = stack.region
-    if stack.profile:
-        os.environ.setdefault("AWS_PROFILE", stack.profile)
+    use_stack_credentials(stack)
     return cluster
 
 
@@ -109,7 +118,7 @@ def _use_lab(cluster: str, not_running: str) -> str:
     if lab.returncode != 0:
         raise UsageError(not_running)
     variables = dict(token.split("=", 1) for token in shlex.split(lab.stdout) if "=" in token)
-    for name in ("AWS_PROFILE", "AWS_SESSION_TOKEN"):
+    for name in ("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN"):
         os.environ.pop(name, None)
     # The lab's PATH has its own session-manager-plugin.
     os.environ.update({k: v for k, v in variables.items() if k.startswith("AWS_") or k == "PATH"})

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import UsageError
+from quorate.operations.credentials import use_stack_credentials
 from quorate.operations.image.variables import PROJECT_FILE
 from quorate.project import Project, Stack, find_project
 from quorate.resources import source_checkout
@@ -44,14 +45,13 @@ def find_workspace() -> Workspace:
 
 
 def use_account_of(stack: Stack) -> None:
-    """Make this process and Packer use the stack's AWS profile. A lab stack must not reach AWS."""
+    """Make this process and Packer use the stack's AWS account. A lab stack must not reach AWS."""
     if stack.is_lab and not os.environ.get("AWS_ENDPOINT_URL"):
         raise UsageError(
             "the lab does not need AMIs: run `quorate lab up`. For a cluster on AWS, create a project with "
             "`quorate init DIR --region REGION`"
         )
-    if stack.profile:
-        os.environ.setdefault("AWS_PROFILE", stack.profile)
+    use_stack_credentials(stack)
 
 
 def images_of(stack: Stack) -> dict[str, str]:

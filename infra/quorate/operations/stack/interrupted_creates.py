@@ -8,6 +8,7 @@ needs each parent specified manually. This module therefore adds the resources t
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field
@@ -31,6 +32,18 @@ class RepairedState:
     found: Mapping[str, str] = field(default_factory=dict)
     absent: tuple[str, ...] = ()
     """The URNs of the resources that do not exist in AWS."""
+
+
+def require_account(state: State, account: str) -> None:
+    """Raise Failed if the stack's resources are in another account, where all of them would seem absent."""
+    resources = state["deployment"].get("resources") or ()
+    arns = (str((resource.get("outputs") or {}).get("arn")) for resource in resources)
+    owners = {found[1] for arn in arns if (found := re.match(r"arn:(?:[^:]*:){3}(\d{12}):", arn))}
+    if owners and account not in owners:
+        raise Failed(
+            f"the stack's resources are in AWS account {', '.join(sorted(owners))}, but your credentials are "
+            f"for account {account}. Use the credentials that ran `pulumi up`"
+        )
 
 
 def repair(state: State, find: FindCreated) -> RepairedState:
