@@ -6,6 +6,8 @@ build_user=$1
 
 # Stop the random seed unit before deleting the seed, because stopping it writes the file.
 systemctl stop docker.socket docker containerd systemd-random-seed 2>/dev/null || true
+# The SSM agent's package starts it, and it would write its state again.
+systemctl stop amazon-ssm-agent 2>/dev/null || true
 # Keep the journal in memory from now on, including during shutdown. A stopped journald would be restarted.
 journalctl --relinquish-var 2>/dev/null || true
 apt-get clean

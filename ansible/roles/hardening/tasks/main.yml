@@ -6,9 +6,11 @@
     policy_rc_d: 101
     lock_timeout: 120
 
+# A restarted sshd would read its new configuration and listen only on loopback, which locks out the build.
 - name: Apply security updates
   ansible.builtin.apt:
     upgrade: dist
+    policy_rc_d: 101
     lock_timeout: 120
 
 - name: Remove packages that run at boot or interfere with Quorate
