@@ -35,6 +35,7 @@ class MembershipCode(StrEnum):
     DRAINING = "draining"
     QUORUM_AT_RISK = "quorum-at-risk"
     ZONE_OUTAGE = "zone-outage"
+    DRILL = "drill"
     REPLACEMENT_PAUSED = "replacement-paused"
     AWS_UNKNOWN = "aws-unknown"
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.contract.backups import BackupStatus
+from quorate.contract.drills import DrillHold
 from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT
 from quorate.contract.plan import Plan
@@ -315,6 +316,8 @@ class Snapshot:
     volume_request: VolumeRequest | None = None
     reported_volumes: tuple[ReportedVolume, ...] | None = None
     """The mover's latest findings, which are added for the report. None if there are none."""
+    drill: DrillHold | None = None
+    """Set while a drill may be the reason why nodes are silent."""
 
     @property
     def own_node(self) -> Node | None:

@@ -1,4 +1,4 @@
-"""The swarm's own settings, and the temporary override of Raft's snapshot interval.
+"""The swarm's own settings, a drill's record, and the temporary override of Raft's snapshot interval.
 
 The override and the user's value are written in one update, so any later leader can restore that value.
 """
@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.contract.drills import LABEL_DRILL
 from quorate.contract.labels import LABEL_SNAPSHOT_INTERVAL
 
 DEFAULT_INTERVAL = 10_000
@@ -30,6 +31,17 @@ class SwarmSpec:
     @property
     def overridden(self) -> bool:
         return LABEL_SNAPSHOT_INTERVAL in self._labels()
+
+    @property
+    def drill(self) -> str | None:
+        """The unparsed record of a drill, which may have expired."""
+        return self._labels().get(LABEL_DRILL)
+
+    def with_drill(self, record: str | None) -> SwarmSpec:
+        """Return the spec with this record of a drill, or without any."""
+        labels = {key: value for key, value in self._labels().items() if key != LABEL_DRILL}
+        labels |= {} if record is None else {LABEL_DRILL: record}
+        return SwarmSpec(self.version, {**self.raw, "Labels": labels})
 
     def with_forced_snapshots(self) -> SwarmSpec:
         """Return a spec that takes a snapshot after every log entry."""
