@@ -22,6 +22,7 @@ from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
 from quorate_lab.cloud.principals import Credentials, IssuedCredentials, Judge, Principal, allow
+from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.sessions import Sessions
 from quorate_lab.cloud.timing import Timing
 from quorate_lab.cloud.views import InstanceView
@@ -85,6 +86,7 @@ class Cloud:
         self._version = 0
         self._instances: tuple[InstanceView, ...] = ()
         self._issued = IssuedCredentials()
+        self.role_sessions = RoleSessions(self._issued)
         self._lifecycle_policies = LifecyclePolicies()
         self._closed_zones: set[ZoneId] = set()
         self._servers: list[Server] = []
@@ -150,6 +152,7 @@ class Cloud:
             sessions=self.sessions,
             lifecycle_policies=self._lifecycle_policies,
             consistency=self.consistency,
+            role_sessions=self.role_sessions,
         )
         self._port = int(loopback.getsockname()[1])
         self._serve(loopback, operator=True)
@@ -162,7 +165,7 @@ class Cloud:
     def serve(self, listener: socket.socket) -> None:
         """Serve the AWS APIs to the lab's hosts on an additional bound socket.
 
-        This socket has no control API, and accepts only credentials issued by `credentials`. It is
+        This socket has no control API, and accepts only credentials from `credentials` or AssumeRole. It is
         duplicated, so the caller may close its copy. `stop` shuts down both.
         """
         self._serve(listener, operator=False)

@@ -13,6 +13,7 @@ PUT    zones/ID     make launches in the zone fail
 DELETE zones/ID     allow launches again
 PUT    launches     set {"pending", "early_answers"} for new launches (see `Timing`)
 PUT    ecr          set the lifetime of new ECR tokens to {"seconds"}
+PUT    sts          make new role sessions expire after at most {"seconds"}
 PUT    consistency  become eventually consistent: {} or {"seconds", "short_pages", "throttle"} (see `Mode`)
 DELETE consistency  become consistent again
 PUT    ebs          set {"delays": {"attach": seconds}, "stuck": {"detach": count}, "fail": {"create": count}}
@@ -35,6 +36,7 @@ from quorate_lab.cloud.container_registry import ContainerRegistry
 from quorate_lab.cloud.denials import Denials
 from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
+from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.views import InstanceView
 
 
@@ -49,6 +51,8 @@ class ControlledCloud(Protocol):
     def denials(self) -> Denials: ...
     @property
     def ecr(self) -> ContainerRegistry: ...
+    @property
+    def role_sessions(self) -> RoleSessions: ...
     @property
     def consistency(self) -> Consistency: ...
     @property
@@ -91,8 +95,8 @@ class Control:
                 return self._ebs(method, body)
             case ["POST", "dlm"]:
                 return self._run_policies(body)
-            case ["PUT", "ecr"]:
-                return self._token_life(body)
+            case ["PUT", "ecr" | "sts" as service]:
+                return self._token_life(service, body)
         return _json({"error": f"{method} {path}: there is no such control path"}, 404)
 
     def _faults(self, method: str, rest: Sequence[str], body: bytes) -> Answer:
@@ -157,11 +161,12 @@ class Control:
             return _json({"error": f"dlm: hours_ago must be a number ({error!r})"}, 400)
         return _json(self._cloud.run_lifecycle_policies(hours_ago))
 
-    def _token_life(self, body: bytes) -> Answer:
+    def _token_life(self, service: str, body: bytes) -> Answer:
+        issuer = self._cloud.ecr if service == "ecr" else self._cloud.role_sessions
         try:
-            self._cloud.ecr.seconds = float(_document(body)["seconds"])
+            issuer.seconds = float(_document(body)["seconds"])
         except (QuorateError, KeyError, TypeError, ValueError) as error:
-            return _json({"error": f"ecr: seconds is required ({error!r})"}, 400)
+            return _json({"error": f"{service}: seconds is required ({error!r})"}, 400)
         return _json({})
 
 

@@ -1,4 +1,4 @@
-"""Identify who made an AWS call: an instance with temporary role credentials, or the lab's user."""
+"""Identify who made an AWS call: an instance, a session of an assumed role, or the lab's user."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from quorate_lab.cloud.denials import CallDenial
 
 @dataclass(frozen=True)
 class Credentials:
-    """A role's temporary credentials, as an instance receives them from the metadata service."""
+    """A role's temporary credentials, from the metadata service or from AssumeRole."""
 
     access_key_id: str
     secret_access_key: str
@@ -30,21 +30,29 @@ class Credentials:
 class Principal:
     """The identity that signed an AWS call.
 
-    For the lab's operator, `instance_id` and `role_name` are None.
+    For the lab's operator, `instance_id` and `role_name` are None. A session from AssumeRole has a
+    `session_name` instead of an `instance_id`, and `assumed_on` is the instance that requested it, if any.
     """
 
     access_key_id: str
     instance_id: str | None = None
     role_name: str | None = None
+    session_name: str | None = None
+    assumed_on: str | None = None
 
     @property
     def is_instance(self) -> bool:
         return self.instance_id is not None
 
     @property
+    def is_role(self) -> bool:
+        """Whether the caller is an instance or a session from AssumeRole."""
+        return self.is_instance or self.session_name is not None
+
+    @property
     def name(self) -> str:
-        """The caller's name in call counts and denial messages: `role/instance`, or `operator`."""
-        return f"{self.role_name}/{self.instance_id}" if self.is_instance else "operator"
+        """The caller's name in call counts and denials: `role/instance`, `role/session` or `operator`."""
+        return f"{self.role_name}/{self.instance_id or self.session_name}" if self.is_role else "operator"
 
 
 Judge = Callable[[Principal, Call], CallDenial | None]
@@ -63,7 +71,7 @@ class _Issued:
 
 
 class IssuedCredentials:
-    """Tracks the credentials issued to instances, by access key."""
+    """Tracks the credentials issued to instances and role sessions, by access key."""
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -78,6 +86,11 @@ class IssuedCredentials:
             self._by_key[credentials.access_key_id] = issued
             self._current[instance_id] = issued
 
+    def record_session(self, credentials: Credentials, principal: Principal) -> None:
+        """Add the credentials of a session from AssumeRole."""
+        with self._lock:
+            self._by_key[credentials.access_key_id] = _Issued(credentials, principal)
+
     def current(self, instance_id: str, role_name: str) -> Credentials | None:
         """Return the instance's credentials, or None after half their lifetime or if its role has changed."""
         with self._lock:
@@ -89,13 +102,13 @@ class IssuedCredentials:
         return issued.credentials if age < lifetime / 2 else None
 
     def principal(self, access_key_id: str) -> Principal:
-        """Return the principal for an access key. Keys not issued to an instance belong to the operator."""
+        """Return the principal for an access key. Keys not issued to a role belong to the operator."""
         with self._lock:
             issued = self._by_key.get(access_key_id)
         return issued.principal if issued else Principal(access_key_id)
 
     def refuses(self, call: Call) -> str | None:
-        """Return AWS's error code if an instance's credentials have expired or have a wrong session token."""
+        """Return AWS's error code if a role's credentials have expired or have a wrong session token."""
         with self._lock:
             issued = self._by_key.get(call.access_key_id)
         if issued is None:

@@ -29,6 +29,7 @@ from quorate_lab.cloud.denials import CallDenial, Denials
 from quorate_lab.cloud.faults import Fault, Faults
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
 from quorate_lab.cloud.principals import IssuedCredentials, Judge, Principal
+from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.sessions import Sessions
 from quorate_lab.cloud.validation import validate
 
@@ -62,6 +63,7 @@ class RequestPipeline:
         sessions: Sessions,
         consistency: Consistency | None = None,
         lifecycle_policies: LifecyclePolicies | None = None,
+        role_sessions: RoleSessions | None = None,
     ) -> None:
         self._moto = moto
         self._lock = lock
@@ -74,6 +76,7 @@ class RequestPipeline:
         self._changed = changed
         self._sessions = sessions
         self._lifecycle_policies = lifecycle_policies or LifecyclePolicies()
+        self._role_sessions = role_sessions or RoleSessions(issued_credentials)
         self._consistency = consistency or Consistency()
         self._counts: Counter[tuple[str, str]] = Counter()
         self._counts_lock = Lock()
@@ -84,7 +87,7 @@ class RequestPipeline:
             return dict(self._counts)
 
     def for_hosts(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serve AWS to the lab's hosts. Accepts only instance credentials, and has no control API."""
+        """Serve AWS to the lab's hosts. Accepts only role credentials, and has no control API."""
         body = _body(environ)
         if environ.get("PATH_INFO", "/").startswith(CONTROL_PATH):
             return _send(_not_found(), start_response)
@@ -118,7 +121,7 @@ class RequestPipeline:
         rejection = self._check_clock_skew(principal, call, environ) or self._check_credentials(
             principal, call, any_key
         )
-        if rejection is None and principal.is_instance and calls.ambiguous(call, environ):
+        if rejection is None and principal.is_role and calls.ambiguous(call, environ):
             rejection = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)
         if rejection is not None:
             return _send(rejection, start_response)
@@ -145,7 +148,7 @@ class RequestPipeline:
 
     def _check_clock_skew(self, principal: Principal, call: Call, environ: dict[str, Any]) -> Answer | None:
         """Return an AWS error response if an instance signed the call with too much clock skew."""
-        skew = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_instance else 0.0
+        skew = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_role else 0.0
         if abs(skew) <= calls.SIGNATURE_SECONDS:
             return None
         reason = f"the clock of {principal.name} is {abs(skew):.0f} s {'ahead' if skew > 0 else 'behind'}"
@@ -157,11 +160,11 @@ class RequestPipeline:
     def _check_credentials(self, principal: Principal, call: Call, any_key: bool) -> Answer | None:
         """Return an error response for expired credentials, a wrong session token or an unknown key."""
         code = self._issued.refuses(call)
-        if not any_key and not principal.is_instance:
+        if not any_key and not principal.is_role:
             code = "InvalidClientTokenId"
         if code is None:
             return None
-        caller = principal.name if principal.is_instance else "unknown"
+        caller = principal.name if principal.is_role else "unknown"
         reason = f"the credentials of {caller} were rejected: {code}"
         self._denials.record(caller, call.name, CallDenial(call.name, None, "credentials", reason, reason))
         return calls.unusable_credentials(call, code)
@@ -171,6 +174,8 @@ class RequestPipeline:
             return self._lifecycle_policies.answer(call, environ.get("QUERY_STRING", ""))
         if call.name == "ecr:GetAuthorizationToken":
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
+        if call.name == "sts:AssumeRole":
+            return self._role_sessions.answer(call)
         correct = {"cloudwatch": cloudwatch.answer, "s3": s3.answer}.get(call.service)
         return self._sessions.answer(call) or (correct(call) if correct else None)
 

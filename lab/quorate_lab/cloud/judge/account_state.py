@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from moto.autoscaling.models import autoscaling_backends
@@ -47,12 +47,14 @@ class StoredRole:
     """An IAM role or user. `documents` holds its inline and attached policies.
 
     `boundary` is its permissions boundary document: None if it has no boundary, or empty if the boundary
-    policy does not exist.
+    policy does not exist. Only a role has a `trust` policy.
     """
 
     arn: str
     documents: tuple[str, ...]
     boundary: str | None = None
+    trust: str = ""
+    tags: Mapping[str, str] = field(default_factory=dict)
 
 
 class AccountState:
@@ -69,8 +71,17 @@ class AccountState:
         for role in iam_backends[ACCOUNT][PARTITION].roles.values():
             if role.name == name:
                 managed = [_document(policy) for policy in role.managed_policies.values()]
-                return StoredRole(role.arn, (*role.policies.values(), *managed), _boundary(role))
+                tags = {tag["Key"]: tag["Value"] for tag in role.tags}
+                documents = (*role.policies.values(), *managed)
+                return StoredRole(
+                    role.arn, documents, _boundary(role), role.assume_role_policy_document, tags
+                )
         return None
+
+    def role_by_arn(self, arn: str) -> StoredRole | None:
+        """Return the IAM role with exactly this ARN, or None if it does not exist."""
+        role = self.role(arn.rpartition("/")[2])
+        return role if role is not None and role.arn == arn else None
 
     def user(self, access_key_id: str) -> StoredRole | None:
         """Returns the IAM user to whom an access key belongs, with all the user's policies."""

@@ -85,21 +85,51 @@ def decide_key(
     key_policy: Sequence[Statement], own: Sequence[Statement], request: AccessRequest, caller: CallerIdentity
 ) -> EvaluationResult:
     """Evaluate a KMS request against the key policy, which can delegate to the role's policies (`own`)."""
-    for_caller, for_account = _split(key_policy, caller)
-    by_key = decide([*for_caller, *(s for s in for_account if s.denies)], request)
+    return _decide_by_resource("the key's policy", key_policy, own, request, caller)
+
+
+def decide_trust(
+    trust: Sequence[Statement], own: Sequence[Statement], request: AccessRequest, caller: CallerIdentity
+) -> EvaluationResult:
+    """Evaluate an STS request against a trust policy, which can delegate to the caller's policies (`own`)."""
+    on_role = [replace(statement, resources=("*",)) for statement in trust]  # They have no Resource.
+    return _decide_by_resource("the role's trust policy", on_role, own, request, caller)
+
+
+def decide_bucket(
+    policy: Sequence[Statement], own: Sequence[Statement], request: AccessRequest, caller: CallerIdentity
+) -> EvaluationResult:
+    """Evaluate an S3 request. Within one account, the bucket policy or the caller's policies can allow it."""
+    for_caller, for_account = _split(policy, caller)
+    by_bucket = decide([*for_caller, *(statement for statement in for_account if statement.denies)], request)
+    if by_bucket.kind in (EvalDecision.EXPLICIT, EvalDecision.UNJUDGED):
+        return replace(by_bucket, policy_type="resource-based policy")
+    return decide([*own, *for_caller] if by_bucket.allowed else own, request)
+
+
+def _decide_by_resource(
+    name: str,
+    policy: Sequence[Statement],
+    own: Sequence[Statement],
+    request: AccessRequest,
+    caller: CallerIdentity,
+) -> EvaluationResult:
+    """Evaluate a resource policy that must allow the request, either directly or by delegating to `own`."""
+    for_caller, for_account = _split(policy, caller)
+    by_resource = decide([*for_caller, *(s for s in for_account if s.denies)], request)
     by_role = decide(own, request)
-    for result in (by_key, by_role):
+    for result in (by_resource, by_role):
         if result.kind is EvalDecision.EXPLICIT:
             return result
-    if by_key.allowed:
-        return by_role if by_role.kind is EvalDecision.UNJUDGED and _denies(own, request) else by_key
-    if by_key.kind is EvalDecision.UNJUDGED:
-        return by_key
+    if by_resource.allowed:
+        return by_role if by_role.kind is EvalDecision.UNJUDGED and _denies(own, request) else by_resource
+    if by_resource.kind is EvalDecision.UNJUDGED:
+        return by_resource
     delegated = decide(for_account, request)
     if delegated.allowed:
         return by_role
-    near = delegated.near or "the key's policy does not delegate to the account's policies"
-    return EvaluationResult(delegated.kind, f"the key's policy: {near}")
+    near = delegated.near or f"{name} does not delegate to the account's policies"
+    return EvaluationResult(delegated.kind, f"{name}: {near}")
 
 
 def decide_boundary(boundary: Sequence[Statement], request: AccessRequest) -> EvaluationResult:

@@ -1,8 +1,6 @@
-"""Authorize calls from instances and IAM users against their current policies."""
+"""Authorize calls from instances, role sessions and IAM users against their current policies."""
 
 from __future__ import annotations
-
-from dataclasses import replace
 
 from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.denials import CallDenial
@@ -16,8 +14,10 @@ from quorate_lab.cloud.judge.evaluation import (
     EvaluationResult,
     decide,
     decide_boundary,
+    decide_bucket,
     decide_endpoint,
     decide_key,
+    decide_trust,
 )
 from quorate_lab.cloud.judge.needs import access_requests, named_as_called
 from quorate_lab.cloud.judge.needs.judged_call import VIA_SERVICE
@@ -28,7 +28,7 @@ from quorate_lab.cloud.principals import Principal
 
 
 class RolePolicyJudge:
-    """Authorizes the calls of instances and IAM users against their policies.
+    """Authorizes the calls of instances, role sessions and IAM users against their policies.
 
     Any other access key belongs to the lab's operator, who is allowed everything.
     """
@@ -37,7 +37,7 @@ class RolePolicyJudge:
         self._account = stored or AccountState()
 
     def __call__(self, principal: Principal, call: Call) -> CallDenial | None:
-        if principal.role_name is None or principal.instance_id is None:
+        if principal.role_name is None or not principal.is_role:
             return self._judge_user(principal, call)
         role = self._account.role(principal.role_name)
         if role is None:
@@ -49,9 +49,14 @@ class RolePolicyJudge:
                 EvaluationResult(EvalDecision.IMPLICIT, "no such role"),
             )
         scope = f"{self._account.partition}:ec2:{call.region}:{self._account.id}"
-        instance = f"arn:{scope}:instance/{principal.instance_id}"
+        instance = f"arn:{scope}:instance/{principal.instance_id}" if principal.is_instance else None
         caller = CallerIdentity(role.arn, self._session(principal), self._account.id, instance)
-        return self._judge(role, caller, f"role {principal.role_name}", "AssumedRole", call)
+        # A session's calls from the hosts' network are routed like those of the instance that requested it.
+        origin = principal.instance_id or principal.assumed_on
+        endpoint = endpoint_of(call, origin) if origin else None
+        return self._judge(
+            role, caller, f"role {principal.role_name}", "AssumedRole", call, endpoint=endpoint
+        )
 
     def _judge_user(self, principal: Principal, call: Call) -> CallDenial | None:
         user = self._account.user(principal.access_key_id)
@@ -61,7 +66,14 @@ class RolePolicyJudge:
         return self._judge(user, caller, f"user {user.arn.rpartition('/')[2]}", "User", call)
 
     def _judge(
-        self, role: StoredRole, caller: CallerIdentity, name: str, kind: str, call: Call
+        self,
+        role: StoredRole,
+        caller: CallerIdentity,
+        name: str,
+        kind: str,
+        call: Call,
+        *,
+        endpoint: StoredEndpoint | None = None,
     ) -> CallDenial | None:
         """Evaluate an AWS call against a role's or user's policies. `kind` is its aws:PrincipalType."""
         common_keys = {
@@ -73,10 +85,8 @@ class RolePolicyJudge:
             "aws:securetransport": ("true",),
             VIA_SERVICE: ("false",),
         }
-        endpoint = None
         if caller.instance_arn:
             common_keys["ec2:sourceinstancearn"] = (caller.instance_arn,)
-            endpoint = endpoint_of(call, caller.instance_arn.rpartition("/")[2])
         if endpoint is not None:
             common_keys |= {"aws:sourcevpc": (endpoint.vpc_id,), "aws:sourcevpce": (endpoint.id,)}
         for request in access_requests(call, self._account, common_keys):
@@ -101,10 +111,11 @@ class RolePolicyJudge:
                     EvalDecision.UNJUDGED, f"the lab cannot evaluate permissions for {call.name}"
                 )
             if policy := bucket_policy(request):
-                # Only its denials are evaluated: the lab has one account, whose identity policies decide.
-                result = decide_endpoint(statements.read(policy), request, caller)
-                if result.kind in (EvalDecision.EXPLICIT, EvalDecision.UNJUDGED):
-                    return replace(result, policy_type="resource-based policy")
+                return decide_bucket(statements.read(policy), identity_statements, request, caller)
+            if call.service == "sts" and request.resource is not None:
+                target = self._account.role_by_arn(request.resource)
+                trust = statements.read(target.trust) if target else ()
+                return decide_trust(trust, identity_statements, request, caller)
             if key is None:
                 return decide(identity_statements, request)
             return decide_key(statements.read(key.policy), identity_statements, request, caller)

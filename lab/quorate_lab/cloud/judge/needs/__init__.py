@@ -24,6 +24,7 @@ from quorate_lab.cloud.judge.needs import (
     logs,
     s3,
     ssm,
+    sts,
 )
 from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
 
@@ -41,6 +42,7 @@ _ACCESS_REQUESTS = {
     "logs": logs.access_requests,
     "s3": s3.access_requests,
     "ssm": ssm.access_requests,
+    "sts": sts.access_requests,
 }
 
 
