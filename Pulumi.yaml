@@ -10,7 +10,7 @@ config:
     type: string
     description: >-
       The cluster name. Defaults to <project>-<stack>. It cannot be changed later, even if the stack is renamed. It
-      must be 2 to 56 letters, digits, hyphens and underscores, start with a letter, and not start with aws, ssm or
+      must be 3 to 56 letters, digits, hyphens and underscores, start with a letter, and not start with aws, ssm or
       sg-.
     default: ""
   managers:
@@ -307,3 +307,10 @@ config:
       snapshots. Volumes, snapshots and their key outlive the stack. It cannot be disabled while volumes exist. It
       must be true, false or an object {key, retention}.
     default: false
+  serviceRoles:
+    type: object
+    description: >-
+      IAM roles that services select with the label quorate.aws-role. Only nodes launched after you add the first
+      role serve credentials. It must be a map of at most 100 names to objects {policies, statements}; a name has
+      up to 32 lowercase letters, digits, - and _, and starts with a letter.
+    default: {}

@@ -6,7 +6,7 @@ docs/reference/configuration.md describes each key. A test keeps these types in 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Literal, Required, TypedDict
+from typing import Any, Literal, Required, TypedDict
 
 from pulumi import Input
 
@@ -144,6 +144,13 @@ class DurableVolumesArgs(TypedDict, total=False):
     retention: str
 
 
+class ServiceRoleArgs(TypedDict, total=False):
+    """The permissions of a service role. A statement's resources and condition values can be Outputs."""
+
+    policies: Sequence[Input[str]]
+    statements: Sequence[Mapping[str, Any]]
+
+
 class ClusterArgs(TypedDict, total=False):
     """A cluster. `zones` and `image` are required unless a `Settings` object provides them."""
 
@@ -192,3 +199,4 @@ class ClusterArgs(TypedDict, total=False):
     monitoring: bool | MonitoringArgs
     logs: bool | LogArgs
     durable_volumes: bool | DurableVolumesArgs
+    service_roles: Mapping[str, ServiceRoleArgs]

@@ -66,6 +66,10 @@ class Cluster(pulumi.ComponentResource):
     manager_role_name: pulumi.Output[str]
     pool_role_names: pulumi.Output[dict[str, str]]
     pool_group_names: pulumi.Output[dict[str, str]]
+    service_role_names: pulumi.Output[dict[str, str]]
+    """The IAM name of each of `service_roles`, for attaching policies."""
+    service_role_arns: pulumi.Output[dict[str, str]]
+    """The ARN of each of `service_roles`, for resource policies."""
     operator_policy: pulumi.Output[str]
     recovery_policy: pulumi.Output[str]
     backup_bucket: pulumi.Output[str] | None = None
@@ -188,6 +192,7 @@ class Cluster(pulumi.ComponentResource):
             token_key=identity.token_key,
             backup=backups.config if backups else None,
             volumes=volumes.config if volumes else None,
+            roles=identity.planned_roles,
             listeners=planned_listeners(target_groups, settings, ids, naming),
             naming=naming,
             opts=child(self),
@@ -221,6 +226,7 @@ class Cluster(pulumi.ComponentResource):
             "vpc": ids.vpc,
             "vpcCidr": str(ids.blocks[0]),
             "existingVpc": network is None,
+            **_service_role_exports(identity),
             **_access_exports(Arns(naming, region), settings, backups),
             "destroy": destroy_commands(
                 naming,
@@ -274,6 +280,8 @@ class Cluster(pulumi.ComponentResource):
             {pool: profile.role for pool, profile in identity.pool_profiles.items()}
         )
         self.pool_group_names = output({pool: group.name for pool, group in workers.groups.items()})
+        self.service_role_names = output({name: role.name for name, role in identity.service_roles.items()})
+        self.service_role_arns = output(exports.get("serviceRoles", {}))
         self.operator_policy = output(exports["operatorPolicy"])
         self.recovery_policy = output(exports["recoveryPolicy"])
         self.backup_bucket = exports.get("backup", {}).get("bucket")
@@ -282,6 +290,11 @@ class Cluster(pulumi.ComponentResource):
             self.ingress_dns_name, self.ingress_zone_id = balancer["dnsName"], balancer["zoneId"]
         if "efs" in exports:
             self.file_system_id = exports["efs"]["id"]
+
+
+def _service_role_exports(identity: Identity) -> dict[str, Any]:
+    arns = {name: role.arn for name, role in identity.service_roles.items()}
+    return {"serviceRoles": arns} if arns else {}
 
 
 def _access_exports(arns: Arns, settings: Settings, backups: Backups | None) -> dict[str, Any]:

@@ -17,6 +17,7 @@ from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
 from quorate.contract.plan import write_plan
+from quorate.contract.service_roles import PlannedRole
 from quorate.layout import Slot
 from quorate.settings import Region, Settings
 
@@ -41,6 +42,7 @@ class TableAndToken(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
         backup: pulumi.Output[BackupConfig] | None = None,
         volumes: pulumi.Output[DurableVolumesConfig] | None = None,
+        roles: pulumi.Output[list[PlannedRole]] | None = None,
     ) -> None:
         super().__init__("quorate:components:Rendezvous", name, None, opts)
         self.table = dynamodb.Table(
@@ -63,8 +65,15 @@ class TableAndToken(pulumi.ComponentResource):
             f"{name}-plan",
             table_name=self.table.name,
             hash_key=ITEM_KEY,
-            item=pulumi.Output.all(plan, backup, volumes).apply(
-                lambda known: write_plan(replace(known[0], backup=known[1], durable_volumes=known[2]))
+            item=pulumi.Output.all(plan, backup, volumes, roles).apply(
+                lambda known: write_plan(
+                    replace(
+                        known[0],
+                        backup=known[1],
+                        durable_volumes=known[2],
+                        service_roles=tuple(known[3] or ()),
+                    )
+                )
             ),
             opts=named_child(self),
         )
@@ -94,8 +103,9 @@ class TableAndToken(pulumi.ComponentResource):
                 parent=self,
                 delete_before_replace=True,
                 protect=settings.protect,
-                # Older stacks use the key ID. An update would overwrite the token with the placeholder.
-                ignore_changes=["keyId"],
+                # The provider sends an empty value with a change to either, and AWS rejects the update.
+                # Older stacks use the key ID.
+                ignore_changes=["keyId", "description"],
             ),
         )
         self.register_outputs({})

@@ -33,6 +33,7 @@ FEATURES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "`logs`": ({}, {"logs": True}),
     "`flowLogs: cloudwatch`": ({}, {"flowLogs": "cloudwatch"}),
     "`monitoring`": ({}, {"monitoring": True}),
+    "`serviceRoles`": ({}, {"serviceRoles": {"uploads": {}}}),
     "an image in an SSM parameter": ({}, {"image": "resolve:ssm:/image"}),
     "`sessionKey`": (SESSIONS, {"sessionKey": f"{ARNS.regional('kms')}:key/{'0' * 36}"}),
     "`sessionLog` (bucket)": (SESSIONS, {"sessionLog": "arn:aws:s3:::sessions"}),

@@ -16,6 +16,7 @@ from quorate.settings.schema.ingress import ListenerKeys
 LONGEST_ROLE = 64  # IAM limit, in characters
 LONGEST_BALANCER = 32  # limit for load balancers and target groups
 DIGEST_LENGTH = 8
+_TRUNCATED_ROLE = LONGEST_ROLE - DIGEST_LENGTH - 1
 
 
 @dataclass(frozen=True)
@@ -37,6 +38,15 @@ class Naming(ClusterNames):
     def pool_role(self, pool: str) -> str:
         """Return the name of a pool's IAM role, its policy and its profile."""
         return fit_role_name(self.pool_group(pool))
+
+    def service_role(self, name: str) -> str:
+        """Return the IAM name of one of `serviceRoles`."""
+        return fit_role_name(f"{self.cluster}-service-{name}")
+
+    @property
+    def service_role_pattern(self) -> str:
+        """An IAM wildcard that matches every `service_role`, even a truncated one."""
+        return f"{self.cluster}-service-"[:_TRUNCATED_ROLE] + "*"
 
     def balancer(self, scheme: Scheme) -> str:
         """Return a load balancer's name, which is also the start of its DNS name."""
@@ -69,7 +79,7 @@ def fit_role_name(name: str) -> str:
     if len(name) <= LONGEST_ROLE:
         return name
     digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LENGTH]
-    return f"{name[: LONGEST_ROLE - DIGEST_LENGTH - 1]}-{digest}"
+    return f"{name[:_TRUNCATED_ROLE]}-{digest}"
 
 
 def child(parent: pulumi.Resource) -> pulumi.ResourceOptions:

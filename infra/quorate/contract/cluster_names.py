@@ -43,10 +43,6 @@ class ClusterNames:
         """Return the name of the IAM role, its policy and its profile; `role` is manager or worker."""
         return f"{self.cluster}-{role}"
 
-    def service_role(self, name: str) -> str:
-        """Return the IAM name of one of `serviceRoles`."""
-        return f"{self.cluster}-service-{name}"
-
     def log_group(self, source: str) -> str:
         """Return the name of a log group; `source` is manager, worker or containers."""
         return f"/quorate/{self.cluster}/{source}"

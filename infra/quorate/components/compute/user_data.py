@@ -59,6 +59,7 @@ def user_data(
         container_log_group=naming.log_group(CONTAINER_LOGS) if logs and logs.containers else UNSET,
         sysctls=format_sysctls(keys.sysctls if keys else {}) or UNSET,
         durable_volumes="yes" if settings.durable_volumes else "no",
+        service_roles="yes" if settings.service_roles else "no",
     )
 
 

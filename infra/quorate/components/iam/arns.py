@@ -35,6 +35,10 @@ class Arns:
     def token_parameter(self) -> str:
         return self.parameter(self.naming.token_parameter)
 
+    def role(self, name: str) -> str:
+        """Return an IAM role's ARN."""
+        return f"arn:{self.region.partition}:iam::{self.region.account}:role/{name}"
+
     def parameter(self, name: str) -> str:
         """Return a parameter's ARN. The leading slash in `name` is optional."""
         return f"{self.regional('ssm')}:parameter/{name.removeprefix('/')}"

@@ -21,6 +21,7 @@ from quorate.components.iam.backup_policies import (
 from quorate.components.iam.ingress_policies import manager_ingress, operator_ingress
 from quorate.components.iam.log_policies import node_logs, operator_logs
 from quorate.components.iam.monitoring_policies import manager_monitoring
+from quorate.components.iam.service_role_policies import manager_service_roles
 from quorate.components.iam.statements import (
     PolicyStatement,
     allow,
@@ -160,6 +161,7 @@ def manager_policy(inputs: RoleInputs) -> str:
         *(_pulls(arns) if inputs.settings.ecr else []),
         *manager_ingress(arns, inputs.settings),
         *manager_monitoring(arns, inputs.settings),
+        *manager_service_roles(arns, inputs.settings),
         # These actions do not support resource-level permissions.
         allow("Look", DESCRIBES, "*"),
     ]

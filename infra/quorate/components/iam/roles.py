@@ -1,10 +1,11 @@
-"""IAM and KMS: a role for managers and one for each pool of workers, and the cluster's two keys."""
+"""IAM and KMS: the roles of managers, worker pools and services, and the cluster's two keys."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
+from typing import Any
 
 import pulumi
 from pulumi_aws import iam, kms
@@ -13,8 +14,12 @@ from quorate.components.iam import policies
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.perimeter import vpc_only_policy
 from quorate.components.iam.policies import RoleInputs
+from quorate.components.iam.service_role_policies import SERVICE, trust_managers
+from quorate.components.iam.statements import policy_document
 from quorate.components.naming import Naming, child, named_child
+from quorate.contract.service_roles import PlannedRole
 from quorate.settings import Region, Settings
+from quorate.settings.schema.service_roles import ServiceRoleKeys
 
 DELETION_WINDOW_DAYS = 7
 PROTECTED_DELETION_WINDOW_DAYS = 30  # the KMS maximum
@@ -39,6 +44,9 @@ class Identity(pulumi.ComponentResource):
     manager_profile: iam.InstanceProfile
     pool_profiles: dict[str, iam.InstanceProfile]
     """The instance profile of each pool."""
+    service_roles: dict[str, iam.Role]
+    planned_roles: pulumi.Output[list[PlannedRole]]
+    """The service roles for the plan. It resolves once they have their policies."""
 
     def __init__(
         self,
@@ -68,6 +76,10 @@ class Identity(pulumi.ComponentResource):
         }
         # Legacy role. Workers launched before pools had their own roles use it until they are replaced.
         self._role("worker", partial(policies.worker_policy, pools=list(self.pool_profiles)))
+        self.service_roles = {}
+        self.planned_roles = pulumi.Output.from_input(
+            [self._service_role(*entry) for entry in sorted(settings.service_roles.items())]
+        )
         self.register_outputs({})
 
     def _grant_to_auto_scaling(self, part: str, purpose: str, key: pulumi.Input[str]) -> None:
@@ -108,33 +120,92 @@ class Identity(pulumi.ComponentResource):
         naming, logical = self._naming, "-".join(filter(None, (self._name, role, pool)))
         full = naming.pool_role(pool) if pool else naming.role(role)
         tags = naming.tags(full, role=role, **({"pool": pool} if pool else {}))
-        boundary = self._settings.permissions_boundary
-        resource = iam.Role(
+        resource, _ = self._role_with_policies(
+            logical,
+            full,
+            description=f"The {role}s of {naming.cluster}{f' in the pool {pool}' if pool else ''}",
+            trust=policies.trust_ec2(),
+            inline=self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key))),
+            attached=attached,
+            tags=tags,
+        )
+        return iam.InstanceProfile(logical, name=full, role=resource.name, tags=tags, opts=named_child(self))
+
+    def _service_role(self, name: str, keys: ServiceRoleKeys) -> pulumi.Output[PlannedRole]:
+        full = self._naming.service_role(name)
+        statements = pulumi.Output.from_input(self._with_outputs(keys.inline_statements))
+        role, role_policies = self._role_with_policies(
+            f"{self._name}-{SERVICE}-{name}",
+            full,
+            description=f"The services of {self._naming.cluster} with the role {name}",
+            # The name comes from a resource, because IAM rejects a principal that does not exist yet.
+            trust=self.manager_profile.role.apply(
+                lambda manager: trust_managers(self._arns.role(f"{manager}"))
+            ),
+            inline=statements.apply(policy_document) if keys.statements else None,
+            attached=keys.policies,
+            tags=self._naming.tags(full, role=SERVICE),
+        )
+        self.service_roles[name] = role
+        ready = pulumi.Output.all(role.arn, *(policy.id for policy in role_policies))
+        return ready.apply(lambda known: PlannedRole(name, known[0]))
+
+    def _with_outputs(self, value: Any) -> Any:
+        """Return a JSON value in which each string that was passed as an Output is that Output again."""
+        if isinstance(value, dict):
+            return {key: self._with_outputs(item) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self._with_outputs(item) for item in value]
+        return self._naming.input(value) if isinstance(value, str) else value
+
+    def _role_with_policies(
+        self,
+        logical: str,
+        full: str,
+        *,
+        description: str,
+        trust: pulumi.Input[str],
+        inline: pulumi.Input[str] | None,
+        attached: Sequence[str],
+        tags: dict[str, pulumi.Input[str]],
+    ) -> tuple[iam.Role, list[pulumi.CustomResource]]:
+        """Declare a role within the boundary and the VPC restriction. Return it with its policies."""
+        naming, boundary = self._naming, self._settings.permissions_boundary
+        role = iam.Role(
             logical,
             name=full,
-            description=f"The {role}s of {naming.cluster}{f' in the pool {pool}' if pool else ''}",
-            assume_role_policy=policies.trust_ec2(),
+            description=description,
+            assume_role_policy=trust,
             permissions_boundary=naming.input(boundary) if boundary else None,
             tags=tags,
             opts=named_child(self),
         )
-        document = self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key)))
-        iam.RolePolicy(logical, name=full, role=resource.name, policy=document, opts=named_child(self))
+        declared: list[pulumi.CustomResource] = []
+        if inline is not None:
+            declared.append(
+                iam.RolePolicy(logical, name=full, role=role.name, policy=inline, opts=named_child(self))
+            )
         if self._only_from is not None:
             # As a separate policy, it is created after the endpoints and deleted before them.
-            iam.RolePolicy(
-                f"{logical}/vpc-only",
-                name=f"{full}-vpc-only",
-                role=resource.name,
-                policy=self._only_from.vpc.apply(vpc_only_policy),
-                opts=pulumi.ResourceOptions(
-                    parent=self, delete_before_replace=True, depends_on=list(self._only_from.endpoints)
-                ),
+            options = pulumi.ResourceOptions(
+                parent=self, delete_before_replace=True, depends_on=list(self._only_from.endpoints)
+            )
+            document = self._only_from.vpc.apply(vpc_only_policy)
+            declared.append(
+                iam.RolePolicy(
+                    f"{logical}/vpc-only",
+                    name=f"{full}-vpc-only",
+                    role=role.name,
+                    policy=document,
+                    opts=options,
+                )
             )
         for arn in attached:
             # IAM ARNs contain ::, which is the separator in Pulumi URNs.
             part = arn.partition("::")[2].replace(":policy", "")
-            iam.RolePolicyAttachment(
-                f"{logical}/{part}", role=resource.name, policy_arn=naming.input(arn), opts=child(self)
+            declared.append(
+                iam.RolePolicyAttachment(
+                    f"{logical}/{part}", role=role.name, policy_arn=naming.input(arn), opts=child(self)
+                )
             )
-        return iam.InstanceProfile(logical, name=full, role=resource.name, tags=tags, opts=named_child(self))
+        return role, declared

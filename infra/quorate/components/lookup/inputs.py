@@ -23,7 +23,7 @@ PLACEHOLDERS = {
     r"image_keys\[\d+]|durable_volumes\.key": (
         "arn:{region.partition}:kms:{region.name}:{region.account}:key/{number:036}"
     ),
-    r"permissions_boundary|(manager|workers\[\d+]\.worker)_policies\[\d+]": (
+    r"permissions_boundary|(manager_|workers\[\d+]\.worker_|service_roles\.[^.]+\.)policies\[\d+]": (
         "arn:{region.partition}:iam::{region.account}:policy/unknown-{number}"
     ),
     r"workers\[\d+]\.security_groups\[\d+]|metrics_from\[\d+]|egress_rules\[\d+]\.to": "sg-{number:017}",
@@ -31,6 +31,9 @@ PLACEHOLDERS = {
         "arn:{region.partition}:acm:{region.name}:{region.account}:certificate/{number:036}"
     ),
     r"monitoring(\.topic)?": "arn:{region.partition}:sns:{region.name}:{region.account}:unknown-{number}",
+    r"service_roles\.[^.]+\.statements\[\d+]\.((Not)?Resource(\[\d+])?|Condition\.[^.]+\..+)": (
+        "arn:{region.partition}:s3:::unknown-{number}"
+    ),
     r"flow_logs_bucket|tags\..+": "unknown-output-{number}",
 }
 """A valid placeholder for each argument path that may be unknown."""

@@ -15,7 +15,13 @@ from pulumi_aws import ec2, vpc
 from quorate.components.naming import Naming, child, named_child
 from quorate.components.vpc.network import ANYWHERE
 from quorate.components.vpc.network_ids import NetworkIds
-from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT, SAMPLES_PORT
+from quorate.contract.port_numbers import (
+    CREDENTIALS_PORT,
+    GOSSIP_PORT,
+    MANAGER_PORT,
+    OVERLAY_PORT,
+    SAMPLES_PORT,
+)
 from quorate.settings import Egress, Settings
 from quorate.settings.schema.egress import OutboundRule
 
@@ -42,6 +48,7 @@ SWARM = (
     Traffic("encrypted-overlay", "50", None, "nodes", "encrypted overlay networks (ESP)"),
 )
 SAMPLES = Traffic("samples", "tcp", SAMPLES_PORT, "nodes", "samples of tasks", source="managers")
+CREDENTIALS = Traffic("credentials", "tcp", CREDENTIALS_PORT, "managers", "credentials of service roles")
 DESCRIPTIONS = {
     "nodes": "Every node of the swarm",
     "managers": "Managers, beside the group of all nodes",
@@ -71,6 +78,8 @@ class Firewall(pulumi.ComponentResource):
         self.managers = self._group("managers")
         for traffic in (*SWARM, SAMPLES):
             self._between_nodes(traffic)
+        if settings.service_roles:
+            self._between_nodes(CREDENTIALS)
         for reader in settings.metrics_from:
             self._samples_to(reader)
         self.endpoints = None

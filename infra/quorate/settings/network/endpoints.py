@@ -28,6 +28,7 @@ def interface_services(settings: Settings) -> tuple[str, ...]:
         "elasticloadbalancing": bool(settings.ingress),
         "monitoring": bool(settings.monitoring),
         "kms": bool(settings.session_key),
+        "sts": bool(settings.service_roles),
         "logs": awslogs or ":logs:" in settings.session_log,
     }
     wanted = {*AGENT_SERVICES, *(name for name in called if called[name]), *map(str, settings.endpoints)}

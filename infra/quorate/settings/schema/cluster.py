@@ -49,6 +49,7 @@ from quorate.settings.schema.monitoring import MonitoringSetting
 from quorate.settings.schema.network import ExistingNetwork
 from quorate.settings.schema.policies import BoundaryArn, PolicyArns
 from quorate.settings.schema.pools import Pool
+from quorate.settings.schema.service_roles import ServiceRolesSetting
 from quorate.settings.schema.storage import EfsSetting
 
 MAX_MANAGERS = 7
@@ -56,10 +57,14 @@ MAX_ZONES = 7
 MAX_POOLS = 20
 MAX_TAGS = 40
 MANAGER_TYPE = "t3.small"
+SHORTEST_CLUSTER = 3
+"""The table has the cluster's name, and DynamoDB requires three characters."""
 LONGEST_CLUSTER = 56
 """IAM role names are limited to 64 characters, including the `-manager` suffix."""
 SHORTEST_DRAIN, LONGEST_DRAIN = 60, 86_400  # seconds
-CLUSTER = re.compile(rf"(?!(?i:aws|ssm|sg-))[A-Za-z][A-Za-z0-9_-]{{1,{LONGEST_CLUSTER - 1}}}")
+CLUSTER = re.compile(
+    rf"(?!(?i:aws|ssm|sg-))[A-Za-z][A-Za-z0-9_-]{{{SHORTEST_CLUSTER - 1},{LONGEST_CLUSTER - 1}}}"
+)
 IMAGE = r"^(ami-([0-9a-f]{8}|[0-9a-f]{17})|resolve:ssm:[A-Za-z0-9_./-]+(:[A-Za-z0-9_.-]+)?)$"
 IMAGE_KEY = KEY_ARN
 TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
@@ -123,9 +128,9 @@ class Settings(BaseModel):
             "even if the stack is renamed."
         ),
         Bound(
-            f"must be 2 to {LONGEST_CLUSTER} letters, digits, hyphens and underscores, start with a letter, "
-            "and not start with aws, ssm or sg-",
-            "roles, keys and groups are named after it",
+            f"must be {SHORTEST_CLUSTER} to {LONGEST_CLUSTER} letters, digits, hyphens and underscores, "
+            "start with a letter, and not start with aws, ssm or sg-",
+            "the table, roles, keys and groups are named after it",
         ),
     ] = ""
     managers: Annotated[
@@ -428,6 +433,7 @@ class Settings(BaseModel):
     monitoring: MonitoringSetting = None
     logs: LogsSetting = None
     durable_volumes: DurableVolumesSetting = None
+    service_roles: ServiceRolesSetting = {}
 
     def image_for(self, role: str) -> str:
         """Return the image for `role`, which is manager or worker."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from ipaddress import collapse_addresses
 
 from quorate.contract.port_numbers import (
+    CREDENTIALS_PORT,
     GOSSIP_PORT,
     HEALTH_PORT,
     MANAGER_PORT,
@@ -68,12 +69,13 @@ def repeated_listener_problems(settings: Settings) -> Iterator[Problem]:
 
 def listener_port_problems(settings: Settings) -> Iterator[Problem]:
     """Listeners cannot use Swarm's or Quorate's ports, or open 2375 or 2376 to the internet."""
+    reserved = CLUSTER_PORTS | ({CREDENTIALS_PORT: "serviceRoles uses it"} if settings.service_roles else {})
     for key, listener in _listeners(settings):
         target_key = "target" if listener.target else "port"
         for name, port, taken in (
-            ("port", listener.port, CLUSTER_PORTS),
-            (target_key, listener.target_port, CLUSTER_PORTS | SERVICE_PORTS),
-            ("health.port", (listener.health and listener.health.port) or 0, CLUSTER_PORTS),
+            ("port", listener.port, reserved),
+            (target_key, listener.target_port, reserved | SERVICE_PORTS),
+            ("health.port", (listener.health and listener.health.port) or 0, reserved),
         ):
             if port in taken:
                 reason = f"{taken[port]}; publish the service on a different port"

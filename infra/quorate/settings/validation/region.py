@@ -53,6 +53,8 @@ def check_policies(settings: Settings, region: Region, namespace: str) -> None:
         named |= {
             f"workers[{position}].workerPolicies[{n}]": arn for n, arn in enumerate(pool.worker_policies)
         }
+    for name, role in settings.service_roles.items():
+        named |= {f"serviceRoles.{name}.policies[{nth}]": arn for nth, arn in enumerate(role.policies)}
     owners = tuple(f"arn:{region.partition}:iam::{owner}:" for owner in (region.account, "aws"))
     problems = [
         Problem(

@@ -24,6 +24,7 @@ from quorate.settings.schema.sysctls import sysctl_problems
 from quorate.settings.validation.autoscale import autoscale_problems
 from quorate.settings.validation.durable_volumes import durable_volume_problems
 from quorate.settings.validation.ingress import LISTENER_RULES
+from quorate.settings.validation.service_roles import service_role_problems
 
 RACKS_PER_ZONE = 7
 """The maximum number of running instances per zone in a spread placement group."""
@@ -250,6 +251,7 @@ RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
     _zones_of_pools,
     autoscale_problems,
     durable_volume_problems,
+    service_role_problems,
     *LISTENER_RULES,
     _architecture,
     _engines,

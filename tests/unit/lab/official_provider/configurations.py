@@ -24,6 +24,8 @@ TWO_ZONES = ["use1-az1", "use1-az2"]
 FAST_DISK = {"gib": 100, "iops": 6000, "throughput": 500}
 DATABASE = {"to": "10.40.0.0/24", "port": 5432}
 SESSION_LOG = "arn:aws:logs:us-east-1:123456789012:log-group:sessions"
+READ_UPLOADS = {"Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::uploads/*"}
+SERVICE_ROLES = {"uploads": {"policies": [existing.policy], "statements": [READ_UPLOADS]}, "empty": {}}
 
 EVERY_FEATURE = {
     "managers": 3,
@@ -62,6 +64,7 @@ EVERY_FEATURE = {
     "monitoring": {"emails": ["ops@example.com"]},
     "tags": {"team": "shop"},
     "logs": True,
+    "serviceRoles": SERVICE_ROLES,
 }
 
 
@@ -112,6 +115,11 @@ CHANGES = {
     "disk-io1": Change({"disk": {"type": "gp2"}}, {"disk": {"type": "io1", "iops": 1000}}),
     "policies": Change({"managerPolicies": [existing.policy], **pool(workerPolicies=[existing.policy])}),
     "permissionsBoundary": Change({"permissionsBoundary": existing.policy}),
+    "serviceRoles": Change({"serviceRoles": SERVICE_ROLES}),
+    "serviceRoles-policies": Change(
+        {"serviceRoles": {"uploads": {}, "empty": {"statements": [READ_UPLOADS]}}},
+        {"serviceRoles": SERVICE_ROLES},
+    ),
     "access": Change({"access": "none"}),
     "sessions": Change({"sessionLog": SESSION_LOG, "sessionKey": existing.kms_key}),
     "drainSeconds": Change({"drainSeconds": 1800}),
