@@ -21,7 +21,7 @@ from http import HTTPStatus
 from threading import Lock, RLock
 from typing import Any
 
-from quorate_lab.cloud import calls, cbor, cloudwatch, s3
+from quorate_lab.cloud import account_plan, calls, cbor, cloudwatch, s3
 from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import ContainerRegistry
@@ -176,7 +176,9 @@ class RequestPipeline:
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
         if call.name == "sts:AssumeRole":
             return self._role_sessions.answer(call)
-        correct = {"cloudwatch": cloudwatch.answer, "s3": s3.answer}.get(call.service)
+        correct = {"cloudwatch": cloudwatch.answer, "freetier": account_plan.answer, "s3": s3.answer}.get(
+            call.service
+        )
         return self._sessions.answer(call) or (correct(call) if correct else None)
 
     def _forward(self, environ: dict[str, Any], call: Call) -> Answer:
