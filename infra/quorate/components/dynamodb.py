@@ -16,7 +16,7 @@ from quorate.contract.durable_volumes import DurableVolumesConfig
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
-from quorate.contract.plan import write_plan
+from quorate.contract.plan import Plan, write_plan
 from quorate.contract.service_roles import PlannedRole
 from quorate.layout import Slot
 from quorate.settings import Region, Settings
@@ -43,6 +43,7 @@ class TableAndToken(pulumi.ComponentResource):
         backup: pulumi.Output[BackupConfig] | None = None,
         volumes: pulumi.Output[DurableVolumesConfig] | None = None,
         roles: pulumi.Output[list[PlannedRole]] | None = None,
+        file_system: pulumi.Input[str] = "",
     ) -> None:
         super().__init__("quorate:components:Rendezvous", name, None, opts)
         self.table = dynamodb.Table(
@@ -65,15 +66,8 @@ class TableAndToken(pulumi.ComponentResource):
             f"{name}-plan",
             table_name=self.table.name,
             hash_key=ITEM_KEY,
-            item=pulumi.Output.all(plan, backup, volumes, roles).apply(
-                lambda known: write_plan(
-                    replace(
-                        known[0],
-                        backup=known[1],
-                        durable_volumes=known[2],
-                        service_roles=tuple(known[3] or ()),
-                    )
-                )
+            item=pulumi.Output.all(plan, backup, volumes, roles, file_system).apply(
+                lambda known: write_plan(_completed(*known))
             ),
             opts=named_child(self),
         )
@@ -109,3 +103,20 @@ class TableAndToken(pulumi.ComponentResource):
             ),
         )
         self.register_outputs({})
+
+
+def _completed(
+    plan: Plan,
+    backup: BackupConfig | None,
+    volumes: DurableVolumesConfig | None,
+    roles: Sequence[PlannedRole] | None,
+    file_system: str,
+) -> Plan:
+    """Add the values that come from optional resources."""
+    return replace(
+        plan,
+        backup=backup,
+        durable_volumes=volumes,
+        service_roles=tuple(roles or ()),
+        file_system=file_system or "",
+    )

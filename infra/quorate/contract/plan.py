@@ -55,6 +55,7 @@ class Plan(Document):
     that use Spot Instances. `ecr_registry` is the ECR host for which services get credentials, or empty.
     `deregistration_seconds` applies to every target group. `autoscaled` lists the pools that the leader
     resizes. `restore_from` names another stack's backup bucket; if it is set, no manager initializes a swarm.
+    `file_system` is the DNS name of the EFS file system, or empty.
     """
 
     cluster: str
@@ -84,6 +85,7 @@ class Plan(Document):
     pin_volumes: bool = added_key(False)
     durable_volumes: DurableVolumesConfig | None = added_key(None)  # noqa: RUF009
     service_roles: tuple[PlannedRole, ...] = added_key(())
+    file_system: str = added_key("")
 
     def role_arn(self, name: str) -> str | None:
         """Return the ARN of one of `serviceRoles`, or None if the stack has no such role."""

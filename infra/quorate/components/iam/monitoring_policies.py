@@ -1,4 +1,4 @@
-"""The managers' permission to publish metrics."""
+"""The managers' permission to publish metrics, and the operators' to read alarms."""
 
 from __future__ import annotations
 
@@ -14,3 +14,15 @@ def manager_monitoring(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         return []
     own = {"cloudwatch:namespace": namespace(arns.naming.cluster)}
     return [allow("Metrics", ["cloudwatch:PutMetricData"], "*", StringEquals=own)]
+
+
+def operator_monitoring(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    """Allow reading metrics, the alarms' states, and whether their topic has a confirmed subscriber."""
+    if not settings.monitoring:
+        return []
+    topic = settings.monitoring.topic or f"{arns.regional('sns')}:{arns.naming.cluster}-alarms"
+    return [
+        # Neither metrics nor a listing by prefix support resource-level permissions.
+        allow("ReadAlarms", ["cloudwatch:DescribeAlarms", "cloudwatch:GetMetricData"], "*"),
+        allow("Subscribers", ["sns:ListSubscriptionsByTopic"], topic),
+    ]

@@ -20,12 +20,13 @@ from quorate.components.iam.backup_policies import (
 )
 from quorate.components.iam.ingress_policies import manager_ingress, operator_ingress
 from quorate.components.iam.log_policies import node_logs, operator_logs
-from quorate.components.iam.monitoring_policies import manager_monitoring
+from quorate.components.iam.monitoring_policies import manager_monitoring, operator_monitoring
 from quorate.components.iam.service_role_policies import manager_service_roles
 from quorate.components.iam.statements import (
     PolicyStatement,
     allow,
     allow_items,
+    merge_describes,
     merge_items,
     policy_document,
 )
@@ -47,6 +48,7 @@ from quorate.contract.items import (
     ROLL_ITEM,
     SCALING_ITEM,
 )
+from quorate.contract.node_list import NODE_LIST_ITEM
 from quorate.contract.node_reports import NODE_REPORT
 from quorate.contract.pool_scaling import hold_item
 from quorate.settings import Settings
@@ -145,7 +147,7 @@ def manager_policy(inputs: RoleInputs) -> str:
         *_every_node(inputs),
         _items(arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM, INVENTORY_ITEM]),
         _items(arns, "ReadLook", ["dynamodb:BatchGetItem"], POLLED_ITEMS),
-        _items(arns, "WriteItems", ["dynamodb:PutItem"], written),
+        _items(arns, "WriteItems", ["dynamodb:PutItem"], [*written, NODE_LIST_ITEM]),
         _items(arns, "Events", ["dynamodb:GetItem", "dynamodb:PutItem"], [f"{EVENTS_PREFIX}*"]),
         *node_logs(arns, inputs.settings, "manager"),
         _items(arns, "ReportRoundTrips", ["dynamodb:UpdateItem"], [OWN_REPORT]),
@@ -165,7 +167,7 @@ def manager_policy(inputs: RoleInputs) -> str:
         # These actions do not support resource-level permissions.
         allow("Look", DESCRIBES, "*"),
     ]
-    return policy_document(merge_items(statements, arns.table))
+    return policy_document(merge_describes(merge_items(statements, arns.table)))
 
 
 def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None = None) -> str:
@@ -199,13 +201,14 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
         *operator_ingress(settings),
         *operator_backups(arns, bucket),
         *operator_logs(arns, settings),
+        *operator_monitoring(arns, settings),
         *operator_volumes(arns, settings),
         *image,
         *operator_sessions(arns, settings),
         # These actions do not support resource-level permissions.
         allow("Look", OPERATOR_DESCRIBES, "*"),
     ]
-    return policy_document(merge_items(statements, arns.table))
+    return policy_document(merge_describes(merge_items(statements, arns.table)))
 
 
 def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:

@@ -45,6 +45,22 @@ def merge_items(statements: Sequence[PolicyStatement], table: str) -> list[Polic
     ]
 
 
+def merge_describes(statements: Sequence[PolicyStatement]) -> list[PolicyStatement]:
+    """Merge the statements that only allow Describe actions on `*`, which saves space in a policy."""
+    describes = [
+        statement
+        for statement in statements
+        if statement["Resource"] == "*"
+        and "Condition" not in statement
+        and all(":Describe" in action for action in statement["Action"])
+    ]
+    actions = sorted({action for statement in describes for action in statement["Action"]})
+    return [
+        *(statement for statement in statements if statement not in describes),
+        allow("Look", actions, "*"),
+    ]
+
+
 def policy_document(statements: Sequence[PolicyStatement]) -> str:
     """Serialize a policy deterministically."""
     return json.dumps({"Version": "2012-10-17", "Statement": list(statements)}, sort_keys=True)

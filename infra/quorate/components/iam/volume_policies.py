@@ -15,7 +15,8 @@ from quorate.components.iam.statements import (
     policy_document,
 )
 from quorate.contract.cluster_names import TAG_CLUSTER
-from quorate.contract.durable_volumes import STATE_TAGS, TAG_DATA_OF, VOLUMES_ITEM
+from quorate.contract.durable_volumes import STATE_TAGS, TAG_DATA_OF, TAG_VOLUME, VOLUMES_ITEM
+from quorate.contract.verification import SCRATCH_VOLUME
 from quorate.contract.volume_grants import grants_item, mounts_item
 from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.settings import Settings
@@ -99,14 +100,17 @@ def manager_volume_policy(arns: Arns) -> str:
 
 
 def operator_volumes(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Return the permissions to list volumes and to send requests to the leader."""
+    """Return the permissions to list volumes, send requests, and delete the test volume of `verify`."""
     if not settings.durable_volumes:
         return []
+    scratch = {**_owned(arns), f"aws:ResourceTag/{TAG_VOLUME}": SCRATCH_VOLUME}
+    deletions = ["ec2:DeleteSnapshot", "ec2:DeleteVolume"]
     return [
         allow_items("ReadVolumes", READS, arns.table, [VOLUMES_ITEM, VOLUME_REQUEST_ITEM]),
         allow_items(
             "RequestVolumes", ["dynamodb:DeleteItem", "dynamodb:PutItem"], arns.table, [VOLUME_REQUEST_ITEM]
         ),
+        allow("Scratch", deletions, [_snapshots(arns), _volumes(arns)], StringEquals=scratch),
         allow("DescribeVolumes", _DESCRIBES, "*"),
     ]
 

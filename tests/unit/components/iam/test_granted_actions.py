@@ -105,13 +105,19 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
     needed.discard("deadline:DeleteVolume")  # `deadline` is an attribute, and also an AWS service.
-    recovery = json.loads(deploy(durableVolumes=True).outputs["recoveryPolicy"])["Statement"]
+    stack = deploy(durableVolumes=True, logs=True, monitoring=True)
+    recovery = json.loads(stack.outputs["recoveryPolicy"])["Statement"]
     for action in ("ec2:TerminateInstances", "ec2:DeleteVolume", "ec2:CreateTags"):
         assert any(action in statement["Action"] for statement in recovery)
         needed.remove(action)
     # The calls of AWS's session-manager-plugin.
     needed |= {"ssmmessages:OpenDataChannel", "ssm:ResumeSession", "ssm:TerminateSession"}
-    assert {action for statement in operator_statements(deploy) for action in statement["Action"]} == needed
+    always = {action for statement in operator_statements(deploy) for action in statement["Action"]}
+    features = json.loads(stack.outputs["operatorPolicy"])
+    assert always <= needed
+    assert needed - always <= {
+        action for statement in features["Statement"] for action in statement["Action"]
+    }
 
 
 def test_ingress_adds_permissions_to_managers_and_operators_but_not_workers(deploy: Any) -> None:
@@ -156,6 +162,7 @@ def test_dynamodb_permissions_cover_exactly_the_table_items_that_quorate_uses(de
     ]
     own = "report#${ec2:SourceInstanceARN}"
     defined |= {"request#restore", "answer#restore", "request#recover", "rejoin#*", "report#events#*"}
+    defined.add("report#nodes")
     defined |= {own.replace("report", prefix) for prefix in ("rejoin", "survivor")}
     assert set.union(*named) == defined | {own, "report#*", "hold#*"}
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"

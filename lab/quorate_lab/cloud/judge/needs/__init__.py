@@ -23,6 +23,7 @@ from quorate_lab.cloud.judge.needs import (
     logins,
     logs,
     s3,
+    sns,
     ssm,
     sts,
 )
@@ -41,6 +42,7 @@ _ACCESS_REQUESTS = {
     "kms": kms.access_requests,
     "logs": logs.access_requests,
     "s3": s3.access_requests,
+    "sns": sns.access_requests,
     "ssm": ssm.access_requests,
     "sts": sts.access_requests,
 }

@@ -10,4 +10,5 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
     """Return the IAM permissions that a CloudWatch call needs, or None if it is not supported."""
     if call.action == "PutMetricData" and (namespace := call.text("Namespace")):
         return [call.needs(call.name, "*", [("cloudwatch:namespace", namespace)])]
-    return None
+    # A request that names its alarms could also be authorized for each of them. The lab requires `*`.
+    return [call.needs(call.name, "*")] if call.action in {"DescribeAlarms", "GetMetricData"} else None
