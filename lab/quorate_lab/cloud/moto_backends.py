@@ -29,6 +29,7 @@ from quorate_lab.cloud import (
     ec2,
     elb,
     hosted_zones,
+    log_search,
     parameter_store,
     scaling,
     service_quotas,
@@ -57,6 +58,7 @@ def create(
     hosted_zones.install()
     certificates.install()
     scaling.install(timing)
+    log_search.install()
     parameter_store.install()
     service_quotas.install()
     tag_listings.install()
