@@ -1,4 +1,4 @@
-"""Helpers for the subcommands that connect to a node: `shell`, `docker`, `context` and `proxy`."""
+"""Helpers for the subcommands that connect to a node, such as `shell` and `exec`."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import common
 from quorate.cli.command import (
+    Parser,
     on_interrupt,
 )
 
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
     from quorate.operations.cluster.access.find_nodes import RunningNode
     from quorate.operations.cluster.request_table import RequestTable
 
-NODE = "Hostname, instance ID, IP address, slot, or `leader`"
+NODE = "Hostname, instance ID, node ID, IP address, slot, or `leader`"
 REQUIREMENTS = "Requires the OpenSSH client and the AWS session-manager-plugin."
 
 
@@ -29,6 +30,17 @@ def connected(
             return handler(common.open_table(arguments), arguments)
 
     return handle
+
+
+def add_service(parser: Parser) -> None:
+    parser.add_argument("service", metavar="SERVICE", help="Service name, such as shop_web")
+
+
+def add_task_choice(parser: Parser) -> None:
+    """Add the service, and the options that select one of its tasks."""
+    add_service(parser)
+    parser.add_argument("--task", help="Slot number, task name or task ID (default: the lowest slot)")
+    parser.add_argument("--node", help="Use a task on this node: hostname, instance ID or node ID")
 
 
 def split_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:

@@ -29,7 +29,7 @@ class Silent(Unknown):
 
 
 class EngineApi:
-    """A thread-safe client for GET requests. Methods raise Unknown. Use it with `contextlib.closing`."""
+    """A thread-safe client whose methods raise Unknown. Use it with `contextlib.closing`."""
 
     def __init__(self, docker_host: str) -> None:
         self._path = socket_path(docker_host)
@@ -47,7 +47,7 @@ class EngineApi:
 
     @contextmanager
     def stream(
-        self, path: str, query: dict[str, str], timeout: float | None
+        self, path: str, query: dict[str, str], timeout: float | None, method: str = "GET"
     ) -> Iterator[http.client.HTTPResponse]:
         """Yield the response. Reading it raises Silent after `timeout` seconds without data."""
         try:
@@ -59,18 +59,18 @@ class EngineApi:
             connection.timeout = timeout
             if connection.sock is not None:
                 connection.sock.settimeout(timeout)
-            connection.request("GET", f"{path}?{urlencode(query)}" if query else path)
+            connection.request(method, f"{path}?{urlencode(query)}" if query else path)
             response = connection.getresponse()
             if response.status != HTTPStatus.OK:
                 kind = NotFound if response.status == HTTPStatus.NOT_FOUND else Unknown
                 message = json.load(response)["message"]
-                raise kind(f"GET {path}: the engine returned {response.status}: {message}")
+                raise kind(f"{method} {path}: the engine returned {response.status}: {message}")
             yield response
             reusable = response.isclosed()
         except TimeoutError as error:
-            raise Silent(f"GET {path}: the engine sent nothing for {timeout:g} s") from error
+            raise Silent(f"{method} {path}: the engine sent nothing for {timeout:g} s") from error
         except (OSError, http.client.HTTPException, ValueError, KeyError) as error:
-            raise Unknown(f"GET {path}: the engine did not respond ({type(error).__name__})") from error
+            raise Unknown(f"{method} {path}: the engine did not respond ({type(error).__name__})") from error
         finally:
             if reusable:
                 self._idle.append(connection)

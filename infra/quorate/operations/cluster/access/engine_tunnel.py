@@ -57,9 +57,10 @@ class EngineTunnel:
         """Whether the connection is closed. An unresponsive node times out after about 20 seconds."""
         return self._ssh.poll() is not None
 
-    def argv(self, command: str) -> list[str]:
+    def argv(self, command: str, *, terminal: bool = False) -> list[str]:
         """Return the local command line that runs a shell command on the node."""
-        return [*self._shared, command]
+        options = ("-tt", "-e", "none", "-oLogLevel=ERROR") if terminal else ()
+        return [self._shared[0], *options, *self._shared[1:], command]
 
     def run(self, command: str, given: bytes) -> bytes:
         """Run a shell command on the node and return its output. Raises Unknown on failure."""
@@ -131,7 +132,7 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
 def _shared_ssh(call: SshCall) -> tuple[str, ...]:
     """Return the ssh arguments that run a command over the shared connection."""
     # Prevent ssh from falling back to a new connection: the session token is single-use.
-    shared = ["-F", "/dev/null", "-T", "-S", str(call.folder / "ssh"), "-oProxyCommand=false"]
+    shared = ["-F", "/dev/null", "-S", str(call.folder / "ssh"), "-oProxyCommand=false"]
     return ("ssh", *shared, "--", call.node.instance)
 
 

@@ -29,6 +29,10 @@ class RunningNode:
     address: str
     slot: str
 
+    @property
+    def names(self) -> frozenset[str]:
+        return frozenset(filter(None, (self.name, self.instance, self.address, self.slot)))
+
 
 def running_nodes(table: RequestTable) -> list[RunningNode]:
     """Return the running instances by name. Raises Unknown if there are none or the AWS call fails.
@@ -95,7 +99,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
 
 def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
     """Resolve a hostname, instance ID, address or slot to exactly one node, or raise UsageError."""
-    found = [node for node in nodes if word and word in (node.name, node.instance, node.address, node.slot)]
+    found = [node for node in nodes if word in node.names]
     if len(found) > 1:
         instances = ", ".join(node.instance for node in found)
         raise UsageError(f"node {word!r} is ambiguous: it matches {instances}. Specify one instance ID")

@@ -53,9 +53,18 @@ class SeenLines:
                 self._newest[line.task, line.stream] = line.at_ns
                 yield line
 
+    def remember(self, lines: Iterable[LogLine]) -> None:
+        """Count these lines, which are in chronological order, as seen."""
+        self._newest |= {(line.task, line.stream): line.at_ns for line in lines}
+
     def newest_ns(self, task: str | None = None) -> int:
         """Return the time of the newest line of a task or of all tasks, or 0."""
         return max((at for (other, _), at in self._newest.items() if task in {None, other}), default=0)
+
+
+def last(lines: list[LogLine], count: int | None) -> list[LogLine]:
+    """Return the last `count` lines, or all of them for None."""
+    return lines if count is None else lines[max(len(lines) - count, 0) :]
 
 
 def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:

@@ -19,13 +19,13 @@ from quorate.operations.cluster.logs.lines import (
     IncompleteStream,
     LogLine,
     SeenLines,
+    last,
     parse_stream,
 )
 from quorate.swarm.state.services import ServiceTask
 
 SILENCE_SECONDS = 10.0
-_CONNECTIONS = 6
-"""sshd allows 10 sessions on a connection, and the caller needs some of them."""
+_CONNECTIONS = 8
 _NOT_STARTED = frozenset(
     {"new", "allocated", "pending", "assigned", "accepted", "preparing", "ready", "rejected"}
 )
@@ -45,7 +45,7 @@ def last_lines(docker_host: str, tasks: Iterable[ServiceTask], count: int) -> Ta
     """Return the last `count` lines of all `tasks` together. Raises Unknown if the engine fails."""
     with closing(EngineApi(docker_host)) as api:
         logs = read_tasks(api, tasks, tail=count)
-    return TaskLogs(logs.lines[max(len(logs.lines) - count, 0) :], logs.unread)
+    return TaskLogs(last(logs.lines, count), logs.unread)
 
 
 class OutputPoller:

@@ -1,0 +1,77 @@
+"""`quorate cluster exec`: run a command in a task of a service."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shlex
+import sys
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from quorate.cli.cluster import access, common
+from quorate.cli.command import Parser, complain
+from quorate.errors import Unknown, UsageError
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.request_table import RequestTable
+
+DESCRIPTION = """\
+Run a command, by default `sh`, in a running task of a service. Its input and
+output pass through unchanged and reach no log. It gets a terminal if standard
+input and output are terminals. The exit code is that of the command, or 3 if
+the connection fails."""
+EXAMPLES = """\
+quorate cluster exec shop_web
+quorate cluster exec shop_web --task 2 -- env
+quorate cluster exec shop_db -- pg_dump -U shop -Fc shop >shop.dump
+quorate cluster exec shop_db -- psql -U shop <fix.sql"""
+_CANNOT_RUN = (126, 127)
+"""The exit codes of `docker exec` for a program that is missing or not executable."""
+
+
+def parser() -> Parser:
+    parser = common.new_parser(
+        "exec", access.connected(execute), DESCRIPTION, EXAMPLES, access.REQUIREMENTS, with_json=False
+    )
+    parser.usage = "%(prog)s [options] SERVICE [-- COMMAND ...]"
+    access.add_task_choice(parser)
+    parser.add_argument("-u", "--user", help="User name or UID[:GID] (default: the task's user)")
+    parser.add_argument("-T", "--no-tty", action="store_true", help="Do not allocate a terminal")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    own, command = access.split_arguments(argv)
+    try:
+        arguments = parser().parse_args(own, argparse.Namespace(words=command))
+    except UsageError as error:
+        if "--" in argv or not str(error).startswith("unrecognized arguments"):
+            raise
+        raise UsageError(
+            f"{str(error).rpartition('. ')[0]}. Put the command after `--`, for example: "
+            f"{common.PROGRAM} exec shop_web -- ls -l"
+        ) from None
+    return access.connected(execute)(arguments)
+
+
+def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.access.find_tasks import task_login
+    from quorate.operations.cluster.access.ssh import run_attached
+
+    terminal = sys.stdin.isatty() and sys.stdout.isatty() and not arguments.no_tty
+    options = ["--interactive", *(["--tty"] if terminal else [])]
+    options += [f"--user={arguments.user}"] if arguments.user else []
+    with task_login(table, arguments.service, arguments.task, arguments.node) as login:
+        if sys.stderr.isatty():
+            complain(common.PROGRAM, f"using {login.description}")
+        command = shlex.join(["docker", "exec", *options, login.container, *(arguments.words or ["sh"])])
+        code = run_attached(login.tunnel.argv(command, terminal=terminal), os.environ)
+        if code != 0 and login.tunnel.ends_soon():
+            raise Unknown(
+                f"the connection to {login.tunnel.node} was lost, so the command's output is incomplete and "
+                "its result is unknown. Check whether it took effect before you repeat it"
+            )
+    if code in _CANNOT_RUN and not arguments.words:
+        complain(common.PROGRAM, "if the image has no `sh`, name one of its programs after `--`")
+    return code

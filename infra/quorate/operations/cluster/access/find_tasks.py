@@ -1,0 +1,180 @@
+"""Resolve a service name to its tasks, and log in to the node of a running one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import dataclass
+from difflib import get_close_matches
+
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT
+from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations.cluster.access.engine_api import EngineApi
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
+from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.access.leader_engine import leader_engine
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
+
+_SHORT_ID = 7
+_LISTED_TASKS = 10
+_LOGIN_ATTEMPTS = 2
+"""Swarm lists the tasks of a dead node as running for up to 15 seconds."""
+
+
+class ServiceNotFound(UsageError):
+    """No service has the given name or ID."""
+
+
+@dataclass(frozen=True)
+class ServiceTasks:
+    """A service and all its tasks.
+
+    `nodes`: the swarm's nodes by ID. `ready`: the IDs of those that are up.
+    `containers`: each task's container ID, which is empty until the container exists.
+    """
+
+    service: SwarmService
+    tasks: tuple[ServiceTask, ...]
+    nodes: Mapping[str, RunningNode]
+    ready: frozenset[str]
+    containers: Mapping[str, str]
+
+    def on_ready_node(self, task: ServiceTask) -> bool:
+        return task.node in self.ready
+
+    def name(self, task: ServiceTask) -> str:
+        return task_name(self.service.name, task.slot, task.id)
+
+    def describe(self, task: ServiceTask) -> str:
+        return f"{self.name(task)} on {self.nodes[task.node].name}"
+
+
+@dataclass(frozen=True)
+class TaskLogin:
+    """A connection to the node of a task. `task` is the task's display name."""
+
+    tunnel: EngineTunnel
+    container: str
+    task: str
+
+    @property
+    def description(self) -> str:
+        return f"{self.task} on {self.tunnel.node}"
+
+
+def task_name(service: str, slot: int, task_id: str) -> str:
+    """Return a name such as `web.2.k3x9t0b`. The tasks of a global service have no slot."""
+    return ".".join([service, *([str(slot)] if slot else []), task_id[:_SHORT_ID]])
+
+
+def find_service(api: EngineApi, name: str) -> ServiceTasks:
+    """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
+    service = _named_service(api, name)
+    raws = api.get("/tasks", service=[service.id])
+    containers = {
+        raw["ID"]: (raw["Status"].get("ContainerStatus") or {}).get("ContainerID", "") for raw in raws
+    }
+    members = api.get("/nodes")
+    nodes = {raw["ID"]: _read_node(raw) for raw in members}
+    ready = frozenset(raw["ID"] for raw in members if raw["Status"]["State"] == "ready")
+    return ServiceTasks(service, tuple(map(read_task, raws)), nodes, ready, containers)
+
+
+def _read_node(raw: Raw) -> RunningNode:
+    labels, hostname = raw["Spec"].get("Labels") or {}, raw["Description"].get("Hostname") or raw["ID"]
+    instance = labels.get(LABEL_INSTANCE) or raw["Spec"].get("Name", "")
+    return RunningNode(instance, hostname, raw["Status"].get("Addr", ""), labels.get(LABEL_SLOT, ""))
+
+
+def _named_service(api: EngineApi, name: str) -> SwarmService:
+    # The engine's own lookup also accepts a prefix of an ID, so `db` could select an unrelated service.
+    for filters in ({"name": [name]}, {}):
+        services = [read_service(raw) for raw in api.get("/services", **filters)]
+        if found := [service for service in services if name in {service.name, service.id}]:
+            return found[0]
+    names = sorted(service.name for service in services)
+    close = [other for other in names if other.endswith(f"_{name}")] or get_close_matches(name, names, n=1)
+    near = f" (did you mean {close[0]!r}?)" if close else ""
+    raise ServiceNotFound(f"service {name!r:.80} not found{near}. List them with `quorate cluster services`")
+
+
+def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> list[ServiceTask]:
+    """Return the matching tasks that have a running container, best first, or raise a QuorateError.
+
+    A task that has not passed its health check yet is included, because that is when users need to debug it.
+    """
+    name = found.service.name
+    running = [
+        other
+        for other in found.tasks
+        if other.state in {"starting", "running"}
+        and found.containers[other.id]
+        and found.on_ready_node(other)
+    ]
+    running.sort(
+        key=lambda other: (other.wanted != "running", other.state != "running", other.slot, other.id)
+    )
+    if not running:
+        raise Failed(
+            f"service {name} has no running task. See why with `quorate cluster services` and "
+            f"`quorate cluster logs {name}`"
+        )
+    chosen = [
+        other
+        for other in running
+        if (task is None or _is_named(other, name, task))
+        and (node is None or node in {other.node, *found.nodes[other.node].names})
+    ]
+    if not chosen:
+        given = " ".join(
+            f"{option} {value!r:.80}"
+            for option, value in (("--task", task), ("--node", node))
+            if value is not None
+        )
+        listed = ", ".join(map(found.describe, running[:_LISTED_TASKS]))
+        more = f" and {len(running) - _LISTED_TASKS} more" if len(running) > _LISTED_TASKS else ""
+        raise UsageError(f"no running task of {name} matches {given}. Choose from {listed}{more}")
+    return chosen
+
+
+def _is_named(task: ServiceTask, service: str, word: str) -> bool:
+    """Match a slot number, a full or displayed task ID, or a task name that ends with either."""
+    word = word.partition("@")[0].removeprefix(f"{service}.").rpartition(".")[2]
+    return (task.slot > 0 and word == str(task.slot)) or (len(word) >= _SHORT_ID and task.id.startswith(word))
+
+
+@contextmanager
+def task_login(table: RequestTable, service: str, task: str | None, node: str | None) -> Iterator[TaskLogin]:
+    """Log in to the node of a running task. Raises like `leader_engine` and `choose_tasks`."""
+    with ExitStack() as stack:
+        with ExitStack() as at_leader:
+            leader = at_leader.enter_context(leader_engine(table))
+            with closing(EngineApi(leader.docker_host)) as api:
+                found = find_service(api, service)
+            chosen = choose_tasks(found, task, node)
+            if found.nodes[chosen[0].node].name == leader.node:
+                stack.push(at_leader.pop_all())
+                login = TaskLogin(leader, found.containers[chosen[0].id], found.name(chosen[0]))
+            else:
+                login = None
+        yield login or _first_login(table, found, chosen, stack)
+
+
+def _first_login(
+    table: RequestTable, found: ServiceTasks, chosen: list[ServiceTask], stack: ExitStack
+) -> TaskLogin:
+    failures: dict[str, Unknown] = {}
+    for task in chosen:
+        node = found.nodes[task.node]
+        if task.node in failures or len(failures) == _LOGIN_ATTEMPTS:
+            continue
+        try:
+            if not node.instance:
+                raise Unknown(f"{found.describe(task)}: the node is not an instance of this cluster")
+            tunnel = stack.enter_context(engine_tunnel(table.session, node))
+        except Unknown as error:
+            failures[task.node] = error
+        else:
+            return TaskLogin(tunnel, found.containers[task.id], found.name(task))
+    raise next(iter(failures.values()))

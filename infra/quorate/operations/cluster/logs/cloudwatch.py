@@ -1,0 +1,50 @@
+"""Read the lines that a service's tasks have shipped to CloudWatch Logs."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from quorate.contract.cluster_names import CONTAINER_LOGS
+from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.logs.lines import LogLine
+from quorate.operations.cluster.request_table import RequestTable
+
+MILLISECOND_NS = 10**6
+_EARLIEST_MS = 1_704_067_200_000
+"""2024-01-01. AWS rejects a backward search that starts earlier."""
+_STREAM = re.compile(r"[^.]+\.(?:(?P<slot>\d{1,9})|\w+)\.(?P<task>\w+)")
+"""SERVICE.SLOT.TASK, where a global service has a node ID instead of a slot."""
+
+
+def shipped_lines(
+    table: RequestTable, service: str, since_ns: int, until_ns: int, patience: float
+) -> Iterator[tuple[LogLine, int]]:
+    """Yield each line with its task's slot, newest first.
+
+    Raises Unknown if AWS fails or the search takes over `patience` seconds; it can return many empty pages.
+    """
+    group, deadline = table.names.log_group(CONTAINER_LOGS), time.monotonic() + patience
+    with translate_aws_errors(f"logs FilterLogEvents in {group}"):
+        logs: Any = table.session.client("logs", config=CALLS)
+        pages = logs.get_paginator("filter_log_events").paginate(
+            logGroupName=group,
+            logStreamNamePrefix=f"{service}.",
+            startTime=max(since_ns // MILLISECOND_NS, _EARLIEST_MS),
+            endTime=until_ns // MILLISECOND_NS,
+            startFromHead=False,
+        )
+        for page in pages:
+            for event in page["events"]:
+                if stream := _STREAM.fullmatch(event["logStreamName"]):
+                    line = LogLine(event["timestamp"] * MILLISECOND_NS, stream["task"], event["message"])
+                    yield line, int(stream["slot"] or 0)
+            if page.get("nextToken") and time.monotonic() > deadline:
+                raise Unknown(
+                    f"the search of {group} was stopped after {patience:g} s. "
+                    "Pass --since to search a period completely"
+                )

@@ -1,0 +1,179 @@
+"""Read and follow the output of all tasks of a service, from their nodes and from CloudWatch Logs."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, suppress
+from dataclasses import dataclass, field
+from operator import attrgetter
+
+from quorate.errors import Unknown
+from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
+from quorate.operations.cluster.access.find_tasks import (
+    ServiceNotFound,
+    ServiceTasks,
+    find_service,
+    task_name,
+)
+from quorate.operations.cluster.access.leader_engine import leader_engine
+from quorate.operations.cluster.logs.cloudwatch import MILLISECOND_NS, shipped_lines
+from quorate.operations.cluster.logs.lines import NANOSECONDS, IncompleteStream, LogLine, SeenLines, last
+from quorate.operations.cluster.logs.task_logs import TaskLogs, has_started, read_tasks, stream_lines
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
+from quorate.swarm.state.services import ServiceTask, unix_time
+
+_SERVICE_SILENCE_SECONDS = 4.0
+"""Giving up early loses nothing, because the tasks are then read separately."""
+_SEARCH_SECONDS = 20.0
+_RECONNECT_SECONDS = 2.0
+_REPLAY_NS = 120 * NANOSECONDS
+"""How far back to read after a lost connection. Some nodes may have been disconnected before it was lost."""
+_SERVICE_NAME = re.compile(r"[a-zA-Z0-9][\w-]{0,62}", re.ASCII)
+
+
+@dataclass(frozen=True)
+class LineSource:
+    """A task's display name, and its node's hostname if Swarm still knows it."""
+
+    name: str
+    node: str = ""
+
+
+@dataclass
+class ServiceLogs:
+    """Reads one service's output through the leader. Use it with `contextlib.closing`.
+
+    `warn` receives each reason why lines may be missing. Methods raise like `leader_engine`.
+    """
+
+    table: RequestTable
+    service: str
+    warn: Callable[[str], None]
+    _connection: ExitStack = field(default_factory=ExitStack)
+    _sources: dict[str, LineSource] = field(default_factory=dict)
+    _seen: SeenLines = field(default_factory=SeenLines)
+    _started_ns: int = 0
+    _api: EngineApi = field(init=False)
+    _found: ServiceTasks | None = None
+
+    def close(self) -> None:
+        self._connection.close()
+
+    def read(self, since: float | None, tail: int | None) -> list[LogLine]:
+        """Return the last `tail` lines of the last `since` seconds, oldest first. Raises ServiceNotFound."""
+        self._connect()
+        info = self._api.get("/info")
+        # Use the cluster's clock, which wrote the timestamps.
+        self._started_ns = int(unix_time(info["SystemTime"]) * NANOSECONDS)
+        since_ns = self._started_ns - int(since * NANOSECONDS) if since else 0
+        is_shipped = info["LoggingDriver"] == "awslogs"
+        patience = _SEARCH_SECONDS if since is None and tail is not None else math.inf
+        try:
+            found = self._find()
+        except ServiceNotFound:
+            if not is_shipped or not _SERVICE_NAME.fullmatch(self.service):
+                raise
+            if not (lines := self._add_shipped([], since_ns, tail, patience)):
+                raise
+            self.warn(f"service {self.service} no longer exists. These lines are from CloudWatch Logs")
+            return lines
+        logs = self._read_nodes(found, since_ns, tail)
+        lines = self._add_shipped(logs.lines, since_ns, tail, patience) if is_shipped else logs.lines
+        # CloudWatch has the output of a task that has exited, but may lack the end of a running one's.
+        self._warn_of_unread(found, [task for task in logs.unread if task.alive or not is_shipped])
+        self._seen.remember(logs.lines)
+        return last(lines, tail)
+
+    def follow(self) -> Iterator[LogLine]:
+        """Yield the lines written since `read`, including those of new tasks, across leader changes."""
+        for _ in polls(_RECONNECT_SECONDS):
+            if self._found is None:
+                return
+            since_ns = max(self._started_ns, self._seen.newest_ns() - _REPLAY_NS)
+            lines = stream_lines(self._api, f"/services/{self._found.service.id}", None, since_ns, None)
+            with suppress(Unknown):
+                yield from self._seen.unseen(lines)
+            self.warn("the log stream was interrupted; reconnecting")
+            self._connect()
+            with suppress(Unknown):
+                self._find()
+
+    def source(self, task_id: str) -> LineSource:
+        """Return the name and node of the task that wrote a line."""
+        if task_id not in self._sources:
+            self._sources[task_id] = LineSource(task_name(self.service, 0, task_id))
+            with suppress(Unknown):
+                task = self._api.get(f"/tasks/{task_id}")
+                node = self._api.get(f"/nodes/{task['NodeID']}")
+                name = task_name(self.service, task.get("Slot", 0), task_id)
+                self._sources[task_id] = LineSource(name, node["Description"].get("Hostname", ""))
+        return self._sources[task_id]
+
+    def _connect(self) -> None:
+        self._connection.close()
+        tunnel = self._connection.enter_context(leader_engine(self.table))
+        self._api = self._connection.enter_context(closing(EngineApi(tunnel.docker_host)))
+
+    def _find(self) -> ServiceTasks:
+        self._found = found = find_service(self._api, self.service)
+        self.service = found.service.name
+        for task in found.tasks:
+            if task.node:
+                hostname = found.nodes[task.node].name if task.node in found.nodes else ""
+                self._sources[task.id] = LineSource(found.name(task), hostname)
+        return found
+
+    def _read_nodes(self, found: ServiceTasks, since_ns: int, tail: int | None) -> TaskLogs:
+        lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
+        # One stream is faster, but it would wait for lost nodes and omit tasks that are not healthy yet.
+        if not lost and not any(task.state == "starting" for task in found.tasks):
+            with suppress(Silent, IncompleteStream, NotFound):
+                path = f"/services/{found.service.id}"
+                lines = stream_lines(self._api, path, tail, since_ns, _SERVICE_SILENCE_SECONDS)
+                return TaskLogs(sorted(lines, key=attrgetter("at_ns")))
+        reachable = filter(found.on_ready_node, found.tasks)
+        logs = read_tasks(self._api, reachable, tail=tail, since_ns=lambda _: since_ns)
+        missing = [
+            task
+            for task in lost
+            if has_started(task) and (task.alive or task.changed * NANOSECONDS >= since_ns)
+        ]
+        return TaskLogs(logs.lines, logs.unread + missing)
+
+    def _add_shipped(
+        self, lines: list[LogLine], since_ns: int, tail: int | None, patience: float
+    ) -> list[LogLine]:
+        """Add the lines that only CloudWatch has: those outside the period that a task's node returned."""
+        if tail == 0:
+            return lines
+        if tail is not None and len(lines) >= tail:
+            since_ns = lines[-tail].at_ns
+        if since_ns > self._started_ns:
+            return lines
+        oldest = {line.task: line.at_ns - line.at_ns % MILLISECOND_NS for line in reversed(lines)}
+        newest = {line.task: line.at_ns for line in lines}
+        added: list[LogLine] = []
+        try:
+            for line, slot in shipped_lines(self.table, self.service, since_ns, self._started_ns, patience):
+                if not oldest.get(line.task, math.inf) <= line.at_ns <= newest[line.task]:
+                    self._sources.setdefault(line.task, LineSource(task_name(self.service, slot, line.task)))
+                    added.append(line)
+                    if len(added) == tail:
+                        break
+        except Unknown as error:
+            self.warn(f"lines of earlier tasks may be missing: {error}")
+        return sorted([*reversed(added), *lines], key=attrgetter("at_ns"))
+
+    def _warn_of_unread(self, found: ServiceTasks, unread: list[ServiceTask]) -> None:
+        by_place: dict[str, list[str]] = {}
+        for task in unread:
+            node = found.nodes.get(task.node)
+            state = "did not respond" if found.on_ready_node(task) else "is down"
+            place = f"{node.name}, which {state}" if node else "removed nodes"
+            by_place.setdefault(place, []).append(self._sources[task.id].name)
+        for place, names in sorted(by_place.items()):
+            tasks = names[0] if len(names) == 1 else f"{len(names)} tasks"
+            self.warn(f"cannot read the output of {tasks} on {place}")
