@@ -13,6 +13,7 @@ from quorate.contract.inventory import (
     LocalMount,
     MountKind,
     read_agent_version,
+    read_disk_percent,
     read_inventory,
 )
 from quorate.contract.labels import LABEL_REPLICATED
@@ -68,6 +69,7 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
     addresses = {instance: target.address for instance, target in targets.items() if target.address}
     pages = dict(zip(addresses, fetch(list(addresses.values())), strict=True))
     nodes, errors, agents = dict(known.nodes), dict(known.errors), dict(known.agents)
+    disks = {instance: percent for instance, percent in known.disks.items() if instance not in targets}
     for instance, target in targets.items():
         page, last = pages.get(instance, FetchedPage(trouble="no address")), nodes.get(instance)
         mounts, reason = _parse(page)
@@ -75,6 +77,8 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
             nodes[instance] = specs.classify(mounts) if specs else _classify_as_before(mounts, last)
             errors[instance] = problem if mounts else ""
             agents[instance] = read_agent_version(page.body)
+            if (percent := read_disk_percent(page.body)) is not None:
+                disks[instance] = percent
             continue
         if page.error_status == HTTPStatus.NOT_FOUND:
             agents[instance] = ""
@@ -94,6 +98,7 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
         problems={"services": problem} if problem else {},
         invalid_labels=invalid,
         agents=agents,
+        disks=disks,
     )
 
 
