@@ -21,6 +21,7 @@ from typing import Protocol, assert_never
 from quorate.agent.journal import Journal
 from quorate.agent.steward.action_events import ActionEvents
 from quorate.agent.steward.data.clearance import require_clearance
+from quorate.agent.steward.drill.hold import require_no_drill
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.state.action_text import describe
@@ -35,6 +36,7 @@ from quorate.agent.steward.state.actions import (
     Demote,
     DeregisterTarget,
     Drain,
+    EndDrill,
     EndInstance,
     EndRetained,
     EnterIngress,
@@ -196,6 +198,7 @@ class Applier:
         return len(self.done) == len(decision.actions)
 
     def _execute(self, action: Action, snapshot: Snapshot) -> None:
+        require_no_drill(action, snapshot)
         if isinstance(action, NodeAction):
             node = next(node for node in snapshot.nodes if node.id == action.node)
             update_node(self.engine, action, node)
@@ -206,6 +209,8 @@ class Applier:
             self.engine.update_swarm(snapshot.swarm_spec.with_forced_snapshots())
         elif isinstance(action, RestoreSnapshots):
             self.engine.update_swarm(snapshot.swarm_spec.restored())
+        elif isinstance(action, EndDrill):
+            self.engine.update_swarm(snapshot.swarm_spec.with_drill(None))
         elif isinstance(action, WriteForecast):
             self.leadership.table.write_forecast(action.forecast)
         else:

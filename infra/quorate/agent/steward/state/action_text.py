@@ -65,6 +65,8 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
             return "take a Raft snapshot after every entry"
         case actions.RestoreSnapshots():
             return "restore the Raft snapshot interval"
+        case actions.EndDrill():
+            return "remove the expired record of a drill"
         case actions.ReplaceManager(instance):
             return f"replace manager {instance}"
         case actions.RequestBackup():

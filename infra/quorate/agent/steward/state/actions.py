@@ -253,6 +253,11 @@ class RestoreSnapshots(Explained):
 
 
 @dataclass(frozen=True)
+class EndDrill:
+    """Remove the record of a drill that has expired."""
+
+
+@dataclass(frozen=True)
 class ReplaceManager(Explained):
     """Terminate a manager through its hook, which holds it until its successor has taken over."""
 
@@ -270,7 +275,7 @@ PoolAction = SetDesired | EndInstance | MarkUnneeded
 LabelAction = Label | EnterIngress | LeaveIngress | MarkUnneeded
 NodeAction = LabelAction | Promote | Demote | Drain | Remove | HandOver | Pause | Activate
 ServiceAction = MoveService | WidenService | RestoreService
-SwarmAction = NodeAction | ServiceAction | ForceSnapshots | RestoreSnapshots
+SwarmAction = NodeAction | ServiceAction | ForceSnapshots | RestoreSnapshots | EndDrill
 """Committed through Raft, so a partitioned leader cannot apply these actions."""
 AwsAction = (
     PublishAddresses
