@@ -4,6 +4,7 @@ main: infra/
 runtime:
   name: python
   options:
+    toolchain: pip
     virtualenv: .venv
 config:
   cluster:

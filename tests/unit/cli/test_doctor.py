@@ -2,6 +2,7 @@
 
 import json
 import os
+import sys
 from pathlib import Path
 from unittest import mock
 
@@ -11,7 +12,8 @@ import yaml
 from tests.existing_vpc import ZONES, ForeignVpc
 
 from quorate.cli import doctor, init
-from quorate_lab.cloud import Cloud
+from quorate_lab.cloud import Cloud, account_plan
+from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.faults import Fault
 
 VERSIONS = {
@@ -168,6 +170,92 @@ def test_doctor_reports_all_local_problems_in_one_run(problems):
 def test_doctor_uses_the_aws_profile_of_the_stack(problems):
     configure(**{"aws:profile": "nope"})
     assert "(nope) could not be found" in problems()
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (
+            "  quorate:managers: 5",
+            "failed configuration: Pulumi.prod.yaml, line {line}: quorate:managers is also set on",
+        ),
+        ("  quorate:tags: {a: b, a: c}", "line {line}: a is also set on line {line}"),
+        (
+            "  efs: true",
+            "efs is ignored by Quorate -> If it is meant for the cluster, rename it to quorate:efs",
+        ),
+        ("  shop:efs: true", "rename it to quorate:efs"),
+        ("  qourate:backup: true", "rename it to quorate:backup"),
+        ("  Quorate:flowlogs: s3", "rename it to quorate:flowLogs"),
+        ("  quorate.efs: true", "rename it to quorate:efs"),
+        ("  quorate: {efs: true}", "Write each of its keys directly under `config:`"),
+        ("quorate:efs: true", "line {line}: quorate:efs is ignored by Quorate -> Move it directly under"),
+        ("  aws:defaultTags:\n    quorate:efs: true", "Move it directly under"),
+    ],
+)
+def test_doctor_reports_duplicate_misplaced_and_misspelt_keys(problems, text, expected):
+    stack = Path("Pulumi.prod.yaml")
+    before = stack.read_text()
+    stack.write_text(f"{before}{text}\n")
+    assert expected.format(line=before.count("\n") + 1) in problems()
+
+
+def test_doctor_accepts_the_keys_of_the_users_program_and_other_providers(problems):
+    configure(
+        **{"shop:bucket": "a", "shop:image": "app:1", "helm:tags": "a", "aws:defaultTags": {"tags": {}}}
+    )
+    assert "configuration:" not in problems()
+
+
+def test_doctor_reports_instance_types_that_the_free_plan_cannot_launch(cloud, problems, monkeypatch):
+    plan = Answer(200, b'{"accountPlanType": "FREE"}', "application/x-amz-json-1.0")
+    monkeypatch.setattr(account_plan, "answer", lambda call: plan)
+    found = problems()
+    assert "failed free plan: quorate:workers[0].instanceTypes" in found and "m6i.large" in found
+    eligible = found.partition("or use one of ")[2].splitlines()[0].split(", ")
+    assert "t3.small" in eligible and "m6i.large" not in eligible
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        (
+            "exit 1",
+            "failed virtual environment: .venv lacks Quorate or Pulumi's packages -> Run `rm -r .venv",
+        ),
+        ("echo 0.1.0", "warning virtual environment: .venv has Quorate 0.1.0"),
+    ],
+)
+def test_doctor_reports_an_incomplete_or_outdated_virtual_environment(problems, script, expected):
+    Path(".venv/bin").mkdir(parents=True)
+    install("shop/.venv/bin/python", script)
+    assert expected in problems()
+
+
+def test_doctor_accepts_a_complete_virtual_environment(problems):
+    Path(".venv/bin").mkdir(parents=True)
+    install("shop/.venv/bin/python", f'exec {sys.executable} "$@"')
+    assert "virtual environment" not in problems()
+
+
+def test_doctor_reports_a_python_that_cannot_create_a_virtual_environment(problems):
+    install("python3", '[ "$1" = --version ] && echo Python 3.11.2')
+    assert "no ensurepip -> Install python3-venv" in problems()
+
+
+def test_below_a_uv_lock_file_doctor_requires_the_pip_toolchain_that_init_sets(problems):
+    Path("../uv.lock").touch()
+    assert "toolchain" not in problems()
+    project = Path("Pulumi.yaml")
+    project.write_text(project.read_text().replace("toolchain:", "# toolchain:"))
+    assert "failed toolchain" in problems()
+
+
+def test_doctor_reports_credentials_for_another_account_and_changes_nothing(cloud, problems):
+    configure(**{"aws:allowedAccountIds": ["210987654321"]})
+    client("iam").delete_service_linked_role(RoleName="AWSServiceRoleForAutoScaling")
+    assert "failed credentials: stack prod is in AWS account 210987654321" in problems("--fix")
+    assert not client("iam").list_roles()["Roles"]
 
 
 def test_doctor_does_not_report_encrypted_configuration_values_as_invalid(problems):

@@ -17,7 +17,13 @@ from quorate.settings.preflight.check_images import images_in_use
 from quorate.settings.preflight.check_quotas import quota_demands
 
 BY_PARAMETER = "resolve:ssm:"
-NOT_FOUND = {"NoSuchEntity", "NoSuchResourceException", "ParameterNotFound", "ParameterVersionNotFound"}
+NOT_FOUND = {
+    "NoSuchEntity",
+    "NoSuchResourceException",
+    "ParameterNotFound",
+    "ParameterVersionNotFound",
+    "ResourceNotFoundException",
+}
 LIMITS = Config(connect_timeout=5, read_timeout=20, retries={"mode": "standard"})
 
 Item = dict[str, Any]

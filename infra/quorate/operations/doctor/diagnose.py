@@ -9,9 +9,11 @@ from contextlib import suppress
 import boto3
 from botocore.exceptions import BotoCoreError
 
+from quorate.errors import Failed, Unknown
 from quorate.operations.doctor import account, project_files, tools
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.check import Check, Status
+from quorate.operations.doctor.free_plan import FREE_TIER_REGION, check_free_plan
 from quorate.operations.image.packer import Packer
 from quorate.operations.image.variables import own_variables
 from quorate.operations.image.workspace import find_workspace, use_account_of
@@ -31,7 +33,13 @@ def diagnose_machine(region: str | None) -> Iterator[Check]:
 
 def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: bool) -> Iterator[Check]:
     """Run every check for a stack. `fix` creates Auto Scaling's service-linked role if it is missing."""
-    use_account_of(stack)
+    try:
+        use_account_of(stack)
+        conflict = None
+    except (Failed, Unknown) as error:
+        message, _, step = str(error).rpartition(". ")
+        status = Status.FAILED if isinstance(error, Failed) else Status.UNKNOWN
+        conflict = Check("credentials", status, message or step, step if message else account.RETRY)
     region = region or stack.region or _configured_region()
     source = find_workspace().variables
     yield from _check_tools()
@@ -40,6 +48,9 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
     yield (variables := project_files.check_image_variables(source, region))
     if not region:
         yield Check("region", Status.FAILED, "no region is set", f"Set aws:region in {stack.file.name}")
+        return
+    if conflict:
+        yield conflict
         return
     if keys := PROVIDER_ONLY_KEYS & {*stack.config, *stack.defaults}:
         message = f"not run, because {min(keys)} applies only to Pulumi"
@@ -53,6 +64,10 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
 
     aws = AwsReader(region)
     yield from account.check_preflight(aws, caller, stack, settings, fix=fix)
+    plans = AwsReader(FREE_TIER_REGION)
+    if caller.startswith("arn:aws:"):
+        yield from check_free_plan(aws, plans, settings, project_files.namespace_of(stack))
+    aws.errors |= plans.errors
     yield from account.report_errors(aws)
     if variables.status is Status.OK:
         builder = AwsReader(own_variables("region", source).get("region", region))

@@ -9,13 +9,15 @@ from dataclasses import replace
 from pathlib import Path
 from urllib.parse import unquote
 
+from quorate._version import __version__
 from quorate.errors import QuorateError
 from quorate.operations.doctor.check import Check, Status
-from quorate.operations.doctor.tools import PYTHON, check_tool
+from quorate.operations.doctor.stack_keys import check_stack_keys
+from quorate.operations.doctor.tools import PYTHON, check_tool, run_tool
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.variables import CONCERNS, own_variables, read_list, read_variables
 from quorate.operations.init.requirement import UNKNOWN_SOURCE
-from quorate.project import Stack
+from quorate.project import PROJECT_FILES, Stack
 from quorate.settings import Settings, SettingsRefused, config_namespace, parse
 
 
@@ -25,6 +27,7 @@ def namespace_of(stack: Stack) -> str:
 
 def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
     """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
+    yield from check_stack_keys(stack)
     prefix = f"{namespace_of(stack)}:"
     merged = {**stack.defaults, **stack.config}
     config = {key: value for key, value in merged.items() if key.startswith(prefix) and value is not None}
@@ -51,10 +54,18 @@ def refusals(error: SettingsRefused, stack: Stack) -> Iterator[Check]:
 
 
 def check_environment(root: Path) -> Iterator[Check]:
-    """Check that Pulumi can create the project's virtual environment, unless it exists."""
-    if (root / ".venv/bin/python").exists() or not (root / "requirements.txt").is_file():
+    """Check the project's virtual environment, or that Pulumi can create it."""
+    if not (root / "requirements.txt").is_file():
         return
-    yield check_tool(replace(PYTHON, name=os.environ.get("PULUMI_PYTHON_CMD") or PYTHON.name))
+    yield from _check_toolchain(root)
+    if (root / ".venv/bin/python").exists():
+        yield _check_installation(root / ".venv/bin/python")
+        return
+    python = os.environ.get("PULUMI_PYTHON_CMD") or PYTHON.name
+    yield (found := check_tool(replace(PYTHON, name=python)))
+    if found.status is Status.OK and not run_tool([python, "-Ic", "import ensurepip"])[0]:
+        message = f"{python} cannot create a virtual environment, because it has no ensurepip"
+        yield Check("virtual environment", Status.FAILED, message, "Install python3-venv")
     text = (root / "requirements.txt").read_text(encoding="utf-8-sig", errors="replace")
     active = re.sub(r"#.*", "", text)
     fix = "Put Quorate's git URL or wheel in requirements.txt"
@@ -63,6 +74,33 @@ def check_environment(root: Path) -> Iterator[Check]:
     for path in map(unquote, re.findall(r"file://(/[^\s@]+)", active)):
         if not os.path.lexists(path):
             yield Check("requirements", Status.FAILED, f"{path} does not exist", fix)
+
+
+def _check_installation(python: Path) -> Check:
+    """Pulumi installs the requirements only if `python` is missing, so it never repairs a failed attempt."""
+    name = "virtual environment"
+    script = "import importlib.metadata as m, pulumi, quorate._version as v; m.version('pulumi_aws'); "
+    succeeded, version = run_tool([str(python), "-Ic", script + "print(v.__version__)"])
+    if not succeeded:
+        fix = "Run `rm -r .venv && pulumi install`"
+        return Check(name, Status.FAILED, ".venv lacks Quorate or Pulumi's packages", fix)
+    if version != __version__:
+        message = f".venv has Quorate {version:.40}, but this command is {__version__}"
+        return Check(name, Status.WARNING, message, "Update requirements.txt, then run `pulumi install`")
+    return Check(name, Status.OK, f".venv has Quorate {version}")
+
+
+def _check_toolchain(root: Path) -> Iterator[Check]:
+    """Without `toolchain`, Pulumi uses uv or Poetry if any parent directory has that tool's lock file."""
+    locks = (folder / name for folder in root.parents for name in ("uv.lock", "poetry.lock"))
+    lock = next((path for path in locks if os.path.lexists(path)), None)
+    texts = (path.read_bytes() for name in PROJECT_FILES if (path := root / name).is_file())
+    if lock and not any(
+        re.search(rb"(?m)^[^#\n]*\btoolchain\W*:", text.replace(b"\0", b"")) for text in texts
+    ):
+        message = f"Pulumi would install from {lock} instead of requirements.txt"
+        fix = "Add `toolchain: pip` to runtime.options in Pulumi.yaml"
+        yield Check("toolchain", Status.FAILED, message, fix)
 
 
 def check_image_variables(source: Path, region: str | None) -> Check:

@@ -66,7 +66,7 @@ def check_tool(tool: Tool) -> Check:
     """Run the tool and compare its version with the minimum."""
     if shutil.which(tool.name) is None:
         return Check(tool.name, tool.severity, f"not on PATH; needed to {tool.purpose}", tool.fix)
-    succeeded, output = _run([tool.name, tool.version_argument])
+    succeeded, output = run_tool([tool.name, tool.version_argument])
     version = re.search(r"\d{1,9}(\.\d{1,9})+", output)
     if not succeeded or version is None:
         return Check(tool.name, tool.severity, f"did not report a version: {output:.200}", tool.fix)
@@ -79,14 +79,15 @@ def check_tool(tool: Tool) -> Check:
 
 def check_pulumi_login() -> Check:
     """Check that Pulumi has a backend for the stack's state."""
-    succeeded, output = _run([PULUMI.name, "whoami", "--non-interactive"])
+    succeeded, output = run_tool([PULUMI.name, "whoami", "--non-interactive"])
     if succeeded:
         return Check("pulumi login", Status.OK, f"logged in as {output:.200}")
     fix = "Run `pulumi login`, `pulumi login s3://BUCKET` or `pulumi login --local`"
     return Check("pulumi login", Status.FAILED, f"no usable state backend: {output:.200}", fix)
 
 
-def _run(argv: Sequence[str]) -> tuple[bool, str]:
+def run_tool(argv: Sequence[str]) -> tuple[bool, str]:
+    """Run a program, and return whether it succeeded and its output on one line."""
     try:
         result = subprocess.run(
             argv,

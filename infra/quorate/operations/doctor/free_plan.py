@@ -1,0 +1,32 @@
+"""Check the instance types against the AWS free plan, which launches only a few of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.operations.doctor.account_facts import AwsReader
+from quorate.operations.doctor.check import Check, Status
+from quorate.settings import Settings
+from quorate.settings.preflight.capacity import node_demands
+
+FREE_TIER_REGION = "us-east-1"
+"""The Free Tier API has no endpoint in other regions."""
+
+
+def check_free_plan(aws: AwsReader, plans: AwsReader, settings: Settings, namespace: str) -> Iterator[Check]:
+    """Report each instance type that the account cannot launch. `plans` calls FREE_TIER_REGION."""
+    plan = plans.call("freetier", "get_account_plan_state")
+    if not plan or plan.get("accountPlanType") != "FREE":
+        return
+    found = aws.describe("instance_types", {"free-tier-eligible": ["true"]})
+    if found is None:
+        return
+    eligible = sorted(entry["InstanceType"] for entry in found)
+    for demand in node_demands(settings):
+        if refused := [name for name in demand.types if name not in eligible]:
+            yield Check(
+                "free plan",
+                Status.FAILED,
+                f"{namespace}:{demand.key}: an account on the free plan cannot launch {', '.join(refused)}",
+                f"Upgrade to the paid plan in the Billing console, or use one of {', '.join(eligible)}",
+            )
