@@ -143,15 +143,13 @@ def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, 
 def _read_yaml(file: Path) -> dict[str, Any]:
     import yaml  # noqa: PLC0415 - not installed on nodes
 
-    from quorate.yaml_limits import LimitedLoader  # noqa: PLC0415 - not installed on nodes
+    from quorate.yaml_limits import LimitedLoader, read_limited  # noqa: PLC0415 - not installed on nodes
 
     try:
-        with file.open("rb") as stream:
-            document = yaml.load(stream, LimitedLoader) or {}  # noqa: S506  a safe loader
-    except OSError as error:
-        raise UsageError(f"cannot read {file}: {error.strerror}") from error
+        document = yaml.load(read_limited(file), LimitedLoader) or {}  # noqa: S506  a safe loader
     except (yaml.YAMLError, ValueError, RecursionError) as error:
-        raise UsageError(f"{file} is not valid YAML: {' '.join(str(error).split()):.400}") from error
+        reason = " ".join(str(error).replace('in "<byte string>", ', "at ").split())
+        raise UsageError(f"{file} is not valid YAML: {reason:.400}") from error
     if not isinstance(document, dict):
         raise UsageError(f"{file} must contain a mapping of keys to values")
     return document

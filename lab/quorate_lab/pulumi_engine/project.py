@@ -11,6 +11,7 @@ from typing import Any, Final
 import yaml
 
 from quorate.errors import UsageError
+from quorate.yaml_limits import read_limited
 
 TYPES: Final[dict[str, tuple[type, ...]]] = {
     "string": (str, int, float, bool),
@@ -91,11 +92,11 @@ _Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_st
 
 def _mapping(path: Path) -> dict[str, Any]:
     try:
-        document = yaml.load(path.read_bytes(), _Loader)  # noqa: S506 - a SafeLoader
-    except OSError as error:
-        raise UsageError(
-            f"{path}: cannot be read ({error.strerror}); use the directory that contains Pulumi.yaml"
-        ) from None
+        document = yaml.load(read_limited(path), _Loader)  # noqa: S506 - a SafeLoader
+    except UsageError as error:
+        if path.exists():
+            raise
+        raise UsageError(f"{error}; use the directory that contains Pulumi.yaml") from None
     except yaml.YAMLError as error:
         raise UsageError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
     if document is None:

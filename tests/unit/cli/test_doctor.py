@@ -200,6 +200,11 @@ def test_doctor_reports_duplicate_misplaced_and_misspelt_keys(problems, text, ex
     assert expected.format(line=before.count("\n") + 1) in problems()
 
 
+def test_doctor_refuses_an_oversized_stack_file_before_parsing_it(problems):
+    Path("Pulumi.prod.yaml").write_bytes(b"a: [" * 1_000_001)
+    assert "is larger than 4,000,000 bytes" in problems()
+
+
 def test_doctor_accepts_the_keys_of_the_users_program_and_other_providers(problems):
     configure(
         **{"shop:bucket": "a", "shop:image": "app:1", "helm:tags": "a", "aws:defaultTags": {"tags": {}}}

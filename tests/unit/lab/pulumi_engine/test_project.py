@@ -87,7 +87,7 @@ def test_an_invalid_value_or_syntax_in_a_pulumi_stack_file_is_reported_in_one_li
 
 
 def test_the_lab_refuses_a_directory_without_a_pulumi_project(tmp_path: Path) -> None:
-    with pytest.raises(UsageError, match=r"Pulumi\.yaml: cannot be read"):
+    with pytest.raises(UsageError, match=r"cannot read .*Pulumi\.yaml.*use the directory"):
         Project.read(tmp_path)
 
 
