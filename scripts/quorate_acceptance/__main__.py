@@ -1,0 +1,183 @@
+"""Parse the arguments, state the cost, run the steps and always clean up."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import re
+import secrets
+import shlex
+import shutil
+import signal
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+from botocore.exceptions import BotoCoreError, ClientError
+
+from quorate_acceptance import lab
+from quorate_acceptance.cleanup import clean_up
+from quorate_acceptance.leftovers import find_leftovers
+from quorate_acceptance.run import Run, StepFailed, report
+from quorate_acceptance.steps import init_command, run_steps
+
+DESCRIPTION = """\
+Create a cluster with Quorate's public commands, test it, remove it, and list
+anything that is left. On AWS this costs money; the estimate comes first."""
+EPILOG = """\
+examples:
+  scripts/acceptance --account 123456789012 --region eu-central-1 --check
+  scripts/acceptance --account 123456789012 --region eu-central-1
+  scripts/acceptance --lab --size production
+  scripts/acceptance --cleanup ~/.local/state/quorate/accept-1a2b3c4d
+
+exit codes: 0 passed and nothing is left; 1 refused, failed or resources are
+left; 2 usage error; 130 interrupted"""
+HOURS_PER_MONTH = 730
+INTERRUPTED = 130
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        "scripts/acceptance", None, DESCRIPTION, EPILOG, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    where = parser.add_mutually_exclusive_group(required=True)
+    where.add_argument("--account", metavar="ID", help="The AWS account that your credentials must belong to")
+    where.add_argument("--lab", action="store_true", help="Use a simulated AWS on this machine (needs root)")
+    where.add_argument("--cleanup", type=Path, metavar="DIR", help="Remove the resources of a killed run")
+    add = parser.add_argument
+    add("--region", default=os.environ.get("AWS_REGION"), help="AWS region (default: AWS_REGION)")
+    add("--size", choices=("trial", "production"), default="trial", help="production adds a drill")
+    add("--directory", type=Path, metavar="DIR", help="A new directory for the state, logs and reports")
+    add("--check", action="store_true", help="Only print the cost")
+    add("--yes", action="store_true", help="Do not ask for confirmation")
+    return parser
+
+
+def main(argv: Sequence[str]) -> int:
+    parser = _parser()
+    arguments = parser.parse_args(argv)
+    if arguments.account is not None and not re.fullmatch(r"[0-9]{12}", arguments.account):
+        parser.error(f"invalid --account {arguments.account!r:.40}: expected 12 digits")
+    if arguments.account and not arguments.region:
+        parser.error("--account requires --region or AWS_REGION")
+    if arguments.cleanup and arguments.check:
+        parser.error("--check cannot be combined with --cleanup")
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    try:
+        return _resume_cleanup(arguments.cleanup.resolve()) if arguments.cleanup else _test(arguments)
+    except (StepFailed, OSError) as error:
+        print(f"scripts/acceptance: {error}", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        report("interrupted")
+        return INTERRUPTED
+
+
+def _test(arguments: argparse.Namespace) -> int:
+    name = f"accept-{secrets.token_hex(4)}"
+    directory = (arguments.directory or Path.home() / ".local/state/quorate" / name).resolve()
+    run = Run(
+        directory,
+        name,
+        arguments.account,
+        arguments.region if arguments.account else "us-east-1",
+        arguments.size,
+    )
+    _require_account(run)
+    if directory.exists():
+        raise StepFailed(f"{directory} exists. Pass a new --directory")
+    directory.mkdir(parents=True)
+    started = False
+    try:
+        _print_cost(run)
+        started = not arguments.check and (arguments.yes or not run.account or _confirm(run))
+    finally:
+        if not started:
+            shutil.rmtree(directory)
+    if not started:
+        return 0
+    try:
+        if not run.account:
+            with run.step("quorate lab start"):
+                lab.start(run)
+        run_steps(run)
+        code = 0
+    except StepFailed as error:
+        report(f"failed: {error}")
+        code = 1
+    except KeyboardInterrupt:
+        code = INTERRUPTED
+    finally:
+        clean = _finish(run)
+    return code or int(not clean)
+
+
+def _resume_cleanup(directory: Path) -> int:
+    run = Run.load(directory)
+    _require_account(run)
+    if not run.account:
+        lab.connect(run)
+    return int(not _finish(run))
+
+
+def _require_account(run: Run) -> None:
+    if not run.account:
+        return
+    try:
+        actual = run.client("sts").get_caller_identity()["Account"]
+    except (BotoCoreError, ClientError) as error:
+        raise StepFailed(f"cannot identify your AWS account: {error}") from None
+    if actual != run.account:
+        raise StepFailed(f"your credentials are for account {actual}, not {run.account}. Set AWS_PROFILE")
+
+
+def _print_cost(run: Run) -> None:
+    if run.account:
+        if run.size == "trial" and not shutil.which("aws"):
+            raise StepFailed("removing a trial cluster needs the AWS CLI. Install it first")
+        cost = json.loads(run.execute(*init_command(run), "--check", "--json", cwd=run.directory))["cost"]
+        extra = "the image build, data transfer" + (", a load balancer" if run.size == "production" else "")
+        report(f"This creates a {run.size} cluster in account {run.account}, region {run.region}.")
+        report(f"It costs about USD {cost['monthly'] / HOURS_PER_MONTH:.2f} an hour, plus {extra} and tax.")
+    else:
+        report(f"This creates a {run.size} cluster in the lab. It costs nothing.")
+    report(f"If this script is killed, run: {_cleanup_command(run)}")
+
+
+def _confirm(run: Run) -> bool:
+    if not sys.stdin.isatty():
+        raise StepFailed("there is no terminal to confirm on. Pass --yes")
+    report("Type the account ID to continue:")
+    if sys.stdin.readline().strip() != run.account:
+        raise StepFailed("not confirmed. Nothing was created")
+    return True
+
+
+def _finish(run: Run) -> bool:
+    """Clean up and print the summary. Return whether nothing is left."""
+    connected = bool(run.account) or "QUORATE_LAB_NONCE" in run.environment
+    report(f"cleaning up; if you interrupt this, run: {_cleanup_command(run)}")
+    if connected:
+        clean_up(run)
+    left = find_leftovers(run) if connected else []
+    if not run.account and (run.directory / "lab").exists():
+        lab.command(run, "down")
+    report("")
+    for step in run.steps:
+        report(f"{step['status']:<7} {step['name']:<26} {step.get('seconds', '?'):>5} s")
+    report(f"\nLogs and reports: {run.directory}")
+    for line in left:
+        report(f"left: {line}")
+    report(f"To retry the removal, run: {_cleanup_command(run)}" if left else "Nothing is left.")
+    return not left
+
+
+def _cleanup_command(run: Run) -> str:
+    return shlex.join(["scripts/acceptance", "--cleanup", str(run.directory)])
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,84 @@
+"""Destroy the run's stack, and remove the resources that outlive a stack. It is safe to repeat."""
+
+from __future__ import annotations
+
+import json
+from itertools import pairwise
+
+from botocore.exceptions import BotoCoreError, ClientError
+
+from quorate_acceptance import leftovers
+from quorate_acceptance.run import Run, StepFailed, report
+from quorate_acceptance.steps import CREATE
+
+DESTROY = "pulumi destroy"
+_PULUMI_OPTIONS = ("--yes", "--non-interactive")
+_DISSOLVE = "# Before pulumi destroy"
+
+
+def clean_up(run: Run) -> None:
+    """Attempt every removal, and report those that fail. `leftovers` shows the result."""
+    for remove in (_destroy, _remove_images, _remove_volumes, _remove_buckets, _remove_keys):
+        try:
+            remove(run)
+        except (StepFailed, BotoCoreError, ClientError) as error:
+            report(f"cleanup failed: {error}")
+
+
+def _has_stack(run: Run) -> bool:
+    return run.status_of(CREATE) is not None and run.status_of(DESTROY) != "ok"
+
+
+def _destroy(run: Run) -> None:
+    if not _has_stack(run):
+        return
+    with run.step(DESTROY):
+        if not json.loads(run.execute("pulumi", "stack", "ls", "--json")):
+            return
+        run.execute("pulumi", "cancel", *_PULUMI_OPTIONS)
+        run.execute("quorate", "stack", "adopt", "--yes")
+        outputs = json.loads(run.execute("pulumi", "stack", "output", "--json"))
+        lines = outputs.get("destroy", "").splitlines()
+        for comment, command in pairwise(lines):
+            if comment.startswith(_DISSOLVE):
+                try:
+                    run.execute("sh", "-c", command)
+                except StepFailed as error:  # A swarm that never formed has nothing to dissolve.
+                    report(f"the swarm was not dissolved: {error}")
+        run.execute("pulumi", "destroy", "--skip-preview", *_PULUMI_OPTIONS)
+
+
+def _remove_images(run: Run) -> None:
+    ec2, ssm = run.client("ec2"), run.client("ssm")
+    for image in leftovers.images(run):
+        ec2.deregister_image(ImageId=image["ImageId"])
+        for device in image["BlockDeviceMappings"]:
+            if snapshot := device.get("Ebs", {}).get("SnapshotId"):
+                ec2.delete_snapshot(SnapshotId=snapshot)
+    for name in leftovers.image_parameters(run):
+        ssm.delete_parameter(Name=name)
+
+
+def _remove_volumes(run: Run) -> None:
+    ec2 = run.client("ec2")
+    for snapshot in leftovers.snapshots(run):
+        ec2.delete_snapshot(SnapshotId=snapshot)
+    for volume in leftovers.durable_volumes(run):
+        ec2.delete_volume(VolumeId=volume)
+
+
+def _remove_buckets(run: Run) -> None:
+    if _has_stack(run):
+        return  # Pulumi still tracks the bucket and the keys, and the next attempt needs them.
+    s3 = run.client("s3")
+    for bucket in leftovers.buckets(run):
+        for page in s3.get_paginator("list_object_versions").paginate(Bucket=bucket):
+            for entry in (*page.get("Versions", ()), *page.get("DeleteMarkers", ())):
+                s3.delete_object(Bucket=bucket, Key=entry["Key"], VersionId=entry["VersionId"])
+        s3.delete_bucket(Bucket=bucket)
+
+
+def _remove_keys(run: Run) -> None:
+    if not _has_stack(run):
+        for key in leftovers.keys(run):
+            run.client("kms").schedule_key_deletion(KeyId=key, PendingWindowInDays=7)

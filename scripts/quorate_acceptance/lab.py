@@ -1,0 +1,49 @@
+"""Use the lab in place of an AWS account. It needs no node image, and has its own provider and registry."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from quorate_acceptance.run import Run
+
+CHECKOUT = Path(__file__).parents[2]
+
+
+def start(run: Run) -> None:
+    run.execute(CHECKOUT / "scripts/setup", "tests", cwd=run.directory)
+    run.execute("quorate", "init", "lab", "--lab", cwd=run.directory)
+    command(run, "start")
+    connect(run)
+
+
+def connect(run: Run) -> None:
+    """Point the run's commands at its lab, and at the Pulumi CLI and language host that the tests use."""
+    pulumi = run.execute(CHECKOUT / "scripts/setup", "pulumi", cwd=run.directory).splitlines()[-1]
+    exports = dict(word.split("=", 1) for word in shlex.split(command(run, "env")) if "=" in word)
+    exports.pop("QUORATE_CLUSTER", None)
+    inherited = {name: value for name, value in run.environment.items() if not name.startswith("AWS_")}
+    path = os.pathsep.join([pulumi, exports["PATH"], str(CHECKOUT / "tests/pulumi_cli")])
+    run.environment = inherited | exports
+    run.environment |= {"PATH": path, "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true"}
+
+
+def command(run: Run, *arguments: str) -> str:
+    return run.execute("quorate", "lab", *arguments, cwd=run.directory / "lab")
+
+
+def outside(run: Run) -> str:
+    """Return the command prefix that runs a program as a client of the lab's load balancers."""
+    return shlex.join(["quorate", "lab", "outside", "--directory", str(run.directory / "lab/.lab"), "--"])
+
+
+def stack_keys(run: Run) -> dict[str, Any]:
+    """Return the provider settings and the image of a lab stack."""
+    config = yaml.safe_load((run.directory / "lab/Pulumi.lab.yaml").read_text())["config"]
+    config["aws:endpoints"] = [dict.fromkeys(config["aws:endpoints"][0], run.environment["AWS_ENDPOINT_URL"])]
+    images = dict.fromkeys(("quorate:image", "quorate:workerImage"), config["quorate:image"])
+    return {key: value for key, value in config.items() if key.startswith("aws:")} | images

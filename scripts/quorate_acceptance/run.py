@@ -1,0 +1,159 @@
+"""The record of one run, and the execution of its commands."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+import boto3
+
+RECORD = "run.json"
+POLL_SECONDS = 10
+_TAIL_LINES = 25
+
+
+class StepFailed(Exception):
+    """A command failed, or the run cannot start."""
+
+
+def report(line: str) -> None:
+    with suppress(OSError):  # A closed terminal must not stop the cleanup.
+        print(line, flush=True)
+
+
+@dataclass
+class Run:
+    """One run. Its `name` is random and part of every resource's name or tags."""
+
+    directory: Path
+    name: str
+    account: str | None
+    """None in the lab."""
+    region: str
+    size: str
+    steps: list[dict[str, Any]] = field(default_factory=list)
+    environment: dict[str, str] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.environment = {name: value for name, value in os.environ.items() if name != "QUORATE_CLUSTER"}
+
+    @classmethod
+    def load(cls, directory: Path) -> Run:
+        try:
+            run = cls(directory, **json.loads((directory / RECORD).read_text()))
+        except (OSError, ValueError, TypeError) as error:
+            raise StepFailed(f"{directory} is not the directory of a run: {error}") from None
+        # The cleanup selects resources by this name, so a shorter one could match those of others.
+        if not str(run.name).startswith("accept-") or len(run.name) < len("accept-01234567"):
+            raise StepFailed(f"{directory / RECORD} has the invalid name {run.name!r:.80}")
+        return run
+
+    def save(self) -> None:
+        record = {
+            key: value for key, value in asdict(self).items() if key not in ("directory", "environment")
+        }
+        (draft := self.directory / f"{RECORD}.new").write_text(json.dumps(record, indent=1))
+        draft.replace(self.directory / RECORD)
+
+    @property
+    def project(self) -> Path:
+        return self.directory / "project"
+
+    @property
+    def cluster(self) -> str:
+        return f"{self.name}-test"
+
+    @property
+    def image_prefix(self) -> str:
+        """The run's own image parameters, so that no other cluster in the account gets its images."""
+        return f"/quorate-acceptance/{self.name}"
+
+    def client(self, service: str) -> Any:
+        lab = {} if self.account else self.environment
+        return boto3.client(
+            service,  # type: ignore[call-overload]
+            region_name=self.region,
+            endpoint_url=lab.get("AWS_ENDPOINT_URL"),
+            aws_access_key_id=lab.get("AWS_ACCESS_KEY_ID"),
+            aws_secret_access_key=lab.get("AWS_SECRET_ACCESS_KEY"),
+        )
+
+    @contextmanager
+    def step(self, name: str) -> Iterator[None]:
+        """Record a step before it starts, so that the cleanup of a killed run knows about it."""
+        entry: dict[str, Any] = {"name": name, "status": "failed"}
+        self.steps.append(entry)
+        self.save()
+        report(f"{name} ...")
+        began = time.monotonic()
+        try:
+            yield
+            entry["status"] = "ok"
+        finally:
+            entry["seconds"] = round(time.monotonic() - began)
+            self.save()
+
+    def status_of(self, step: str) -> str | None:
+        return next((entry["status"] for entry in reversed(self.steps) if entry["name"] == step), None)
+
+    def execute(self, *command: str | Path, cwd: Path | None = None, retry_seconds: float = 0) -> str:
+        """Run a command until it succeeds or `retry_seconds` have passed, and return its standard output."""
+        argv, deadline = list(map(str, command)), time.monotonic() + retry_seconds
+        while True:
+            code, output, errors = self._execute(argv, cwd or self.project)
+            if code == 0:
+                return output
+            if time.monotonic() >= deadline:
+                tail = "\n".join(f"{output}\n{errors}".strip().splitlines()[-_TAIL_LINES:])
+                raise StepFailed(f"`{shlex.join(argv)}` exited with {code}:\n{tail}")
+            time.sleep(POLL_SECONDS)
+
+    def _execute(self, argv: list[str], cwd: Path) -> tuple[int, str, str]:
+        """Run a command in its own session, so that it gets one interrupt and survives a killed script.
+
+        A second interrupt would make Pulumi abandon the resources that it is creating.
+        """
+        logs = self.directory / "logs"
+        logs.mkdir(exist_ok=True)
+        stem = logs / f"{len(list(logs.glob('*.out'))):03}"
+        output, errors = stem.with_suffix(".out"), stem.with_suffix(".err")
+        with output.open("wb") as stdout, errors.open("wb", buffering=0) as stderr:
+            stderr.write(f"$ {shlex.join(argv)}\n".encode())
+            try:
+                process = subprocess.Popen(
+                    argv,
+                    cwd=cwd,
+                    env=self.environment | self._pulumi_variables(),
+                    stdin=subprocess.DEVNULL,
+                    stdout=stdout,
+                    stderr=stderr,
+                    start_new_session=True,
+                )
+            except OSError as error:
+                raise StepFailed(f"cannot run {argv[0]}: {error.strerror}") from None
+            try:
+                process.wait()
+            except KeyboardInterrupt:
+                process.send_signal(signal.SIGINT)
+                report(f"interrupted; waiting for {argv[0]} to stop")
+                process.wait()
+                raise
+        texts = [path.read_text(errors="replace") for path in (output, errors)]
+        return process.returncode, texts[0], texts[1].partition("\n")[2]
+
+    def _pulumi_variables(self) -> dict[str, str]:
+        return {
+            "PULUMI_BACKEND_URL": f"file://{self.directory}",
+            "PULUMI_CONFIG_PASSPHRASE": "",  # The state has no secrets.
+            "PULUMI_STACK": "test",
+            "PULUMI_SKIP_UPDATE_CHECK": "true",
+        }

@@ -1,0 +1,86 @@
+"""The steps of the test, from `quorate init` to the drill."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import yaml
+
+from quorate_acceptance import lab
+from quorate_acceptance.run import Run, StepFailed
+
+BOOT_SECONDS = 900
+TARGET_SECONDS = 600
+"""New load balancer targets are reported to take about three minutes to become healthy."""
+LISTENER = {"name": "web", "port": 80, "target": 8080, "pools": ["general"]}
+CREATE = "pulumi up"
+
+
+def init_command(run: Run) -> list[str]:
+    options = ["--name", run.name, "--stack", "test", "--size", run.size, "--region", run.region]
+    return ["quorate", "init", str(run.project), *options]
+
+
+def run_steps(run: Run) -> None:
+    """Create a cluster and test it. Raises StepFailed at the first failure."""
+    with run.step("quorate init"):
+        run.execute(*init_command(run), cwd=run.directory)
+        zones = _configure(run)["quorate:zones"]
+    with run.step("quorate doctor"):
+        run.execute("quorate", "doctor", "--fix")
+    if run.account:
+        with run.step("quorate image build"):
+            run.execute("quorate", "image", "build", "--prefix", run.image_prefix)
+    with run.step(CREATE):
+        run.execute("pulumi", "stack", "init", "test", "--non-interactive")
+        run.execute("pulumi", "up", "--yes", "--skip-preview", "--non-interactive")
+    with run.step("quorate cluster status"):
+        run.execute("quorate", "cluster", "status", retry_seconds=BOOT_SECONDS)
+    with run.step("pulumi preview"):
+        run.execute("pulumi", "preview", "--expect-no-changes", "--non-interactive")
+    with run.step("quorate cluster deploy"):
+        _deploy(run)
+    via = [] if run.account else ["--via", lab.outside(run)]
+    with run.step("quorate cluster verify"):
+        run.execute("quorate", "cluster", "verify", "--report", run.directory / "verify.json", *via)
+    if run.size == "production":
+        with run.step("quorate cluster drill"):
+            result = run.execute("quorate", "cluster", "drill", "--zone", zones[0], "--yes", "--json", *via)
+            (run.directory / "drill.json").write_text(result)
+
+
+def _configure(run: Run) -> dict[str, Any]:
+    """Make the generated stack removable and independent of other clusters. Return its configuration."""
+    file = run.project / "Pulumi.test.yaml"
+    config: dict[str, Any] = yaml.safe_load(file.read_text().replace("/quorate/images", run.image_prefix))[
+        "config"
+    ]
+    config["quorate:protect"] = False
+    config |= {"aws:allowedAccountIds": [run.account]} if run.account else lab.stack_keys(run)
+    if run.size == "production":
+        config["quorate:ingress"] = [LISTENER]
+    file.write_text(yaml.safe_dump({"config": config}))
+    return config
+
+
+def _deploy(run: Run) -> None:
+    """Deploy the generated sample, and fetch its page in one of its tasks."""
+    file = run.project / "compose.yaml"
+    compose = yaml.safe_load(file.read_text())
+    web = compose["services"]["web"]
+    if not run.account:
+        web["image"] = lab.command(run, "image", "busybox").strip()
+    web.pop("ports", None)
+    if run.size == "production":
+        port = {"target": 8080, "published": LISTENER["target"], "mode": "host"}
+        deploy = {"mode": "global", "endpoint_mode": "dnsrr"}
+        compose["services"]["edge"] = {**web, "ports": [port], "deploy": deploy}
+    file.write_text(yaml.safe_dump(compose))
+    run.execute("quorate", "cluster", "deploy", "hello", file)
+    fetch = ["sh", "-c", "wget -qO- http://127.0.0.1:8080/"]
+    page = run.execute("quorate", "cluster", "exec", "hello_web", "--", *fetch, retry_seconds=30)
+    if not page.startswith("hello from"):
+        raise StepFailed(f"the sample served {json.dumps(page):.200} instead of its page")
+    if run.size == "production":
+        run.execute("quorate", "cluster", "ingress", retry_seconds=TARGET_SECONDS)
