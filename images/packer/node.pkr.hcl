@@ -60,9 +60,9 @@ source "amazon-ebs" "node" {
 
 # Without KVM, QEMU emulates newer instructions slowly and retranslates a program for each load address. It also
 # delivers timer interrupts late on a busy host, which fails the kernel's timer check, and can crash a kernel that
-# patches itself during boot. These settings apply only to the build VM and are not stored on the disk.
+# patches itself during boot or uses cmpxchg16b. These settings apply only to the build VM and are not stored on the disk.
 locals {
-  builder_cpu    = var.accelerator == "tcg" ? "Nehalem" : "max"
+  builder_cpu    = var.accelerator == "tcg" ? "Nehalem,-cx16" : "max"
   builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps no_timer_check panic=1" : ""
 }
 
