@@ -1,0 +1,86 @@
+"""How `deploy` expands and checks the label that selects an IAM role."""
+
+import pytest
+
+from quorate.operations.deploy.service_roles import check_roles, with_role_variables
+from quorate.operations.deploy.stack_specs import StackSpecs, container_of
+from quorate.placement import NodeInfo
+
+URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:9378/uploads"
+TOKEN = "AWS_CONTAINER_AUTHORIZATION_TOKEN=quorate"
+CURRENT = {"quorate.service-roles": "1"}
+MANAGER = NodeInfo("m", "manager-1", role="manager", active=False, engine_labels=CURRENT)
+WORKER = NodeInfo("w", "web-1", labels={"quorate.pool": "web"}, engine_labels=CURRENT)
+OLD_WORKER = NodeInfo("o", "batch-1", labels={"quorate.pool": "batch"})
+PORT = {"Ports": [{"Protocol": "tcp", "PublishedPort": 9378, "TargetPort": 80, "PublishMode": "ingress"}]}
+
+
+def spec(role="uploads", env=(), **template):
+    return {
+        "Name": "shop_api",
+        "Labels": {} if role is None else {"quorate.aws-role": role},
+        "Mode": {"Replicated": {"Replicas": 1}},
+        "TaskTemplate": {"ContainerSpec": {"Env": list(env)}, **template},
+    }
+
+
+def expanded(given):
+    return with_role_variables(StackSpecs({"shop_api": given})).services["shop_api"]
+
+
+def check(given, nodes=(MANAGER, WORKER), roles=("uploads", "reports")):
+    return check_roles({"shop_api": expanded(given)}, nodes, lambda: roles)
+
+
+def test_the_role_label_expands_to_the_variables_that_a_plain_deployment_sets():
+    plain = spec(env=["A=1", TOKEN, URI, "Z=1"])
+
+    assert expanded(spec(env=["A=1", "Z=1"])) == plain == expanded(plain)
+    assert container_of(expanded(spec(None)))["Env"] == []
+    assert vars(check(spec())) == {"problems": [], "outdated": [], "warnings": []}
+
+
+def test_a_stack_without_roles_is_checked_without_reading_the_plan():
+    found = check_roles({"shop_api": spec(None)}, [OLD_WORKER], lambda: pytest.fail("the plan was read"))
+    assert not any(vars(found).values())
+
+
+@pytest.mark.parametrize(
+    ("given", "roles", "code", "text"),
+    [
+        (spec("upload"), ["uploads", "reports"], "role-unknown", "has only reports, uploads. Correct"),
+        (spec(), [], "role-unknown", "the stack has no serviceRoles"),
+        (spec(None, [URI, TOKEN]), ["reports"], "role-unknown", "'uploads'"),
+        (spec(""), ["uploads"], "role-unknown", "''"),
+        (spec("arn:aws:iam::1:role/x"), None, "role-unknown", "expected a name from serviceRoles"),
+        (spec(Networks=[{"Target": "host"}]), ["uploads"], "role-host-network", "Use an overlay network"),
+        (spec("reports", [URI]), ["uploads", "reports"], "role-variables", "9378/reports"),
+        (spec(None, [URI]), ["uploads"], "role-variables", TOKEN),
+        (spec(None) | {"EndpointSpec": PORT}, ["uploads"], "reserved-port", "9378/tcp"),
+    ],
+)
+def test_a_service_that_could_get_no_credentials_is_refused_with_a_remedy(given, roles, code, text):
+    (problem,) = check(given, roles=roles).problems
+    assert problem.code == code and text in problem.message
+
+
+def test_the_credentials_port_can_be_published_in_a_cluster_without_roles():
+    assert not check(spec(None) | {"EndpointSpec": PORT}, [OLD_WORKER], roles=[]).problems
+
+
+def test_outdated_nodes_are_refused_only_if_they_could_run_the_tasks_or_are_managers():
+    on_web = spec(Placement={"Constraints": ["node.labels.quorate.pool==web"]})
+    old_manager = NodeInfo("n", "manager-2", role="manager", active=False)
+
+    (problem,) = check(spec(), [MANAGER, WORKER, OLD_WORKER]).outdated
+    assert "of batch-1 predate" in problem.message and "quorate cluster upgrade" in problem.message
+    assert not check(on_web, [MANAGER, WORKER, OLD_WORKER]).outdated
+    assert not check(spec(), [MANAGER, NodeInfo("d", ready=False), NodeInfo("e", active=False)]).outdated
+    assert "of manager-2 predate" in check(on_web, [MANAGER, old_manager, WORKER]).outdated[0].message
+
+
+def test_an_unreadable_plan_and_keys_that_hide_the_role_are_warnings():
+    found = check(spec(env=["AWS_ACCESS_KEY_ID=AKIASECRET"]), roles=None)
+
+    assert not found.problems and "AKIASECRET" not in str(found.warnings)
+    assert ["not checked" in warning for warning in found.warnings] == [True, False]
