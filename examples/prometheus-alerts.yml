@@ -60,6 +60,12 @@ groups:
         annotations:
           summary: A service's tasks keep exiting and restarting. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-service-is-crash-looping
+      - alert: QuorateJobFailed
+        expr: max by (cluster) (max_over_time(quorate_failed_jobs[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A scheduled job has failed, has missed a run or cannot start. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-scheduled-job-has-failed
       - alert: QuorateFailedLaunches
         expr: min by (cluster) (quorate_failed_launches) > 0
         for: 5m

@@ -28,6 +28,7 @@ class Metric(StrEnum):
     CRASH_LOOPING_SERVICES = "CrashLoopingServices"
     TASKS_WAITING_FOR_VOLUME = "TasksWaitingForVolume"
     OVERDUE_SNAPSHOTS = "OverdueSnapshots"
+    FAILED_JOBS = "FailedJobs"
 
     @property
     def series(self) -> str:
@@ -51,6 +52,7 @@ DESCRIPTIONS = {
     Metric.CRASH_LOOPING_SERVICES: "Services whose tasks keep exiting and restarting",
     Metric.TASKS_WAITING_FOR_VOLUME: "Tasks that have waited a minute or more for a durable volume",
     Metric.OVERDUE_SNAPSHOTS: "Durable volumes whose scheduled snapshot is overdue",
+    Metric.FAILED_JOBS: "Scheduled jobs whose last run failed, was missed or cannot start",
 }
 VOLUME_METRICS = frozenset({Metric.TASKS_WAITING_FOR_VOLUME, Metric.OVERDUE_SNAPSHOTS})
 """Published only with `durableVolumes`."""

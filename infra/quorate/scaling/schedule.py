@@ -8,10 +8,11 @@ without `for`, that entry expires at midnight, because no other entry would repl
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from itertools import takewhile
 from zoneinfo import ZoneInfo
 
 from cronsim import CronSim, CronSimError
@@ -54,15 +55,17 @@ class CronTimes:
         # In a repeated hour, use the earlier offset so that the search covers the whole first occurrence.
         offset = datetime.fromtimestamp(utc, self.zone).replace(fold=0).utcoffset() or timedelta()
         start = datetime.fromtimestamp(utc + 1, UTC).replace(tzinfo=None) + offset
-        fields = self.minutes, self.hours, self.days, self.months, self.weekdays
-        matches = CronSim(" ".join(",".join(map(str, values)) for values in fields), start, reverse=True)
-        matches.day_and = not self.either_day
-        for local in matches:
-            if (start - local).days >= DAYS_BACK:
-                break
+        for local in self.local_times(start, reverse=True):
             if (at := local.replace(tzinfo=self.zone).timestamp()) <= utc:
                 return at
         return None
+
+    def local_times(self, start: datetime, *, reverse: bool) -> Iterator[datetime]:
+        """Yield the matching local times after or before `start`, which like them has no zone."""
+        fields = self.minutes, self.hours, self.days, self.months, self.weekdays
+        matches = CronSim(" ".join(",".join(map(str, values)) for values in fields), start, reverse=reverse)
+        matches.day_and = not self.either_day
+        return takewhile(lambda local: abs(start - local).days < DAYS_BACK, matches)
 
 
 @dataclass(frozen=True)
@@ -113,7 +116,7 @@ def _read_entry(text: str) -> ScheduleEntry:
     fields = text.split()
     if len(fields) < 7:
         raise ValueError(f"expected five cron fields, a time zone and a limit, such as '{EXAMPLE}'")
-    times = _read_times(fields[:5], fields[5])
+    times = read_times(fields[:5], fields[5])
     given: dict[str, int] = {}
     for token in fields[6:]:
         key, _, value = token.partition("=")
@@ -128,7 +131,8 @@ def _read_entry(text: str) -> ScheduleEntry:
     return ScheduleEntry(text, times, given.get("min"), given.get("max"), given.get("for"))
 
 
-def _read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
+def read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
+    """Parse five cron fields and the name of a time zone. Raises ValueError for invalid input."""
     try:
         zone = ZoneInfo(zone_name)
     except (KeyError, ValueError, OSError):

@@ -105,6 +105,15 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             any_value=True,
         ),
         Alarm(
+            "job-failed",
+            Metric.FAILED_JOBS,
+            "A scheduled job has failed, has missed a run or cannot start",
+            "monitoring.md#a-scheduled-job-has-failed",
+            periods=1,
+            period_seconds=300,
+            any_value=True,
+        ),
+        Alarm(
             "failed-launches",
             Metric.FAILED_LAUNCHES,
             "A slot or pool cannot launch instances",

@@ -28,6 +28,7 @@ from quorate.agent.restore.homes import (
     pinned_instance,
     renumbered_slots,
 )
+from quorate.agent.restore.jobs import reset_jobs
 from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
 from quorate.swarm.docker.recovery_client import RecoveryEngine
@@ -66,7 +67,9 @@ class SchedulingHold:
         self._nodes = {node.id: node for node in engine.nodes() if node.id != own_node}
         self._tasks = engine.tasks(wanted="running ready")
         self._services = [
-            service for service in engine.services() if service.replicas and _needs_hold(service, self._tasks)
+            service
+            for service in engine.services()
+            if service.replicas and not service.run_of and _needs_hold(service, self._tasks)
         ]
         self._held: list[SwarmService] = []
         self._availability: dict[str, str] = {}  # the final availability, by node ID
@@ -84,6 +87,7 @@ class SchedulingHold:
         # Without its predecessor's name and labels, the steward treats this node as new.
         own = replace(self._engine.read_node(self._own_node), name="", labels={})
         self._engine.update_node(own, availability="drain")
+        reset_jobs(self._engine, self._engine.services(), time.time())
         self._held = []
         for service in self._services:
             if service.restart_condition == "none":

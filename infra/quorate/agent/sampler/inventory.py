@@ -14,6 +14,7 @@ from typing import Any
 from quorate.agent.journal import Journal
 from quorate.agent.kept_volumes import read_kept_volumes
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts, read_inventory, write_inventory
+from quorate.contract.labels import LABEL_JOB_NAME
 from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
 from quorate.swarm.state.volumes import VolumePlace, driver_place, is_runtime_path
@@ -124,7 +125,9 @@ class InventoryReader:
 
 
 def _mounts_of(container: Mapping[str, Any], volumes: set[str]) -> Iterator[LocalMount]:
-    service = (container.get("Labels") or {}).get(LABEL_SERVICE, "")
+    labels = container.get("Labels") or {}
+    # Each run of a job is a new service, but its data belongs to the job.
+    service = labels.get(LABEL_SERVICE, "") and labels.get(LABEL_JOB_NAME, labels[LABEL_SERVICE])
     # Swarm never restarts a task's container, and deletes its anonymous volumes with it.
     finished = service and container["State"] in {"exited", "dead", "removing"}
     for mount in container["Mounts"] or ():

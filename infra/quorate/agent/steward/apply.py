@@ -88,6 +88,7 @@ from quorate.swarm.docker.client import Engine, EngineRefused
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate.swarm.docker.rerun_guard import require_no_rerun
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.homes import Home
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, SwarmService
@@ -323,6 +324,16 @@ def update_service(
     if recreate_pending:
         service = remove_pending_tasks(engine, service)
     engine.update_service(service, spec, login)
+
+
+def start_run(engine: StackEngine, spec: Raw, login: str, request: SwarmService | None) -> None:
+    """Create a job's run, or give a requested run its tasks. Fails if another writer was first."""
+    engine.write_service(request, spec, login)
+
+
+def remove_run(engine: StackEngine, run: SwarmService) -> None:
+    """Remove a job's run, with its tasks and their logs."""
+    engine.remove_service(run.id)
 
 
 def remove_task(address: str, root: Path, task_id: str) -> None:

@@ -24,6 +24,8 @@ from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.decide import decide_membership, decide_workload
 from quorate.agent.steward.failures import SKIPPED
+from quorate.agent.steward.jobs.logins import RunLogins
+from quorate.agent.steward.jobs.scheduler import JobScheduler
 from quorate.agent.steward.membership.check_voters import VoterCheck
 from quorate.agent.steward.membership.handover import Silence, consider_handover
 from quorate.agent.steward.monitoring.health import LeaderPass
@@ -48,6 +50,7 @@ from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.cloud.inventory_store import InventoryStore
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.job_store import JobStore
 from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.snapshot import Node, Snapshot
@@ -120,6 +123,15 @@ class Leader:
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
         root, reader = environment.root_certificate, StackEngine(docker)
         self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
+        self._run_logins = RunLogins(aws, identity.address, root)
+        self._scheduler = JobScheduler(
+            self._engine,
+            JobStore(reader),
+            ServiceEvents(docker),
+            self._run_logins.header,
+            journal,
+            time.monotonic,
+        )
         log = DecisionLog(journal)
         services = ServiceScaler(self._engine, ServiceEvents(docker), SampleCollector(), log)
         self._pools = PoolScaler(self._engine, aws, leadership.table, log)
@@ -149,7 +161,13 @@ class Leader:
         """Run passes until this node loses leadership or `stopped` returns True."""
         self._jobs.note_election()
         self._history.note_election()
-        with self._logins.events, self._pins.events, self._autoscaler.services.events, self._volumes.term():
+        with (
+            self._logins.events,
+            self._pins.events,
+            self._scheduler.events,
+            self._autoscaler.services.events,
+            self._volumes.term(),
+        ):
             self._make_passes(node_id, events, stopped)
 
     def _make_passes(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
@@ -205,9 +223,11 @@ class Leader:
         self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)
+        self._run_jobs(snapshot)
         self._isolation.run("task history", self._history.step)
         self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
         draft.notes += self._logins.notes
+        draft.warnings += self._scheduler.warnings
         draft.warnings += (*self._pins.warnings, *self._jobs.warnings, *self._isolation.warnings)
 
     def _repair_membership(self, snapshot: Snapshot, draft: Draft) -> bool:
@@ -265,6 +285,11 @@ class Leader:
             self._logins.registry = snapshot.plan.ecr_registry
         self._isolation.run("registry logins", self._logins.renew)
 
+    def _run_jobs(self, snapshot: Snapshot) -> None:
+        if snapshot.plan is not None:
+            self._run_logins.registry = snapshot.plan.ecr_registry
+        self._isolation.run("scheduled jobs", self._scheduler.step)
+
     def _autoscale(self, snapshot: Snapshot) -> bool:
         """Run the autoscaler's next step. Return whether it needs a new pass at once."""
         return bool(self._isolation.run("autoscaling", lambda: self._autoscaler.step(snapshot)))
@@ -300,6 +325,7 @@ class Leader:
                     reporter.writable,
                     reporter.reports,
                     reporter.crash_looping_services,
+                    self._scheduler.failed_jobs,
                 )
             )
 
@@ -315,13 +341,14 @@ class Leader:
         while (left := end - time.monotonic()) > 0 and not self._asked():
             at_work = time.monotonic() - self._asked_at < AT_WORK_SECONDS
             pause = NEXT_REQUEST_SECONDS if at_work else REQUEST_SECONDS
-            next_step = min(self._autoscaler.next_step, self._pins.next_step)
+            next_step = min(self._autoscaler.next_step, self._pins.next_step, self._scheduler.next_step)
             if events.wait(min(left, pause, max(next_step, SCALED_SECONDS))):
                 time.sleep(BURST_SECONDS)
                 return
             # A deployment can remove a pin or need a login, so do not wait for the next pass.
             self._keep_pins(snapshot)
             self._renew_logins(snapshot)
+            self._run_jobs(snapshot)
             self._isolation.run("task history", self._history.step)
             if self._autoscale(snapshot) or self._volumes.has_news:
                 return

@@ -67,7 +67,7 @@ class TaskHistory:
         one_shot = {
             service.id: service
             for service in self.engine.services()
-            if not service.is_job and service.restart_condition != "any"
+            if not (service.is_job or service.run_of) and service.restart_condition != "any"
         }
         updated = self.reader.tasks_of_stopped_services(one_shot) if one_shot else {}
         tasks, times = list(updated), {task.id: at for task, at in updated.items()}

@@ -7,7 +7,8 @@ from http import HTTPStatus
 from typing import Any, cast
 
 from quorate.contract.port_numbers import MANAGER_PORT
-from quorate.swarm.docker.client import Engine, EngineRefused, read_node
+from quorate.swarm.docker.client import EngineRefused, read_node
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import Raw
 from quorate.swarm.state.services import SwarmService, read_service
 from quorate.swarm.state.snapshot import Node
@@ -17,7 +18,7 @@ LEAVE_SECONDS = 60.0
 LABEL_TASK_NAME = "com.docker.swarm.task.name"
 
 
-class RecoveryEngine(Engine):
+class RecoveryEngine(StackEngine):
     """An engine client that can also restart a swarm from its files."""
 
     def release(self) -> str:

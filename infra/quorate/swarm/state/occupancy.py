@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.labels import LABEL_JOB_RUN, LABEL_ZONE
 from quorate.contract.volume_options import DRIVER
 from quorate.placement import NodeInfo, Occupancy, Service, Task
 from quorate.swarm.state.durable_mounts import durable_mounts
@@ -47,7 +47,7 @@ def read_node(raw: Raw) -> NodeInfo:
 
 
 def read_service(raw: Raw) -> Service:
-    """Parse a service list entry. A job has zero replicas, because its tasks run to completion."""
+    """Parse a service list entry. A job or its run has zero replicas, because its tasks finish."""
     spec = raw.get("Spec", {})
     template = spec.get("TaskTemplate", {})
     placement = template.get("Placement") or {}
@@ -55,7 +55,7 @@ def read_service(raw: Raw) -> Service:
     return Service(
         id=raw["ID"],
         name=spec.get("Name", raw["ID"]),
-        replicas=_replicas(spec.get("Mode") or {}),
+        replicas=0 if LABEL_JOB_RUN in (spec.get("Labels") or {}) else _replicas(spec.get("Mode") or {}),
         cpus=reserved.get("NanoCPUs", 0),
         memory=reserved.get("MemoryBytes", 0),
         constraints=tuple(placement.get("Constraints") or ()),

@@ -42,7 +42,7 @@ def rerun_reason(
     service: SwarmService, tasks: Sequence[ServiceTask], spec: Raw, *, new_login: bool = False
 ) -> str:
     """Return why writing `spec` could repeat work, or an empty string. `tasks` includes finished tasks."""
-    if service.is_job:
+    if service.is_job or service.run_of:
         return "it is a job, and an update would rerun it"
     updated = replace(service, spec=spec)
     # Scaling to zero starts nothing. An abort must be possible, because it protects running tasks.

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import takewhile
 
+from quorate.swarm.state.job_runs import JobRun, RunPhase, is_unfinished, runs_of, schedule_of
 from quorate.swarm.state.services import PERIODIC_SECONDS, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import container_settings
 
@@ -39,7 +40,7 @@ class Phase(StrEnum):
     STARTING = "starting"
     RUNNING = "running"
     WAITING = "waiting"
-    """The last task exited with code 0, and the next one runs after a long restart delay."""
+    """The last task exited with code 0, and the next one runs after a long restart delay or on a schedule."""
     FINISHED = "finished"
     """The task exited with code 0, and Swarm does not restart it."""
     IDLE = "idle"
@@ -127,13 +128,45 @@ class ServiceState:
 
 
 def service_state(
-    service: SwarmService, tasks: Iterable[ServiceTask], now: float | None = None
+    service: SwarmService,
+    tasks: Iterable[ServiceTask],
+    now: float | None = None,
+    services: Iterable[SwarmService] = (),
 ) -> ServiceState:
     """Return the state of a service.
 
     `tasks` must include the service's finished tasks, and may include other services' tasks. `now` is the
-    Unix time. It is needed only to recognize a crash loop, which ends when its failures are no longer recent.
+    Unix time, which is needed to recognize a crash loop and to find a job's next run. A job's state follows
+    its latest run if `services` and `tasks` include its runs.
     """
+    if not service.is_job:
+        return _own_state(service, tasks, now)
+    tasks = list(tasks)
+    state, schedule = _own_state(service, tasks, now), schedule_of(service)
+    runs = [run for run in runs_of(service.name, services, tasks) if run.phase is not RunPhase.REQUESTED]
+    # A deployment can start the job's own tasks after its latest run.
+    if runs and all(slot.task.created < runs[-1].service.created for slot in state.slots):
+        state = _run_state(runs[-1])
+    ends = [state.last_run, *(run.ended_at for run in runs if run.ended)]
+    state = replace(state, last_run=max(filter(None, ends), default=None))
+    if schedule is None:
+        return state
+    phase = Phase.WAITING if state.phase in {Phase.FINISHED, Phase.IDLE} else state.phase
+    return replace(state, phase=phase, next_run=None if now is None else schedule.next(now))
+
+
+def _run_state(run: JobRun) -> ServiceState:
+    state = replace(_own_state(run.service, run.tasks, None), last_run=None, cause=run.cause)
+    if run.phase is RunPhase.STARTING:
+        task = next(filter(is_unfinished, run.tasks), None)
+        unschedulable = task and task.state == "pending" and task.error
+        return replace(state, phase=Phase.UNSCHEDULABLE if unschedulable else Phase.STARTING, task=task)
+    if run.phase is RunPhase.FAILED:
+        return replace(state, phase=Phase.FAILED, task=run.failed_task)
+    return replace(state, phase=Phase.FINISHED if run.ended else Phase.RUNNING, task=None)
+
+
+def _own_state(service: SwarmService, tasks: Iterable[ServiceTask], now: float | None) -> ServiceState:
     by_slot: dict[str, list[ServiceTask]] = defaultdict(list)
     for task in sorted((task for task in tasks if task.service == service.id), key=lambda task: task.created):
         if task.wanted != "remove" and task.iteration == service.iteration:

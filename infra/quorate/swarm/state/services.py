@@ -14,6 +14,8 @@ from typing import Any
 from quorate.contract.labels import (
     LABEL_DRAIN_ORDER,
     LABEL_DRAIN_RULE,
+    LABEL_JOB_NAME,
+    LABEL_JOB_RUN,
     LABEL_MOVING,
 )
 from quorate.swarm.state.drain_labels import label_error
@@ -124,6 +126,9 @@ class SwarmService:
     """The current run of a job."""
     has_finished_work: bool = False
     """See `ServiceState.has_finished_work`. It depends on the tasks, so `with_finished_work` sets it."""
+    created: float = field(default=0.0, compare=False)
+    updated: float = field(default=0.0, compare=False)
+    """The Unix times of its creation and of its last change."""
 
     @property
     def name(self) -> str:
@@ -149,6 +154,11 @@ class SwarmService:
     @property
     def is_job(self) -> bool:
         return any(mode.endswith("Job") for mode in self.spec.get("Mode") or {})
+
+    @property
+    def run_of(self) -> str:
+        """The name of the job of which this service is one run, or an empty string. See `job_runs.py`."""
+        return self.labels.get(LABEL_JOB_NAME, "") if LABEL_JOB_RUN in self.labels else ""
 
     @property
     def is_global(self) -> bool:
@@ -235,6 +245,8 @@ def read_service(raw: Raw) -> SwarmService:
         former_image=image_of((raw.get("PreviousSpec") or {}).get("TaskTemplate") or {}),
         former_spec=raw.get("PreviousSpec") or {},
         iteration=_iteration(raw.get("JobStatus") or {}),
+        created=unix_time(raw.get("CreatedAt")),
+        updated=unix_time(raw.get("UpdatedAt")),
     )
 
 
@@ -279,7 +291,7 @@ def image_of(template: Raw) -> str:
 def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:  # noqa: PLR0911 - one per fate
     """Return how a drain affects the service's tasks, and why."""
     rule = service.labels.get(LABEL_DRAIN_RULE)
-    if service.replicas is None:
+    if service.replicas is None or service.run_of:
         if "Global" in (service.spec.get("Mode") or {}):
             return Leaving.ENDS, "it is global"
         return Leaving.WAITS, "it is a job"

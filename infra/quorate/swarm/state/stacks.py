@@ -50,7 +50,13 @@ def as_written(spec: Raw) -> Raw:
 
 
 def read_stack(services: Sequence[Raw], tasks: Sequence[Raw], nodes: Sequence[Raw]) -> StackState:
-    """Read the engine's lists of a stack's services, of their tasks, and of all nodes."""
+    """Read the engine's lists of a stack's services, of their tasks, and of all nodes.
+
+    The runs of jobs are omitted: they have the stack's label only so that `docker stack rm` removes them.
+    """
+    runs = {raw["ID"] for raw in services if read_service(raw).run_of}
+    services = [raw for raw in services if raw["ID"] not in runs]
+    tasks = [raw for raw in tasks if raw.get("ServiceID") not in runs]
     present = {
         raw["ID"]: (container_settings(raw["Spec"].get("TaskTemplate")), _run(raw.get("JobStatus") or {}))
         for raw in services

@@ -27,6 +27,7 @@ class LeaderPass:
     writable: bool
     reports: bool = True
     crash_looping_services: int | None = None
+    failed_jobs: int | None = None
 
 
 def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
@@ -53,6 +54,8 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
         values[Metric.SERVICES_BELOW_COUNT] = latest.services_below_count
     if latest.crash_looping_services is not None:
         values[Metric.CRASH_LOOPING_SERVICES] = latest.crash_looping_services
+    if latest.failed_jobs is not None:
+        values[Metric.FAILED_JOBS] = latest.failed_jobs
     return values | _volume_metrics(latest.snapshot)
 
 

@@ -29,6 +29,7 @@ from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.start_first import replacing_spec, restored_spec
@@ -82,7 +83,10 @@ class LoginRenewal:
     def _look(self) -> None:
         now = self.clock()
         services = [
-            service for service in self.engine.services() if is_in_registry(service.image, self.registry)
+            service
+            for service in self.engine.services()
+            # Each run of a job gets its own credentials when it starts.
+            if is_in_registry(service.image, self.registry) and not (service.run_of or schedule_of(service))
         ]
         self._given = {
             service.id: self._after_rollback(service, now)

@@ -31,7 +31,7 @@ def test_a_steward_poll_restores_a_removed_pin_and_loads_the_services_homes():
 def test_a_removed_pin_is_restored_without_waiting_for_the_stewards_next_poll():
     leader, swarm = leader_after_docker_stack_deploy()
     leader._pending, leader._logins, leader._asked_at = Mock(update=lambda _nodes: False), Mock(), 0.0
-    leader._history = Mock()
+    leader._history, leader._run_logins, leader._scheduler = Mock(), Mock(), Mock(next_step=60.0)
     leader._autoscaler = SimpleNamespace(next_step=60.0, step=lambda _snapshot: True)
     leader._wait(60.0, SimpleNamespace(wait=lambda _seconds: False), swarm.snapshot())
     assert swarm.pinned_to() == "w1"

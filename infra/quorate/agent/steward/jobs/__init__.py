@@ -1,0 +1,1 @@
+"""Scheduled and requested runs of jobs."""

@@ -1,0 +1,146 @@
+"""Decide when a job runs, and which of its runs to remove. `scheduler.py` applies the decisions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from quorate.contract.job_records import JobRecord
+from quorate.contract.reports import ReportedWarning
+from quorate.scaling.job_schedule import JobSchedule
+from quorate.swarm.state.job_runs import REQUEST_SECONDS, JobRun, RunPhase, is_unfinished, schedule_of
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.timestamps import format_timestamp
+
+MAKE_UP_SECONDS = 3600.0
+"""How late a run may start. Only the latest due time is made up."""
+LATE_SECONDS = 60.0  # a run that starts later than this is recorded as a make-up run
+START_SECONDS = 600.0  # how long a run may wait for a node and its image before that counts as a failure
+KEPT_RUNS = 3
+_REMOVE = "quorate cluster docker -- service rm"
+
+
+class JobEvent(NamedTuple):
+    action: str
+    reason: str
+    message: str
+
+
+@dataclass(frozen=True)
+class Job:
+    """A job with its runs, oldest first. `tasks` are its own, which Docker starts at a plain deployment."""
+
+    service: SwarmService
+    runs: Sequence[JobRun] = ()
+    tasks: Sequence[ServiceTask] = ()
+    record: JobRecord | None = None
+
+    @property
+    def active(self) -> JobRun | None:
+        """The run that has started and not ended."""
+        return next((run for run in self.runs if run.phase in {RunPhase.STARTING, RunPhase.RUNNING}), None)
+
+    @property
+    def busy(self) -> bool:
+        return self.active is not None or any(map(is_unfinished, self.tasks))
+
+    @property
+    def ended(self) -> list[JobRun]:
+        return [run for run in self.runs if run.ended]
+
+
+@dataclass
+class JobStep:
+    """The writes for one job, in this order: `remove`, start a `request` or a run for `due`, and `record`.
+
+    `events` are published once the record is stored, so that the next leader does not repeat them.
+    """
+
+    remove: list[JobRun]
+    request: JobRun | None = None
+    due: float | None = None
+    record: JobRecord | None = None
+    events: list[JobEvent] = field(default_factory=list)
+
+
+def next_step(job: Job, now: float) -> JobStep:
+    """Return the writes that a job needs at the Unix time `now`."""
+    step = JobStep(remove=job.ended[:-KEPT_RUNS])
+    for run in (run for run in job.runs if run.phase is RunPhase.REQUESTED):
+        if job.busy or step.request or now - run.service.created > REQUEST_SECONDS:
+            step.remove.append(run)
+        else:
+            step.request = run
+            step.events.append(JobEvent("run-job", "requested", f"started {run.service.name} on request"))
+    if schedule := schedule_of(job.service):
+        record = _with_result(job, _current_record(job, schedule), step)
+        # A due time waits for the next poll, which sees whether the requested run has started.
+        step.record = record if step.request else _with_due_time(job, record, schedule.last(now), now, step)
+    return step
+
+
+def _current_record(job: Job, schedule: JobSchedule) -> JobRecord:
+    """Account for a new job or schedule, and for a run whose leader failed before it stored the record."""
+    service, record = job.service, job.record or JobRecord(job.service.name)
+    if record.schedule != schedule.text:
+        handled = max(record.handled, service.updated)
+        record = replace(record, schedule=schedule.text, handled=handled, missed=0.0)
+    return replace(record, handled=max(record.handled, service.created, *(run.due for run in job.runs)))
+
+
+def _with_result(job: Job, record: JobRecord, step: JobStep) -> JobRecord:
+    ended = job.ended
+    if not ended or ended[-1].service.created <= record.reported:
+        return record
+    run = ended[-1]
+    if run.phase is RunPhase.FAILED:
+        step.events.append(JobEvent("fail-job", "task-failed", f"{run.service.name} failed: {run.cause}"))
+    elif record.missed or (len(ended) > 1 and ended[-2].phase is RunPhase.FAILED):
+        step.events.append(JobEvent("recover-job", "succeeded", f"{run.service.name} succeeded"))
+    return replace(record, reported=run.service.created, missed=0.0)
+
+
+def _with_due_time(job: Job, record: JobRecord, due: float | None, now: float, step: JobStep) -> JobRecord:
+    if due is None or due <= record.handled:
+        return record
+    name = f"the run due at {format_timestamp(due)}"
+    if job.busy:
+        step.events.append(JobEvent("skip-job", "overlap", f"skipped {name}: the job was still running"))
+    elif now - due > MAKE_UP_SECONDS:
+        message = f"skipped {name}: it could not start within {MAKE_UP_SECONDS / 60:g} minutes"
+        step.events.append(JobEvent("skip-job", "too-late", message))
+    else:
+        step.due = due
+        if now - due > LATE_SECONDS:
+            step.events.append(JobEvent("run-job", "make-up", f"started {name}, {now - due:.0f} s late"))
+        return replace(record, handled=due)
+    return replace(record, handled=due, missed=due)
+
+
+def job_warnings(job: Job, now: float) -> Iterator[ReportedWarning]:
+    """Describe what is wrong with a scheduled job. Each warning raises the alarm."""
+    if job.record is None:
+        return
+    name, active, missed = job.service.name, job.active, job.record.missed
+    if (ended := job.ended) and ended[-1].phase is RunPhase.FAILED:
+        yield ReportedWarning(
+            "job-failed",
+            name,
+            f"job {name} failed at {format_timestamp(ended[-1].ended_at)}: {ended[-1].cause}. Run "
+            f"`quorate cluster logs {name}`, then `quorate cluster run {name}`",
+        )
+    if active and active.phase is RunPhase.STARTING and now - active.service.created > START_SECONDS:
+        yield ReportedWarning(
+            "job-not-started",
+            name,
+            f"job {name} has been waiting to start since {format_timestamp(active.service.created)}: "
+            f"{active.cause}. To cancel the run, use `{_REMOVE} {active.service.name}`",
+        )
+    elif missed:
+        advice = f". Run `quorate cluster run {name}`"
+        if active:
+            run = active.service.name
+            advice = f", and {run} is still running. To stop it, use `{_REMOVE} {run}`"
+        message = f"job {name} missed its run at {format_timestamp(missed)}{advice}"
+        yield ReportedWarning("job-missed", name, message)
