@@ -6,6 +6,7 @@ sampler/                     collects task metrics
 watchdog/                    keeps a manager's engine from freezing
 disk_guard/                  removes unused images when the disk is nearly full
 volumes/                     the Docker plugin that mounts durable volumes
+roles/                       gives tasks the credentials of their IAM roles
 configure_engine.py          writes the engine's and the kernel's settings before Docker starts
 conntrack.py                 sizes and checks the connection tracking table
 dissolve_without_leader.py   tears down a cluster that has no leader

@@ -23,6 +23,7 @@ from quorate.agent.conntrack import conntrack_entries
 from quorate.agent.environment import Environment, read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
+from quorate.agent.roles.runtime import RUNTIME, can_wrap, wrapped_settings, wrapper_script
 from quorate.contract.sysctls import CONNTRACK_MAX
 from quorate.contract.user_data import UNSET, UserData, read_user_data
 from quorate.errors import QuorateError, UsageError
@@ -111,14 +112,34 @@ def configure(environment: Environment, metadata: Metadata, journal: Journal) ->
     _write(environment.sysctl_file, sysctl_file(user_data, memory_bytes))
     if user_data.mounts_durable_volumes:
         _write(environment.volumes_marker, "")
+    if user_data.serves_roles:
+        _wrap_runtime(environment, journal)
+        _write(environment.role_endpoint_marker, "")
+        if user_data.manages:
+            _write(environment.role_issuer_marker, "")
     _write(environment.engine_record, "")
 
 
-def _write(path: Path, text: str) -> None:
+def _wrap_runtime(environment: Environment, journal: Journal) -> None:
+    settings, wrapper = environment.engine_files / DAEMON_FILE, environment.engine_files / RUNTIME
+    daemon = json.loads(settings.read_text())
+    if daemon.get("default-runtime") == RUNTIME:
+        return  # by an interrupted run
+    if not can_wrap(daemon):
+        journal.warning("service roles are unavailable: the image's default runtime has no `path` to wrap")
+        return
+    _write(wrapper, wrapper_script(daemon, environment.role_gate), executable=True)
+    _write(settings, json.dumps(wrapped_settings(daemon, wrapper), indent=2) + "\n")
+    journal.info("wrote the runtime wrapper for service roles", path=wrapper)
+
+
+def _write(path: Path, text: str, *, executable: bool = False) -> None:
     """Replace a file atomically, even across a power failure."""
     path.parent.mkdir(parents=True, exist_ok=True)
     new = path.with_name(f"{path.name}.new")
     with new.open("w") as file:
+        if executable:
+            os.fchmod(file.fileno(), 0o700)
         file.write(text)
         file.flush()
         os.fsync(file.fileno())

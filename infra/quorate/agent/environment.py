@@ -48,6 +48,21 @@ class Environment:
         return self.state / "durable-volumes"
 
     @property
+    def role_endpoint_marker(self) -> Path:
+        """The file without which the image's quorate-role-endpoint.service does not start."""
+        return self.state / "serves-roles"
+
+    @property
+    def role_issuer_marker(self) -> Path:
+        """The file without which the image's quorate-role-issuer.service does not start."""
+        return self.state / "issues-roles"
+
+    @property
+    def role_gate(self) -> Path:
+        """The socket on which the runc wrapper reports a starting task to the credentials endpoint."""
+        return self.run / "roles/gate.sock"
+
+    @property
     def root_certificate(self) -> Path:
         """The swarm's CA certificate, which Docker stores next to the node certificate."""
         return self.certificate.with_name("swarm-root-ca.crt")

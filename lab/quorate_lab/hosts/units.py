@@ -3,7 +3,8 @@
 Join restarts if it is killed, but not if it fails. After it succeeds, the sampler starts, as does the steward
 on managers and `rejoin` on workers. A manager's watchdog does not wait for join. They restart whenever they
 exit. If user data configures the engine, the engine waits for `configure_engine` on first boot. If it
-enables durable volumes, the engine waits for the volume plugin.
+enables durable volumes, the engine waits for the volume plugin. If it enables service roles, the
+credentials endpoint starts with the engine, as does a manager's issuer.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 from typing import IO, Protocol
 
@@ -37,6 +39,11 @@ IMAGE_PRODUCT = "/opt/quorate"
 """Where an image can provide its own agent. Hosts without one run the checkout's agent."""
 CONFIGURED = "/var/lib/quorate/engine-configured"
 """The marker file that stops the image's `quorate-configure-engine` unit from running again."""
+ROLE_UNITS = {
+    "roles.endpoint": "/var/lib/quorate/serves-roles",
+    "roles.issuer": "/var/lib/quorate/issues-roles",
+}
+"""The programs for service roles, with the marker files that are the conditions of their units."""
 PLUGIN_SOCKET = "docker/plugins/quorate-ebs.sock"
 """The volume plugin's socket, relative to /run."""
 PLUGIN_SECONDS = 30.0
@@ -69,9 +76,10 @@ def role_in(user_data: str) -> str | None:
 def sets_engine(user_data: str) -> bool:
     """Return whether the user data has Docker Engine settings, so that the lab must apply them at boot."""
     try:
-        return read_user_data(user_data.encode()).sets_engine
+        settings = read_user_data(user_data.encode())
     except UsageError:
         return False
+    return settings.sets_engine or settings.serves_roles
 
 
 def has_durable_volumes(user_data: str) -> bool:
@@ -185,6 +193,9 @@ class HostBoot:
                     process.wait()
         if self._mounts_volumes:
             self._start_volume_plugin()
+        for module, marker in ROLE_UNITS.items():
+            if self._has(marker):
+                self._start_thread(module, partial(self._keep_running, module))
         self.dockerd.run(self._off)
 
     def _start_volume_plugin(self) -> None:
@@ -220,7 +231,7 @@ class HostBoot:
 
     def _has_program(self, module: str) -> bool:
         """Return whether the host's agent includes this program. An image with an older agent may not."""
-        path = f"{IMAGE_PRODUCT}/quorate/agent/{module}"
+        path = f"{IMAGE_PRODUCT}/quorate/agent/{module.replace('.', '/')}"
         return not self._has(IMAGE_PRODUCT) or self._has(path) or self._has(f"{path}.py")
 
     def _keep_running(self, module: str) -> None:

@@ -157,7 +157,9 @@ def test_every_quorate_systemd_unit_is_sandboxed(swarm: Site) -> None:
         score = re.search(r"([0-9.]+) (OK|SAFE|MEDIUM)", output)
         # A backup is verified by a second engine, which needs namespaces and mounts.
         # The volume plugin mounts for the engine, so it cannot have a mount namespace.
-        limit = 6.0 if unit in {"quorate-backup.service", "quorate-volumes.service"} else 2.0
+        # The credentials endpoint enters the network namespaces of tasks.
+        limits = {"quorate-backup": 6.0, "quorate-volumes": 6.0, "quorate-role-endpoint": 3.5}
+        limit = limits.get(unit.removesuffix(".service"), 2.0)
         assert score and float(score[1]) <= limit, output
 
 

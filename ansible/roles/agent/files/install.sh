@@ -21,8 +21,8 @@ for folder in "$packages"/botocore/data/*/; do
 done | grep -vxFf aws-services.txt | (cd "$packages/botocore/data" && xargs rm -rf)
 
 # Verify that the boot services and `quorum-layout live` can be imported.
-"$target/bin/python" -c 'import quorate.agent.configure_engine, quorate.agent.join.__main__, quorate.agent.sampler.__main__, quorate.agent.rejoin, quorate.agent.disk_guard.__main__, quorate.agent.volumes.__main__, quorate.agent.volumes.receive'
-[ "$role" != manager ] || "$target/bin/python" -c 'import quorate.agent.steward.__main__, quorate.agent.steward.leader, quorate.agent.backup.__main__, quorate.agent.watchdog.__main__'
+"$target/bin/python" -c 'import quorate.agent.configure_engine, quorate.agent.join.__main__, quorate.agent.sampler.__main__, quorate.agent.rejoin, quorate.agent.disk_guard.__main__, quorate.agent.volumes.__main__, quorate.agent.volumes.receive, quorate.agent.roles.endpoint.__main__'
+[ "$role" != manager ] || "$target/bin/python" -c 'import quorate.agent.steward.__main__, quorate.agent.steward.leader, quorate.agent.backup.__main__, quorate.agent.watchdog.__main__, quorate.agent.roles.issuer.__main__'
 "$target/bin/python" -c 'import quorate.cli.quorum_layout, quorate.cli.planner.commands.live'
 
 "$target/bin/python" -m compileall -q --invalidation-mode unchecked-hash "$target/lib"

@@ -19,6 +19,7 @@
     - quorate-hostname.service
     - quorate-join.service
     - quorate-rejoin.service
+    - quorate-role-endpoint.service
     - quorate-sampler.service
     - quorate-sysctl.service
     - quorate-volumes.service

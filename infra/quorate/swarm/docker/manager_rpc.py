@@ -5,7 +5,6 @@ Only a few small messages are needed, so nodes use `h2` instead of gRPC and prot
 
 from __future__ import annotations
 
-import os
 import socket
 import ssl
 from io import BytesIO
@@ -23,9 +22,9 @@ from h2.events import (
 from h2.exceptions import H2Error
 
 from quorate.errors import Unknown
+from quorate.swarm.docker.node_tls import MANAGER_NAME, connect_to_manager, load_node_certificate
 
 SECONDS = 3.0  # timeout for connecting, and for each read
-MANAGER_NAME = "swarm-manager"  # a name that only manager certificates contain
 OK, NOT_FOUND = 0, 5
 PREFIX_BYTES = 5  # a gRPC message begins with a compression flag and its length
 VARINT, BYTES = 0, 2  # protobuf wire types
@@ -82,16 +81,9 @@ def _connect(address: str, root: Path, *, as_node: bool) -> socket.socket:
     tls = ssl.create_default_context(cafile=str(root))
     tls.set_alpn_protocols(["h2"])
     if as_node:
-        # OpenSSL rejects the PEM headers that Swarm adds to the key. The stripped copy stays in memory.
-        lines = root.with_name("swarm-node.key").read_bytes().splitlines(keepends=True)
-        with os.fdopen(os.memfd_create("key"), "wb", buffering=0) as key:
-            key.write(b"".join(line for line in lines if line.strip() and b":" not in line))
-            tls.load_cert_chain(
-                root.with_name("swarm-node.crt"), f"/proc/self/fd/{key.fileno()}", password=""
-            )
+        load_node_certificate(tls, root)
     host, _, port = address.rpartition(":")
-    with socket.create_connection((host, int(port)), timeout=SECONDS) as plain:
-        return tls.wrap_socket(plain, server_hostname=MANAGER_NAME)
+    return connect_to_manager(tls, host, int(port), SECONDS)
 
 
 def _exchange(stream: socket.socket, method: str, message: bytes) -> tuple[int, bytes]:
