@@ -20,7 +20,16 @@ from .guard import watch
 
 LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss"}
 CLUSTER_FOLDERS = {"agent", "cluster", "ingress", "outages"}
-IMAGE_ENGINE_PARTS = {None, "drains", "frozen-engines", "leaders", "outages", "replacements", "silent-deaths"}
+IMAGE_ENGINE_PARTS = {
+    None,
+    "drains",
+    "frozen-engines",
+    "leaders",
+    "outages",
+    "replacements",
+    "roles",
+    "silent-deaths",
+}
 """In these parts and in CI, tests in CLUSTER_FOLDERS run the default image's engine."""
 ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 

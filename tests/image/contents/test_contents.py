@@ -132,6 +132,12 @@ def test_the_image_has_the_durable_volume_plugin_and_its_tools_but_leaves_it_off
         assert node.file(f"/usr/{program}").exists
 
 
+def test_the_image_has_the_units_for_service_roles_but_no_runtime_wrapper(node, root, role):
+    assert "quorate-role-endpoint.service" in enabled(root)
+    assert node.file("/usr/lib/systemd/system/quorate-role-issuer.service").exists == (role == "manager")
+    assert not list(root.glob("var/lib/quorate/*-roles")) and not (root / "etc/docker/quorate-roles").exists()
+
+
 def test_the_image_has_a_udev_rule_that_gives_ebs_volumes_the_longest_io_timeout(node):
     rule = node.file("/usr/lib/udev/rules.d/70-quorate-ebs.rules").content_string
     assert 'ATTR{queue/io_timeout}="4294967295"' in rule
@@ -146,7 +152,7 @@ def test_the_image_enables_the_unit_that_sets_sysctls_at_boot_but_stores_no_valu
 def test_the_agent_in_the_image_has_the_botocore_models_that_it_uses(root: Path) -> None:
     models = root.glob("opt/quorate/lib/python3*/site-packages/botocore/data/*/*/service-2.json*")
     kept = {path.parents[1].name for path in models}
-    assert {"autoscaling", "dynamodb", "ec2", "ecr", "elbv2", "s3", "ssm"} <= kept
+    assert {"autoscaling", "dynamodb", "ec2", "ecr", "elbv2", "s3", "ssm", "sts"} <= kept
     assert "sagemaker" not in kept
 
 

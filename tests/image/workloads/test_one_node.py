@@ -1,4 +1,4 @@
-"""Tests that need only one VM: scaling with cgroup v2, a virtual IP, and the host's units."""
+"""Tests that need only one VM: scaling with cgroup v2, a virtual IP, service roles and the host's units."""
 
 from __future__ import annotations
 
@@ -11,10 +11,15 @@ from pathlib import Path
 import pytest
 
 from quorate.contract.sysctls import ALLOWED_SYSCTLS, CONNTRACK_MAX, format_sysctls
+from quorate_lab.clients import OperatorClients
+from quorate_lab.hosts.fabric import AWS_ADDRESS
+from quorate_lab.vms.fleet import AWS_PORT
 
 from ...lab import engine_api
-from ...lab.docker_cli import docker
+from ...lab.cluster.role_cluster import REQUEST, ROLES, create_buckets, links_rootfs, role_options
+from ...lab.docker_cli import docker, run_docker
 from ...lab.example_stacks import deploy_stack
+from ...lab.waiting import eventually
 from ..vms.conftest import PATIENCE
 from .vm_cluster import VmCluster, vm_cluster, wait
 
@@ -43,12 +48,24 @@ for _ in range(3000):
     with socket.create_connection(server.getsockname()):
         server.accept()[0].close()
 """
+READ_BUCKETS = f"""
+import botocore.exceptions, botocore.session
+s3 = botocore.session.Session().create_client("s3", "us-east-1", endpoint_url="http://{AWS_ADDRESS}:{AWS_PORT}")
+for name in ("uploads", "reports"):
+    try:
+        print(s3.get_object(Bucket=name + "-bucket", Key="file")["Body"].read().decode())
+    except botocore.exceptions.ClientError as error:
+        print(error.response["Error"]["Code"])
+"""
+ROLE_UNITS = "quorate-role-endpoint quorate-role-issuer"
 
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
     listener = {"name": "http", "port": 80, "health": {"port": 80}}
-    with vm_cluster(tmp_path_factory.mktemp("vms"), workers=0, ingress=[listener]) as cluster:
+    with vm_cluster(
+        tmp_path_factory.mktemp("vms"), workers=0, ingress=[listener], serviceRoles=ROLES
+    ) as cluster:
         yield cluster
 
 
@@ -96,6 +113,60 @@ def test_wordpress_reaches_its_database_by_a_virtual_ip(cluster: VmCluster, tmp_
     (virtual,) = engine_api.ask(cluster.engine, "/services/wordpress_dbcluster")["Endpoint"]["VirtualIPs"]
     resolved = cluster.at_task(front, "exec", "getent", "hosts", "dbcluster").split()[0]
     assert resolved == virtual["Addr"].partition("/")[0]
+
+
+@pytest.fixture
+def role_journals(cluster):
+    """Print what a failure needs, which pytest shows only then."""
+    yield
+    for command in (
+        "journalctl --no-pager -n 200 -u 'quorate-role-*' -u quorate-configure-engine",
+        f"systemctl status --no-pager -n 0 {ROLE_UNITS}",
+        "cat /etc/docker/daemon.json /etc/docker/quorate-roles",
+        "journalctl --no-pager -n 30 -u docker",
+    ):
+        print(cluster.manager.vm.qemu.console.attempt(command)[1])
+
+
+def test_tasks_use_their_role_at_once_and_after_its_systemd_units_restart(cluster, role_journals, tmp_path):
+    shell, links = cluster.manager.vm.qemu.console, "127.0.0.1:1/links:1"
+    create_buckets(OperatorClients(cluster.fleet.cloud.endpoint).client("s3"))
+    (tmp_path / "links.tar").write_bytes(links_rootfs())
+    docker(cluster.engine, "import", str(tmp_path / "links.tar"), links, timeout=PATIENCE)
+    docker(cluster.engine, "network", "create", "--driver=overlay", "--internal", "closed")
+    create = ("service", "create", "--detach", "--no-resolve-image", "--user=1000", "--stop-signal=KILL")
+    create += (*role_options("uploads"), "--env=AWS_EC2_METADATA_DISABLED=true")
+    mounts = [f"--mount=type=bind,source={path},target={path},readonly" for path in ("/usr", "/opt/quorate")]
+    first_request = f"{REQUEST} | grep -c SecretAccessKey; sleep 100000"
+
+    def served(task):
+        return "SecretAccessKey" in cluster.at_task(task, "exec", "sh", "-c", f"{REQUEST} || true")
+
+    def read_buckets(task):
+        return cluster.at_task(task, "exec", "/opt/quorate/bin/python", "-c", READ_BUCKETS).split()
+
+    try:
+        docker(cluster.engine, *create, "--name=sdk", *mounts, links, "/usr/bin/sleep", "100000")
+        (sdk,) = cluster.wait_running("sdk", 1)
+        assert read_buckets(sdk) == ["uploads", "AccessDenied"]
+
+        image = cluster.load_image("web")
+        docker(cluster.engine, *create, "--name=eager", "--network=closed", image, "sh", "-c", first_request)
+        (eager,) = cluster.wait_running("eager", 1)
+        assert wait(lambda: cluster.at_task(eager, "logs")) == "1"
+
+        # Without the stored credentials, both units have to work again.
+        shell.run(f"systemctl stop {ROLE_UNITS} && rm /run/quorate/roles/credentials/*")
+        assert not served(eager)
+        shell.run(f"systemctl start {ROLE_UNITS}")
+        eventually(lambda: served(eager), 300, pause=4.0)
+        assert eventually(lambda: read_buckets(sdk), 300) == ["uploads", "AccessDenied"]
+    finally:
+        run_docker(cluster.engine, "service", "rm", "sdk", "eager")
+    processes = "/sys/fs/cgroup/system.slice/quorate-role-endpoint.service/cgroup.procs"
+    owners = shell.run(f"for pid in $(cat {processes}); do grep ^Uid: /proc/$pid/status | cut -f 2; done")
+    assert sorted(owners.split()) == ["0", "65534"]
+    assert shell.run("stat -f -c %T /run/quorate/roles/credentials").strip() == "tmpfs"
 
 
 def sysctl(shell, name):

@@ -158,3 +158,32 @@ def test_a_node_enables_the_volume_plugin_only_if_user_data_sets_durable_volumes
     assert not node.volumes_marker.exists()
     boot(durable_volumes="yes")
     assert node.volumes_marker.exists()
+
+
+@pytest.mark.parametrize("role", ["worker", "manager"])
+def test_service_roles_install_the_wrapper_and_meet_the_conditions_of_their_units(boot, node, role):
+    keys = json.loads((ROOT / f"tests/contract/reader_1/user_data_{role}.json").read_text())
+    boot(**keys)
+    assert not node.role_endpoint_marker.exists() and not node.role_issuer_marker.exists()
+
+    files = boot(**keys, service_roles="yes")
+
+    wrapper = node.engine_files / "quorate-roles"
+    assert json.loads(files["daemon.json"]) == IMAGE | {
+        "runtimes": {"quorate-roles": {"path": str(wrapper)}},
+        "default-runtime": "quorate-roles",
+        "labels": ["quorate.service-roles=1"],
+    }
+    assert os.access(wrapper, os.X_OK) and files["quorate-roles"].endswith('exec runc "$@"\n')
+    assert boot(**keys, service_roles="yes") == files
+    assert node.role_endpoint_marker.exists() and node.role_issuer_marker.exists() == (role == "manager")
+    for name, marker in (("endpoint", node.role_endpoint_marker), ("issuer", node.role_issuer_marker)):
+        (unit,) = ROOTFS.rglob(f"quorate-role-{name}.service")
+        assert f"ConditionPathExists=/var/lib/quorate/{marker.name}" in unit.read_text().splitlines()
+
+
+def test_a_default_runtime_that_is_a_shim_is_left_alone_and_the_node_gets_no_label(boot, node):
+    daemon = IMAGE | {"default-runtime": "io.containerd.runsc.v1"}
+    (node.engine_files / "daemon.json").write_text(json.dumps(daemon))
+
+    assert boot(service_roles="yes") == {"daemon.json": json.dumps(daemon)}

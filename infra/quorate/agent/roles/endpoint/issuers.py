@@ -29,7 +29,7 @@ class Issuers:
         """Ask the managers in turn until one issues or refuses. Those that failed recently come last."""
         try:
             managers = self._managers()
-        except (OSError, ValueError, KeyError, TypeError) as error:
+        except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
             return Outcome(reason=f"cannot read this node's list of managers: {error}")
         reasons = {}
         for manager in sorted(managers, key=lambda address: self._failed_at.get(address, 0.0)):
@@ -57,5 +57,5 @@ class Issuers:
                     return msgspec.json.decode(reader.read(MAX_OUTCOME_BYTES), type=Outcome)
         except OSError as error:
             return Outcome(reason=error.strerror or type(error).__name__)
-        except msgspec.DecodeError:
+        except ValueError:
             return Outcome(reason="invalid response")

@@ -38,7 +38,7 @@ class Session:
         """Return the credentials that an earlier process obtained, if any."""
         try:
             return Outcome(msgspec.json.decode(self.file.read_bytes(), type=Credentials))
-        except (OSError, msgspec.DecodeError):
+        except (OSError, ValueError):
             return Outcome(reason="waiting for a manager to issue credentials")
 
     def run(self, process: int, publish: Callable[[Outcome], None]) -> None:

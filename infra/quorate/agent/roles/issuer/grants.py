@@ -58,7 +58,7 @@ class Grants:
         self._labelled: set[str] = set()
         self._service_names: dict[str, str] = {}
         self._paused_until = 0.0
-        with suppress(OSError, msgspec.DecodeError):
+        with suppress(OSError, ValueError):
             self._known = msgspec.json.decode(file.read_bytes(), type=dict[str, Grant])
 
     def find(self, task_id: str) -> Grant | None:
