@@ -53,7 +53,8 @@ class Session:
             outcome = self.request(self.task)
             if outcome.credentials:
                 credentials, retries = outcome.credentials, _RETRIES.pauses()
-                pause = self._until_renewal(credentials)
+                # The minimum prevents a busy loop if the manager's clock is behind.
+                pause = max(self._until_renewal(credentials), self.renewal_seconds / 100)
                 self._store(credentials)
                 self.journal.info("serving credentials", once=self.task, task=self.task)
             else:
@@ -72,7 +73,7 @@ class Session:
         """Renew slightly early at random, so that tasks that started together do not renew together."""
         age = max(0.0, time.time() - credentials.issued)
         interval = self.renewal_seconds * random.uniform(0.8, 1.0)  # noqa: S311
-        return max(interval - age, self.renewal_seconds / 100)
+        return max(0.0, interval - age)
 
     def _store(self, credentials: Credentials) -> None:
         new = self.file.with_suffix(".new")
