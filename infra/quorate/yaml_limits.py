@@ -34,6 +34,10 @@ def check_size(content: bytes, name: str) -> None:
         )
 
 
+class TooManyValues(yaml.MarkedYAMLError):  # type: ignore[misc]
+    """A document exceeds MAX_VALUES."""
+
+
 class LimitedLoader(yaml.SafeLoader):  # type: ignore[misc]
     """A safe loader that enforces MAX_VALUES. It avoids the C loader, which crashes on deep nesting."""
 
@@ -54,7 +58,7 @@ def _expanded_size(node: yaml.Node, sizes: dict[yaml.Node, int]) -> int:
         )
         sizes[node] = 1 + sum(_expanded_size(child, sizes) for child in children)
         if sizes[node] > MAX_VALUES:
-            raise yaml.MarkedYAMLError(
+            raise TooManyValues(
                 problem=f"more than {MAX_VALUES:,} values, counting each use of aliases; remove some",
                 problem_mark=node.start_mark,
             )

@@ -26,7 +26,8 @@ if TYPE_CHECKING:
 DESCRIPTION = """\
 Deploy Compose files as a Docker stack and wait until all services converge.
 First reports anything that the engine would reject, tasks that cannot be
-scheduled, and services that a zone outage would stop."""
+scheduled, and services that a zone outage would stop. Runs migrations before
+the services that depend on them, and fills secrets from AWS."""
 EXAMPLES = """\
 quorate cluster deploy shop shop.yaml --check
 quorate cluster deploy shop shop.yaml prod.yaml --env-file prod.env
@@ -106,6 +107,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.pinning import read_pinning
     from quorate.operations.deploy.pool_growth import read_offers
     from quorate.operations.deploy.revisions import read_revisions
+    from quorate.operations.deploy.secret_sources import AwsSecrets
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
@@ -127,6 +129,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     pools=lambda now: read_offers(table, now),
                     pinning=read_pinning(table),
                     volume_facts=lambda: read_volume_facts(table),
+                    read_secret=AwsSecrets(table.session).read,
                 ),
                 arguments,
                 ProbeOutput(table).describe,
@@ -137,11 +140,16 @@ def deploy(arguments: argparse.Namespace) -> int:
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     from quorate.operations.cluster.access.leader_engine import require_docker
     from quorate.operations.deploy.compose import stack_config
+    from quorate.operations.deploy.compose_document import read_document
+    from quorate.operations.deploy.dependencies import read_dependencies
     from quorate.operations.deploy.env_files import read_env_files
 
     require_docker()
-    variables = read_env_files(arguments.env_file or ())
+    warnings: list[str] = []
+    variables = read_env_files(arguments.env_file or (), warnings.append)
     printed = stack_config(arguments.files, variables)
+    # Report a mistake in `depends_on` before connecting.
+    read_dependencies(arguments.stack, [read_document(name) for name in arguments.files], variables)
 
     from quorate.operations.deploy.deploy_stack import ComposeFiles
     from quorate.operations.deploy.stack_file import read_stack_file
@@ -152,6 +160,7 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
         arguments.with_registry_auth,
         variables=variables,
         content_names=arguments.content_names,
+        warnings=warnings,
     )
     if printed is None:
         output.print_event(arguments.stack, f"changed settings are not listed: {OLD_CLI}")
@@ -182,13 +191,15 @@ def _execute(job: StackDeploy, arguments: argparse.Namespace, probe: Callable[[s
         else:
             job.run(lambda preview: _approve(preview, arguments))
             outcome.services = with_probe_output(outcome.services, probe)
+            _print_logs(outcome)
             _require_converged(outcome, arguments)
     except QuorateError as raised:
         error = raised
     except KeyboardInterrupt:
         back = _undo_command(outcome, arguments)
         continues = "Swarm continues the submitted updates. Run the same command again to finish"
-        left = continues + (f". To roll back: {back}" if back else "")
+        left = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
+        left += continues + (f". To roll back: {back}" if back else "")
         raise KeyboardInterrupt(left if outcome.written else "No service was changed") from None
     back = _undo_command(outcome, arguments)
     if arguments.json:
@@ -212,6 +223,7 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
         + (f": {'; '.join(change.details)}" if change.details else "")
         for change in preview.changes
     ]
+    lines += [f"{name} {_migration_text(name, preview, arguments)}" for name in preview.migrations]
     lines += [
         f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
     ]
@@ -237,19 +249,46 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
         )
 
 
+def _migration_text(name: str, preview: DeployPreview, arguments: argparse.Namespace) -> str:
+    if preview.migrations[name] == "skip":
+        reason = "has already completed" if arguments.files else "is a migration"
+        return f"{reason}, and will not run again"
+    dependents = ", ".join(other for other, awaited in preview.dependencies.items() if name in awaited)
+    after = f" after {', '.join(preview.dependencies[name])} and" if name in preview.dependencies else ""
+    return f"will run to completion{after} before {dependents}"
+
+
+def _print_logs(outcome: DeployOutcome) -> None:
+    for name, lines in outcome.logs.items():
+        output.print_event(name, "last log lines:" if lines else "no log lines")
+        for line in lines:
+            print(f"    {printable(line)}", file=sys.stderr, flush=True)
+
+
 def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
-    from quorate.operations.deploy.deploy_stack import progress_text
+    from quorate.operations.deploy.convergence import progress_text
 
     short = [progress for progress in outcome.services if progress.state != "converged"]
+    held = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
+    if not short and held:
+        raise Failed(
+            f"timed out after {arguments.timeout:g} s. {held}Run the command again, or increase --timeout"
+        )
     if not short:
         return
-    first = min(short, key=lambda progress: progress.state != "failed")
+    migrations = outcome.preview.migrations if outcome.preview else {}
+    first = min(short, key=lambda progress: (progress.state != "failed", progress.service not in migrations))
     result = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
     others = ", ".join(progress.service for progress in short if progress is not first)
     tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", first.service])
+    logs = common.suggest(arguments, "logs", first.service)
+    subject, advice = first.service, f"See `{tasks}` and `{logs}`"
+    if first.service in migrations:
+        fix = "Fix it and deploy again" if first.state == "failed" else "It continues; deploy again to finish"
+        subject, advice = f"migration {subject}", f"{fix}. See `{logs}`"
     raise Failed(
-        f"{first.service} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
-        f"See `{tasks}` and the service's logs"
+        f"{subject} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
+        f"{held}{advice}"
     )
 
 
@@ -288,6 +327,10 @@ def _document(
         "growth": preview and dict(preview.growth),
         "pins": preview and dict(preview.pins),
         "volume_zones": preview and dict(preview.volume_zones),
+        "migrations": preview and dict(preview.migrations),
+        "dependencies": preview and dict(preview.dependencies),
+        "not_updated": list(outcome.not_updated),
+        "logs": outcome.logs,
     }
 
 

@@ -4,11 +4,18 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import IO
 
 from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations.deploy.compose_document import read_document
+from quorate.operations.deploy.compose_edits import edited_texts
 
 STACK_NAME = re.compile(r"[a-zA-Z0-9](?:[-_]*[a-zA-Z0-9])*")
 """SwarmKit's rule for service names, which start with the stack name."""
@@ -46,16 +53,19 @@ def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = Non
                 f"{name!r:.200} is not a file. Specify a Compose file; pipes are not supported because it "
                 "is read twice"
             )
-    code, printed, complaint = _run(NO_ENGINE, ["config", *_file_options(files)], lambda: None, variables)
+    with _cli_input(files) as source:
+        code, printed, complaint = _run(NO_ENGINE, ["config"], source, lambda: None, variables)
     if code == 0:
         return printed
     # A CLI without this subcommand treats the option as one of `docker stack`.
     if "unknown flag: --compose-file" in complaint:
         return None
-    raise UsageError(
-        f"{', '.join(files):.200} cannot be deployed: {_one_line(complaint)}. Reproduce the error with "
-        "`docker stack config --compose-file FILE`"
+    advice = (
+        "Correct the file, or remove settings that `docker stack deploy` does not support"
+        if source.stdin
+        else "Reproduce the error with `docker stack config --compose-file FILE`"
     )
+    raise UsageError(f"{', '.join(files):.200} cannot be deployed: {_one_line(complaint)}. {advice}")
 
 
 def stack_deploy(
@@ -71,15 +81,39 @@ def stack_deploy(
 
     Raises Unknown for a retryable error, otherwise Failed.
     """
-    code, _, complaint = _run(
-        docker_host, ["deploy", *_file_options(files), *options, stack], meanwhile, variables
-    )
+    with _cli_input(files) as source:
+        code, _, complaint = _run(docker_host, ["deploy", *options, stack], source, meanwhile, variables)
     # Drop the CLI's advice to let it wait for tasks: it would wait forever for one that fails.
     lines = [line for line in complaint.splitlines() if line.strip() and "--detach=false" not in line]
     if code == 0:
         return lines
     kind = Unknown if lines and PASSING.search(lines[-1]) else Failed
     raise kind(f"`docker stack deploy` failed: {_one_line(' '.join(lines[-3:]))}")
+
+
+@dataclass(frozen=True)
+class _Input:
+    """The files that the CLI reads, of which `-` is `stdin`, and its working directory."""
+
+    names: Sequence[str]
+    stdin: IO[bytes] | None = None
+    directory: Path | None = None
+
+
+@contextmanager
+def _cli_input(files: Sequence[str]) -> Iterator[_Input]:
+    """Yield the files themselves, or private copies if they need edits."""
+    texts = edited_texts([read_document(name) for name in files])
+    if texts is None:
+        yield _Input(files)
+        return
+    with TemporaryDirectory(prefix="quorate-") as folder:
+        copies = [Path(folder, f"{number}-{Path(name).name:.50}") for number, name in enumerate(files)]
+        for copy, text in zip(copies, texts, strict=True):
+            copy.write_bytes(text.encode())
+        # Paths in all files are relative to the first one, or to the working directory if that one is `-`.
+        with copies[0].open("rb") as first:
+            yield _Input(["-", *map(str, copies[1:])], first, Path(files[0]).parent)
 
 
 def _file_options(files: Sequence[str]) -> list[str]:
@@ -90,15 +124,20 @@ def _file_options(files: Sequence[str]) -> list[str]:
 def _run(
     docker_host: str,
     arguments: Sequence[str],
+    source: _Input,
     meanwhile: Callable[[], None],
     variables: Mapping[str, str] | None = None,
 ) -> tuple[int, str, str]:
     # As in Docker Compose, the shell overrides env files.
     merged = {**(variables or {}), **os.environ}
     environment = {key: value for key, value in merged.items() if key not in ENGINE_VARIABLES}
+    if source.directory and environment.get("DOCKER_CONFIG"):
+        environment["DOCKER_CONFIG"] = str(Path(environment["DOCKER_CONFIG"]).absolute())
+    program = str(Path(found).absolute()) if (found := shutil.which("docker")) else "docker"
     with subprocess.Popen(
-        ["docker", "--host", docker_host, "stack", *arguments],
-        stdin=subprocess.DEVNULL,
+        [program, "--host", docker_host, "stack", arguments[0], *_file_options(source.names), *arguments[1:]],
+        cwd=source.directory,
+        stdin=source.stdin or subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,

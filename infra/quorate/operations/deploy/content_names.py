@@ -12,7 +12,14 @@ import secrets
 from collections.abc import Iterable
 from dataclasses import replace
 
-from quorate.operations.deploy.stack_specs import FILE_KINDS, Objects, StackSpecs, referenced, with_references
+from quorate.operations.deploy.stack_specs import (
+    FILE_KINDS,
+    LABEL_SOURCE,
+    Objects,
+    StackSpecs,
+    referenced,
+    with_references,
+)
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -22,13 +29,15 @@ SUFFIX_LENGTH = 12
 PREFIX_LENGTH = 64 - 1 - SUFFIX_LENGTH
 
 
-def with_content_names(engine: StackEngine, specs: StackSpecs, existing: Objects) -> StackSpecs:
-    """Rename the configs and secrets that come from files. Their paths in containers do not change."""
+def with_content_names(
+    engine: StackEngine, specs: StackSpecs, existing: Objects, *, only_sourced: bool = False
+) -> StackSpecs:
+    """Rename the configs and secrets, or only those from AWS. Their paths in containers do not change."""
     objects, names = dict(specs.objects), {}
     for kind in FILE_KINDS:
         versions = {}
         for name, spec in specs.objects[kind].items():
-            if spec.get("Driver"):
+            if spec.get("Driver") or (only_sourced and LABEL_SOURCE not in spec["Labels"]):
                 versions[name] = spec
                 continue
             new = names[kind, name] = _name(engine, kind, spec, existing[kind].values())

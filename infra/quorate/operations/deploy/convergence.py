@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
+from quorate.swarm.state.reruns import was_rejected
 from quorate.swarm.state.service_state import (
     CRASH_LOOP_FAILURES,
     Phase,
@@ -58,6 +59,16 @@ class ServiceProgress:
     wanted: int
     task: FailedTask | None = None
     reason: str = ""
+
+
+def progress_text(progress: ServiceProgress) -> str:
+    """Describe a service's progress, including any failed task and its error."""
+    parts = [f"{progress.ready} of {progress.wanted} tasks"]
+    if progress.state == "converged":
+        parts.append("converged")
+    if task := progress.task:
+        parts.append(f"task {task.name} ({task.id:.12}){task.node and f' on {task.node}'}: {task.error}")
+    return "; ".join([*parts, progress.reason] if progress.reason else parts)
 
 
 def with_probe_output(
@@ -112,7 +123,8 @@ def has_converged(stack: StackState) -> bool:
 class Convergence:
     """Tracks the services in `names`, starting from snapshots taken before and after the update.
 
-    Tasks of the services in `awaiting_nodes` may stay pending, because a pool is growing.
+    Tasks of the services in `awaiting_nodes` may stay pending, because a pool is growing. Those of
+    `migrations` are ready only when they have completed.
     """
 
     def __init__(
@@ -121,31 +133,41 @@ class Convergence:
         before: StackState,
         written: StackState,
         awaiting_nodes: Collection[str] = (),
+        migrations: Collection[str] = (),
     ) -> None:
         self._awaiting_nodes = awaiting_nodes
-        self._names = sorted(names)
+        self._migrations = migrations
+        self._names: list[str] = []
         self._earlier = {task.id for task in before.tasks if not task.stays}
-        self._started: float | None = None
-        self._templates = {
-            name: container_settings(spec.get("TaskTemplate")) for name, spec in written.specs.items()
-        }
+        self._started: dict[str, float] = {}
+        self._templates: dict[str, object] = {}
         self._failed: dict[str, ServiceTask] = {}  # Swarm keeps only the last few tasks of a slot.
         self._excused: set[str] = set()
         self._converged: set[str] = set()
         self._stable: dict[str, tuple[frozenset[str], float]] = {}
         self._pending: dict[str, float] = {}
         self._first_rejection: dict[str, float] = {}
+        self.add(names, written)
+
+    def add(self, names: Collection[str], written: StackState) -> None:
+        """Also track these services, given a snapshot taken after their update."""
+        self._names = sorted({*self._names, *names})
+        self._templates |= {
+            name: container_settings(spec.get("TaskTemplate"))
+            for name, spec in written.specs.items()
+            if name in names
+        }
 
     def look(self, stack: StackState, now: float) -> list[ServiceProgress]:
         """Return each service's progress. The deployment is finished when none is converging."""
-        self._started = now if self._started is None else self._started
+        self._started = {name: self._started.get(name, now) for name in self._names}
         waiting = (task for task in stack.tasks if task.state == "pending" and task.wanted != "shutdown")
         self._pending = {task.id: self._pending.get(task.id, now) for task in waiting if task.error}
         live = {service.name: service for service in stack.services}
         services = [live[name] for name in self._names if name in live]
         for service in services:
             new = [task for task in stack.tasks_of(service) if task.id not in self._earlier]
-            if service.restart_condition == "none" and now - self._started >= STABLE_SECONDS:
+            if service.restart_condition == "none" and now - self._started[service.name] >= STABLE_SECONDS:
                 # An unchanged service does not run again, so its earlier failure is final.
                 new += _latest(stack, service)
             self._failed |= {task.id: task for task in new if _has_failed(stack, service, task)}
@@ -166,14 +188,19 @@ class Convergence:
             for name in self._names
         ]
 
+    def _count(self, stack: StackState, service: SwarmService) -> tuple[dict[str, str], int]:
+        return _count(stack, service, must_finish=service.name in self._migrations)
+
     def _may_lack_login(self, service_id: str, now: float) -> bool:
         return service_id in self._first_rejection and now - self._first_rejection[service_id] < LOGIN_SECONDS
 
     def _is_stable(self, stack: StackState, service: SwarmService, now: float) -> bool:
-        if not _at_count(stack, service):
+        slots, wanted = self._count(stack, service)
+        if not _at_count(stack, service) or len(slots) != wanted:
             self._stable.pop(service.id, None)
             return False
-        slots = _count(stack, service)[0]
+        if slots and service.name in self._migrations:
+            return True  # A completed task cannot fail later.
         # A periodic service gets a new task after every run.
         ready = frozenset(slots if is_periodic(service) else slots.values())
         if service.id not in self._stable or self._stable[service.id][0] != ready:
@@ -187,7 +214,7 @@ class Convergence:
     def _progress(
         self, stack: StackState, service: SwarmService, stable: bool, now: float
     ) -> ServiceProgress:
-        ready, wanted = _count(stack, service)
+        ready, wanted = self._count(stack, service)
         failed = [task for task in self._failed.values() if task.service == service.id]
         pending = [task for task in stack.tasks_of(service) if task.id in self._pending]
         last = next(iter(pending or failed[::-1]), None)
@@ -203,7 +230,17 @@ class Convergence:
             return replace(
                 progress, state="failed", reason=f"a task has been unschedulable for {PENDING_SECONDS:g} s"
             )
+        latest = _latest(stack, service)
+        runs_once = service.restart_condition == "none" and not service.is_job
+        stopped = [task for task in latest if runs_once and _was_stopped(stack, task)]
+        if stopped and service.name in self._migrations:
+            reason = "its task was stopped before it completed, by a drain or the loss of its node"
+            return replace(progress, state="failed", task=_named(stack, service, stopped[0]), reason=reason)
         for task in reversed(failed):
+            # The steward's credentials make Swarm replace a rejected task, whatever the restart policy.
+            retried = self._may_lack_login(service.id, now) or all(task.id != other.id for other in latest)
+            if runs_once and was_rejected(task) and retried:
+                continue
             if slot_name(service, task) not in ready and (reason := self._given_up(service, task, failed)):
                 return replace(progress, state="failed", task=_named(stack, service, task), reason=reason)
         return progress
@@ -235,14 +272,22 @@ class Convergence:
         )
 
 
-def _count(stack: StackState, service: SwarmService) -> tuple[dict[str, str], int]:
+def _was_stopped(stack: StackState, task: ServiceTask) -> bool:
+    """Return whether Swarm ended a task of the current spec before it could exit by itself."""
+    exited = task.state in {"complete", "failed"} or was_rejected(task)
+    return task.wanted == "shutdown" and not exited and task.id not in stack.outdated
+
+
+def _count(
+    stack: StackState, service: SwarmService, *, must_finish: bool = False
+) -> tuple[dict[str, str], int]:
     """Return the task IDs of the ready slots by slot name, and the desired number of slots."""
     state = service_state(service, stack.tasks)
     ready = {
         slot.name: slot.task.id
         for slot in state.slots
         if slot.task.id not in stack.outdated
-        and (slot.phase is Phase.FINISHED if service.is_job else slot.phase.healthy)
+        and (slot.phase is Phase.FINISHED if service.is_job or must_finish else slot.phase.healthy)
     }
     # Swarm never updates an ended task on a node that a global service has left.
     left = sum(

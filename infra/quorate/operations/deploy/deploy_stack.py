@@ -9,18 +9,22 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cached_property, partial
 from typing import TypeVar
 
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.capacity import Offers
+from quorate.operations.deploy.compose_document import ComposeDocument, read_document
 from quorate.operations.deploy.content_names import unused_versions, with_content_names
-from quorate.operations.deploy.convergence import Convergence, ServiceProgress, has_converged
+from quorate.operations.deploy.convergence import ServiceProgress, has_converged
 from quorate.operations.deploy.convert import convert
+from quorate.operations.deploy.dependencies import Dependencies, migrations_of, read_dependencies
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.durable_zones import StackVolumes, VolumeFacts, has_named_volumes, plan_volumes
+from quorate.operations.deploy.ignored_keys import ignored_key_warnings, is_repeated
 from quorate.operations.deploy.jobs import plan_jobs
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.migrations import plan_migrations, running_migrations
 from quorate.operations.deploy.pinning import Pinning, plan_pins
 from quorate.operations.deploy.prepare import Prepared, prepare
 from quorate.operations.deploy.preview import (
@@ -30,14 +34,21 @@ from quorate.operations.deploy.preview import (
 )
 from quorate.operations.deploy.replica_counts import present_counts
 from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
+from quorate.operations.deploy.rollout import Rollout
+from quorate.operations.deploy.rollout_order import moving_services, order_problems
+from quorate.operations.deploy.secret_sources import (
+    SecretSource,
+    read_without_aws,
+    sourced_secrets,
+    with_secret_values,
+)
 from quorate.operations.deploy.stack_file import FileService, Fingerprints
 from quorate.operations.deploy.stack_specs import FILE_KINDS, Objects, StackSpecs
-from quorate.operations.deploy.write import with_ids, write_objects, write_service
 from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
-from quorate.swarm.state.services import HALTED
+from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState, as_written
 
 T = TypeVar("T")
@@ -51,7 +62,8 @@ REGISTRATION_SECONDS = 30.0
 class ComposeFiles:
     """The files to deploy. `services` is None if the Docker CLI cannot print them.
 
-    `version` is the Compose format version. `counts` overrides replica counts by service.
+    `version` is the Compose format version. `counts` overrides replica counts by service. `warnings` are
+    about the env files.
     """
 
     names: Sequence[str]
@@ -61,6 +73,7 @@ class ComposeFiles:
     counts: Mapping[str, int] = field(default_factory=dict)
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     content_names: bool = False
+    warnings: Sequence[str] = ()
 
 
 @dataclass
@@ -68,7 +81,8 @@ class DeployOutcome:
     """The result so far. It is updated at each step, so that a failed deployment can report its progress.
 
     `written` means that a service may have changed. `former` is the rollback revision, and `added` the
-    services that a rollback must remove. `new_stack` means that the stack had no services.
+    services that a rollback must remove. `new_stack` means that the stack had no services. `not_updated`
+    names the services that still wait for others, and `logs` has the last output of unfinished migrations.
     """
 
     preview: DeployPreview | None = None
@@ -78,6 +92,8 @@ class DeployOutcome:
     former: Revision | None = None
     added: bool = False
     new_stack: bool = False
+    not_updated: Sequence[str] = ()
+    logs: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass
@@ -95,6 +111,7 @@ class StackDeploy:
     pools: Offers | None = None
     pinning: Pinning | None = None
     volume_facts: Callable[[], VolumeFacts] = VolumeFacts
+    read_secret: Callable[[SecretSource], bytes] = read_without_aws
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -105,34 +122,27 @@ class StackDeploy:
         lock = DeployLock(self.stack)
         try:
             self._wait_for_lock(lock)
-            before = self._wait_for_moves()
+            before = self._wait_until_idle()
             source = self._read_source()
             prepared = self._prepare(source, before)
-            found = prepared.preview
-            approve(found)
-            if found.problems:
-                raise Failed(found.problems[0].message)
+            approve(prepared.preview)
+            if prepared.preview.problems:
+                raise Failed(prepared.preview.problems[0].message)
             self._record_before(before)
-            self._write(prepared)
-            written = self._look()
-            # A spec that Swarm has already rolled back does not match the file.
-            taken_back = {
-                service.name for service in written.services if service.update.startswith("rollback")
-            }
-            fingerprints = {
-                name: known for name, known in _fingerprints(source).items() if name not in taken_back
-            }
-            self._record_after(written, fingerprints, converged=False)
-            # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
-            fitting = set(prepared.order) - {outcome.service for outcome in found.unplaced}
-            self._follow(Convergence(prepared.order, before, written, fitting if found.growth else ()))
-            if all(progress.state == "converged" for progress in self.outcome.services):
-                self._record_after(written, fingerprints, converged=True)
-                if self.prune and isinstance(source, ComposeFiles) and source.content_names:
-                    self._ask(partial(self._prune_versions, specs=prepared.specs))
+            self._roll_out(source, prepared, before)
         finally:
             with suppress(QuorateError):  # An unreleased lock expires.
                 self.leader.ask_once(lock.release)
+
+    @cached_property
+    def _documents(self) -> list[ComposeDocument]:
+        names = self.source.names if isinstance(self.source, ComposeFiles) else ()
+        return [read_document(name) for name in names]
+
+    @cached_property
+    def _dependencies(self) -> Dependencies:
+        variables = self.source.variables if isinstance(self.source, ComposeFiles) else {}
+        return read_dependencies(self.stack, self._documents, variables)
 
     def _ask(self, call: Callable[[StackEngine], T]) -> T:
         def renewed(engine: StackEngine) -> T:
@@ -164,21 +174,20 @@ class StackDeploy:
         self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
         self._lock = lock
 
-    def _wait_for_moves(self) -> StackState:
-        """Wait for drains: updating a moving service would stop old tasks before the new ones run."""
+    def _wait_until_idle(self) -> StackState:
+        """Wait for drains, and for migrations that an interrupted deployment has left running."""
         snapshots: list[StackState] = []
 
-        def moving() -> str | None:
+        def obstacle() -> str | None:
             snapshots[:] = [self._look()]
-            # A paused move never finishes on its own, and the new spec may fix it.
-            names = [
-                service.name
-                for service in snapshots[0].services
-                if service.touched and service.update not in HALTED
-            ]
-            return f"the steward to finish moving tasks of {', '.join(names)}" if names else None
+            if names := moving_services(snapshots[0]):
+                return f"the steward to finish moving tasks of {', '.join(names)}"
+            if names := running_migrations(migrations_of(self._dependencies), snapshots[0]):
+                abort = f"quorate cluster docker -- service rm {' '.join(names)}"
+                return f"an earlier run of {', '.join(names)} to finish (to abort it: `{abort}`)"
+            return None
 
-        self._wait(moving)
+        self._wait(obstacle)
         return snapshots[0]
 
     def _read_source(self) -> ComposeFiles | Revision:
@@ -188,23 +197,19 @@ class StackDeploy:
         revisions = self._ask(partial(read_revisions, stack=self.stack))
         for revision in revisions:
             if revision.number == number:
-                return revision
+                # The service may have been declared a migration only later.
+                later = {name for other in revisions if other.number >= number for name in other.migrations}
+                return replace(revision, migrations=frozenset(later & revision.specs.keys()))
         known = ", ".join(str(revision.number) for revision in revisions) or "none"
         raise UsageError(
             f"{self.stack} has no revision {number} (available: {known}). List them with --revisions"
         )
 
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
-        current = before.specs
-        specs = StackSpecs(source.specs) if isinstance(source, Revision) else self._convert(source)
-        # An older client stores pins in its revisions.
-        specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
-        existing: Objects = {
-            kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
-            for kind in specs.objects
-        }
-        if isinstance(source, ComposeFiles) and source.content_names:
-            specs = self._ask(partial(with_content_names, specs=specs, existing=existing))
+        specs, existing = self._read_specs(source)
+        # A rollback neither writes nor prunes the revision's migrations.
+        untouched = source.migrations if isinstance(source, Revision) else frozenset[str]()
+        current = {name: spec for name, spec in before.specs.items() if name not in untouched}
         labels = {name: spec.get("Labels") or {} for name, spec in specs.services.items()}
         counts = present_counts(labels, current, time.time())
         for name, count in sorted(counts.items()):
@@ -213,7 +218,10 @@ class StackDeploy:
         jobs = self._ask(
             partial(plan_jobs, specs=specs.with_counts(counts), before=before, rollback=rollback)
         )
-        specs = jobs.specs
+        migrations = plan_migrations(
+            jobs.specs, migrations_of(self._dependencies), before, existing["network"]
+        )
+        specs = migrations.specs
         if isinstance(source, Revision):
             changes = [
                 change_by_spec(spec, current.get(name)) for name, spec in sorted(specs.services.items())
@@ -221,6 +229,7 @@ class StackDeploy:
         else:
             last = next(reversed(self._ask(partial(read_revisions, stack=self.stack))), None)
             changes = file_changes(specs.services, _fingerprints(source), current, last)
+            changes = [migrations.describe(change) for change in changes]
         for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
@@ -234,8 +243,39 @@ class StackDeploy:
             prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins, volumes=volumes
         )
         prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
-        self.outcome.preview = replace(prepared.preview, warnings=(*prepared.preview.warnings, *jobs.notes))
+        found = prepared.preview
+        warnings = [] if isinstance(source, Revision) else [*source.warnings]
+        warnings += ignored_key_warnings(self.stack, self._documents, ordered=bool(self._dependencies))
+        self.outcome.preview = replace(
+            found,
+            warnings=(*warnings, *found.warnings, *jobs.notes),
+            problems=(*found.problems, *migrations.problems, *order_problems(prepared, self._dependencies)),
+            migrations={
+                name: "skip" if name in untouched | migrations.completed else "run"
+                for name in sorted({*untouched, *migrations_of(self._dependencies)})
+            },
+            dependencies={name: sorted(own) for name, own in sorted(self._dependencies.items()) if own},
+        )
         return replace(prepared, preview=self.outcome.preview, removed=(*prepared.removed, *jobs.recreated))
+
+    def _read_specs(self, source: ComposeFiles | Revision) -> tuple[StackSpecs, Objects]:
+        """Return the specs to deploy, and the swarm's objects of the kinds that they use."""
+        if isinstance(source, Revision):
+            specs = StackSpecs(
+                {name: spec for name, spec in source.specs.items() if name not in source.migrations}
+            )
+        else:
+            specs = with_secret_values(self._convert(source), self.read_secret)
+        # An older client stores pins in its revisions.
+        specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
+        existing: Objects = {
+            kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
+            for kind in specs.objects
+        }
+        if isinstance(source, ComposeFiles) and _has_versions(source, specs):
+            rename = partial(with_content_names, existing=existing, only_sourced=not source.content_names)
+            specs = self._ask(partial(rename, specs=specs))
+        return specs, existing
 
     def _plan_volumes(self, specs: StackSpecs, before: StackState) -> StackVolumes:
         if not has_named_volumes(specs.services):
@@ -250,8 +290,10 @@ class StackDeploy:
             convert, stack=self.stack, files=files.names, options=options, variables=files.variables
         )
         specs = self._ask(lambda engine: run(engine, meanwhile=partial(self._continue, engine)))
+        inspected = not any(document.error for document in self._documents)
         for warning in specs.warnings:
-            self.say(self.stack, warning)
+            if not (inspected and is_repeated(warning)):
+                self.say(self.stack, warning)
         return specs.with_counts(files.counts)
 
     def _offers(self, now: Occupancy) -> Sequence[Offer]:
@@ -273,23 +315,38 @@ class StackDeploy:
             changes = self.outcome.preview.changes if self.outcome.preview else ()
             self.outcome.added = any(change.action == "create" for change in changes)
 
-    def _write(self, prepared: Prepared) -> None:
+    def _roll_out(self, source: ComposeFiles | Revision, prepared: Prepared, before: StackState) -> None:
+        rollout = Rollout(
+            self._ask,
+            self.say,
+            stack=self.stack,
+            prepared=prepared,
+            dependencies=self._dependencies,
+            before=before,
+            rollback=isinstance(source, Revision),
+        )
         self.outcome.written = True
-        specs = prepared.specs
-        # Remove services first, because they may hold a port that another service needs.
-        for service_id in prepared.removed:
-            self._ask(partial(StackEngine.remove_service, service_id=service_id))
-        ids = {
-            kind: self._ask(partial(write_objects, kind=kind, specs=objects))
-            for kind, objects in specs.objects.items()
-            if specs.uses(kind)
-        }
-        write = partial(write_service, skip_unchanged=not isinstance(self.source, ComposeFiles))
-        for name in prepared.order:
-            spec = with_ids(specs.services[name], ids)
-            login, keeps_tasks = specs.logins.get(name, ""), name not in prepared.replaced
-            for warning in self._ask(partial(write, spec=spec, login=login, keeps_tasks=keeps_tasks)):
-                self.say(name, warning)
+        try:
+            rollout.start()
+            for _ in POLLS.rounds(self.deadline):
+                if not (rollout.waiting and rollout.advance()):
+                    break
+            record = self._recorder(source, prepared, rollout)
+            record(converged=False)
+            self._follow(rollout)
+        finally:
+            self.outcome.services, self.outcome.not_updated = rollout.services, rollout.waiting
+        if rollout.waiting or any(progress.state != "converged" for progress in rollout.services):
+            self.outcome.logs = rollout.migration_logs(self.leader.docker_host)
+            return
+        record(converged=True)
+        if self.prune and isinstance(source, ComposeFiles) and _has_versions(source, prepared.specs):
+            self._ask(partial(self._prune_versions, specs=prepared.specs))
+
+    def _follow(self, rollout: Rollout) -> None:
+        for _ in POLLS.rounds(self.deadline):
+            if not rollout.poll():
+                return
 
     def _prune_versions(self, engine: StackEngine, specs: StackSpecs) -> None:
         """Remove the config and secret versions that no service or stored revision needs."""
@@ -310,38 +367,43 @@ class StackDeploy:
                 f"`docker stack deploy` timed out after {self.deadline.seconds:g} s. Increase --timeout"
             )
 
+    def _recorder(
+        self, source: ComposeFiles | Revision, prepared: Prepared, rollout: Rollout
+    ) -> Callable[..., None]:
+        """Return a function that records the stack as it is now, given whether it has `converged`."""
+        written = set(prepared.order) - set(rollout.waiting)
+        # A spec that Swarm has already rolled back does not match the file.
+        taken_back = {
+            service.name for service in rollout.state.services if service.update.startswith("rollback")
+        }
+        fingerprints = {
+            name: known for name, known in _fingerprints(source).items() if name in written - taken_back
+        }
+        migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
+        return partial(self._record_after, rollout.state.specs, fingerprints, migrations)
+
     def _record_after(
-        self, written: StackState, fingerprints: Mapping[str, Fingerprints], *, converged: bool
+        self,
+        specs: Mapping[str, Raw],
+        fingerprints: Mapping[str, Fingerprints],
+        migrations: Mapping[str, bool],
+        *,
+        converged: bool,
     ) -> None:
-        specs = written.specs
-        record = partial(
-            record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints, converged=converged
-        )
-        self.outcome.revision = self._ask(record).number
+        record = partial(record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints)
+        revision = self._ask(partial(record, converged=converged, migrations=migrations))
+        self.outcome.revision = revision.number
         former = former_revision(self._ask(partial(read_revisions, stack=self.stack)), specs)
+        # A rollback skips migrations, so it would change nothing if only they differ.
+        if former and former.has(specs, ignoring=revision.migrations):
+            former = None
         self.outcome.former = former
         self.outcome.added = former is not None and bool(set(specs) - set(former.specs))
 
-    def _follow(self, convergence: Convergence) -> None:
-        shown: dict[str, str] = {}
-        for _ in POLLS.rounds(self.deadline):
-            self.outcome.services = convergence.look(self._look(), time.monotonic())
-            for progress in self.outcome.services:
-                if shown.get(progress.service) != (text := progress_text(progress)):
-                    shown[progress.service] = text
-                    self.say(progress.service, text)
-            if all(progress.state != "converging" for progress in self.outcome.services):
-                return
 
-
-def progress_text(progress: ServiceProgress) -> str:
-    """Describe a service's progress, including any failed task and its error."""
-    parts = [f"{progress.ready} of {progress.wanted} tasks"]
-    if progress.state == "converged":
-        parts.append("converged")
-    if task := progress.task:
-        parts.append(f"task {task.name} ({task.id:.12}){task.node and f' on {task.node}'}: {task.error}")
-    return "; ".join([*parts, progress.reason] if progress.reason else parts)
+def _has_versions(files: ComposeFiles, specs: StackSpecs) -> bool:
+    """Return whether any config or secret is named by its content. Those from AWS always are."""
+    return files.content_names or bool(sourced_secrets(specs))
 
 
 def _fingerprints(source: ComposeFiles | Revision) -> Mapping[str, Fingerprints]:

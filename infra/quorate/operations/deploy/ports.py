@@ -51,14 +51,19 @@ def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw], first: Conta
 
     Where the ports allow it, the services named in `first` precede the others.
     """
-    held = {name: _held(live[name]) for name in wanted if name in live}
+    holders = port_holders(wanted, live)
     names = sorted(wanted, key=lambda name: (name not in first, name))
-    ports = {name: published(wanted[name].get("EndpointSpec")) for name in names}
-    after = {
+    return list(TopologicalSorter({name: holders[name] for name in names}).static_order())
+
+
+def port_holders(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> dict[str, list[str]]:
+    """Return, for each of the `wanted` services, the others among them that now hold one of its ports."""
+    held = {name: _held(live[name]) for name in wanted if name in live}
+    ports = {name: published(spec.get("EndpointSpec")) for name, spec in wanted.items()}
+    return {
         name: [other for other in held if other != name and _conflicts(own, held[other])]
         for name, own in ports.items()
     }
-    return list(TopologicalSorter(after).static_order())
 
 
 def published(endpoint: Raw | None) -> Ports:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence, Set
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from quorate.operations.deploy.addresses import check_addresses
 from quorate.operations.deploy.capacity import Offers, check_capacity
@@ -11,7 +11,7 @@ from quorate.operations.deploy.data_warnings import data_warnings
 from quorate.operations.deploy.durable_zones import StackVolumes
 from quorate.operations.deploy.host_needs import resource_problems
 from quorate.operations.deploy.pinning import StackPins
-from quorate.operations.deploy.ports import write_order
+from quorate.operations.deploy.ports import port_holders, write_order
 from quorate.operations.deploy.preview import DeployPreview, ServiceChange, preview, replaces_tasks
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs
 from quorate.operations.deploy.validation import find_problems, label_warnings, network_warnings
@@ -25,7 +25,8 @@ from quorate.swarm.state.services import Raw
 class Prepared:
     """A checked deployment. `order` names the services to write, and `removed` has the IDs to remove.
 
-    `replaced` names the existing services whose tasks will be replaced.
+    `replaced` names the existing services whose tasks will be replaced. `port_holders` has, for each service,
+    those that must be written first to release its ports.
     """
 
     specs: StackSpecs
@@ -33,6 +34,7 @@ class Prepared:
     order: Sequence[str]
     removed: Sequence[str]
     replaced: Set[str]
+    port_holders: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
 
 def prepare(
@@ -103,4 +105,4 @@ def prepare(
     )
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
     order = () if problems else write_order(wanted, live, first={*pins.pins, *volumes.zones})
-    return Prepared(specs, found, order, list(removed.values()), replaced)
+    return Prepared(specs, found, order, list(removed.values()), replaced, port_holders(wanted, live))

@@ -59,6 +59,10 @@ class DeployPreview:
     """The instance to which each pinned service is constrained."""
     volume_zones: Mapping[str, str] = field(default_factory=dict)
     """The zone to which each service with durable volumes is constrained."""
+    migrations: Mapping[str, Literal["run", "skip"]] = field(default_factory=dict)
+    """Whether each migration runs. It is skipped if it has already succeeded, and in a rollback."""
+    dependencies: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    """The services for which each service waits."""
 
 
 def preview(

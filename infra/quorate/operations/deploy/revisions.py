@@ -12,7 +12,7 @@ from __future__ import annotations
 import gzip
 import json
 import zlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.operations.deploy.stack_file import Fingerprints
@@ -30,7 +30,7 @@ class Revision:
     """A snapshot of a stack's service specs, by name.
 
     `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
-    services that this command deployed from a file.
+    services that this command deployed from a file. `migrations` names those that a rollback must not run.
     """
 
     number: int
@@ -38,10 +38,14 @@ class Revision:
     fingerprints: Mapping[str, Fingerprints]
     converged: bool = False
     created: str = ""
+    migrations: frozenset[str] = frozenset()
 
-    def has(self, specs: Mapping[str, Raw]) -> bool:
-        """Return whether these specs match the revision."""
-        return by_path(self.specs) == by_path(specs)
+    def has(self, specs: Mapping[str, Raw], ignoring: Collection[str] = ()) -> bool:
+        """Return whether these specs match the revision, apart from the services named in `ignoring`."""
+        own, other = (
+            {name: found[name] for name in found if name not in ignoring} for found in (self.specs, specs)
+        )
+        return by_path(own) == by_path(other)
 
 
 def read_revisions(engine: StackEngine, stack: str) -> list[Revision]:
@@ -56,8 +60,12 @@ def record_revision(
     fingerprints: Mapping[str, Fingerprints],
     *,
     converged: bool,
+    migrations: Mapping[str, bool] | None = None,
 ) -> Revision:
-    """Store these specs as the latest revision and prune the oldest ones. Idempotent."""
+    """Store these specs as the latest revision and prune the oldest ones. Idempotent.
+
+    `migrations` says which of the deployed services are migrations. Others remain what they were.
+    """
     stored = _stored(engine, stack)
     last = stored[-1][0] if stored else Revision(0, {}, {})
     unchanged = {
@@ -65,13 +73,16 @@ def record_revision(
         for name, known in last.fingerprints.items()
         if name in specs and by_path(specs[name]) == by_path(last.specs[name])
     }
-    new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged)
+    marked = {**dict.fromkeys(last.migrations, True), **(migrations or {})}
+    names = frozenset(name for name in specs if marked.get(name))
+    new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged, migrations=names)
     mark = {LABEL_CONVERGED: "true"} if converged else {}
-    if stored and last.has(specs) and last.fingerprints == new.fingerprints:
+    if stored and last.has(specs) and (last.fingerprints, last.migrations) == (new.fingerprints, names):
         if converged and not last.converged:
             engine.label_config(stored[-1][1], mark)
         return replace(last, converged=converged or last.converged)
-    data = gzip.compress(json.dumps({"specs": specs, "fingerprints": new.fingerprints}).encode())
+    content = {"specs": specs, "fingerprints": new.fingerprints, "migrations": sorted(names)}
+    data = gzip.compress(json.dumps(content).encode())
     labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
     # Keep the last good revision, however many deployments fail.
@@ -94,8 +105,10 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
         try:
             number, content = int(config.name.rpartition(".")[2]), json.loads(gzip.decompress(config.data))
             specs, fingerprints = content["specs"], content["fingerprints"]
+            migrations = frozenset(content.get("migrations", ()))
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
             continue  # an unrelated config with the same label
         converged = LABEL_CONVERGED in config.labels
-        found.append((Revision(number, specs, fingerprints, converged, f"{config.created[:19]}Z"), config))
+        created = f"{config.created[:19]}Z"
+        found.append((Revision(number, specs, fingerprints, converged, created, migrations), config))
     return sorted(found, key=lambda pair: pair[0].number)

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 import yaml
 
+from quorate.operations.deploy.compose_edits import HIDDEN_PREFIX
 from quorate.placement import Service
 from quorate.placement.compose import read_service
 from quorate.swarm.state.services import Raw
@@ -64,7 +65,9 @@ def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
     Local paths are excluded because they differ between checkouts. The content of `env_file` is already
     merged into `environment`.
     """
-    settings = {key: value for key, value in raw.items() if key != "env_file"}
+    settings = {
+        key: value for key, value in raw.items() if key != "env_file" and not key.startswith(HIDDEN_PREFIX)
+    }
     for kind in ("configs", "secrets", "volumes", "networks"):
         used = [entry if isinstance(entry, str) else entry.get("source") for entry in raw.get(kind) or ()]
         defined = [(document.get(kind) or {}).get(name) or {} for name in used]

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field, replace
 
 from quorate.swarm.state.services import Raw
 
+LABEL_SOURCE = "quorate.source"
+"""Set by users on a secret: the parameter or secret in AWS that holds its value."""
 FILE_KINDS = ("config", "secret")
 PREDEFINED_NETWORKS = frozenset({"bridge", "host", "none"})
 Objects = Mapping[str, Mapping[str, Raw]]

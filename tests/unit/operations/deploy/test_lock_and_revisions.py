@@ -144,3 +144,9 @@ def test_a_deploy_writes_nothing_while_a_drain_moves_its_tasks_and_releases_its_
         deploy.run(pytest.fail)
 
     assert (deploy.outcome.written, swarm.made, swarm.stored) == (False, 1, {})
+
+
+def test_a_service_stays_a_migration_in_later_revisions_until_a_file_says_otherwise(swarm: Configs) -> None:
+    for version, marks in enumerate([{"shop_job": True}, None, {"shop_job": False}]):
+        record_revision(swarm, "shop", {"shop_job": {"v": version}}, {}, converged=True, migrations=marks)
+    assert [bool(revision.migrations) for revision in read_revisions(swarm, "shop")] == [True, True, False]

@@ -1,0 +1,96 @@
+"""Parse a Compose file into YAML nodes, to find what the Docker CLI would reject or ignore.
+
+The CLI validates the file, so these functions skip anything that has an unexpected shape.
+"""
+
+from __future__ import annotations
+
+import codecs
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import lru_cache
+
+import yaml
+from yaml import MappingNode, Node, ScalarNode, SequenceNode
+
+from quorate.errors import UsageError
+from quorate.yaml_limits import LimitedLoader, TooManyValues, read_limited
+
+_MERGE = "tag:yaml.org,2002:merge"
+
+
+@dataclass(frozen=True)
+class ComposeDocument:
+    """A Compose file. The marks of its nodes are indexes into `text`. `error` says why it has no `root`."""
+
+    name: str
+    text: str = ""
+    root: Node | None = None
+    error: str = ""
+
+    def section(self, key: str) -> dict[str, Node]:
+        """Return the entries of a top-level map, such as `services`."""
+        return entries(entries(self.root).get(key))
+
+    def error_at(self, node: Node, cause: str) -> UsageError:
+        return UsageError(f"{self.name:.200}, line {node.start_mark.line + 1}: {cause}")
+
+
+def read_document(name: str) -> ComposeDocument:
+    """Raises UsageError if the file is unreadable or too large."""
+    return _parse(name, read_limited(name))
+
+
+def pairs(node: Node | None) -> Iterator[tuple[Node, Node]]:
+    """Yield a map's key and value nodes, including merged ones. Later pairs override earlier ones."""
+    if not isinstance(node, MappingNode):
+        return
+    for key, value in node.value:
+        if key.tag == _MERGE:
+            for source in reversed(value.value) if isinstance(value, SequenceNode) else [value]:
+                yield from pairs(source)
+    yield from ((key, value) for key, value in node.value if key.tag != _MERGE)
+
+
+def entries(node: Node | None) -> dict[str, Node]:
+    """Return a map's values by key."""
+    return {scalar(key): value for key, value in pairs(node)}
+
+
+def items(node: Node | None) -> list[Node]:
+    """Return a list's items."""
+    return list(node.value) if isinstance(node, SequenceNode) else []
+
+
+def scalar(node: Node | None) -> str:
+    """Return a scalar as it was written, or an empty string for anything else."""
+    return str(node.value) if isinstance(node, ScalarNode) else ""
+
+
+def label_keys(definition: Node | None) -> set[str]:
+    """Return the keys of a definition's labels, which are a map or a list of KEY=VALUE."""
+    labels = entries(definition).get("labels")
+    return {*entries(labels), *(scalar(item).partition("=")[0] for item in items(labels))}
+
+
+class _Loader(LimitedLoader):
+    def compose_node(self, parent: Node | None, index: object) -> Node:
+        # Docker lets a file define an anchor again.
+        if not self.check_event(yaml.AliasEvent):
+            self.anchors.pop(self.peek_event().anchor, None)
+        return super().compose_node(parent, index)
+
+
+@lru_cache(maxsize=16)
+def _parse(name: str, content: bytes) -> ComposeDocument:
+    try:
+        text = content.decode("utf-16" if content[:2] in {codecs.BOM_LE, codecs.BOM_BE} else "utf-8-sig")
+        # Docker reads only the first document, and accepts tabs between tokens.
+        root = next(yaml.compose_all(text.replace("\t", " "), _Loader), None)
+    except TooManyValues as error:
+        raise UsageError(f"{name:.200}, line {error.problem_mark.line + 1}: {error.problem}") from None
+    except yaml.MarkedYAMLError as error:
+        return ComposeDocument(name, error=f"line {error.problem_mark.line + 1}: {error.problem}")
+    except (yaml.YAMLError, ValueError, OverflowError, RecursionError):
+        return ComposeDocument(name, error="it has invalid characters, or is nested too deeply")
+    return ComposeDocument(name, text, root)

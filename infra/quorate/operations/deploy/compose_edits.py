@@ -1,0 +1,65 @@
+"""Edit a current Compose file so that the Docker CLI, which knows only format 3, accepts it.
+
+Rejected keys become extensions. The text is edited in place, because writing the YAML again could change how
+Docker reads its values.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from yaml import MappingNode
+
+from quorate.errors import UsageError
+from quorate.operations.deploy.compose_document import ComposeDocument, entries, label_keys, pairs, scalar
+from quorate.operations.deploy.stack_specs import LABEL_SOURCE
+
+HIDDEN_PREFIX = "x-quorate-"
+HIDDEN_KEYS = frozenset({"attach", "develop", "platform", "pull_policy"})
+"""Service keys that the Docker CLI rejects, and that are safe to ignore in a swarm."""
+_WITHOUT_EXTENSIONS = re.compile(r"3\.[0-6]")
+_Edit = tuple[int, int, str]
+"""The start and end of the text to replace, and its replacement."""
+
+
+def edited_texts(documents: Sequence[ComposeDocument]) -> list[str] | None:
+    """Return the text of each file, or None if the Docker CLI can read the files themselves."""
+    # An aliased node is visited once for each use.
+    edits = [{*_hidden_keys(document), *_placeholder_files(document)} for document in documents]
+    if not any(edits):
+        return None
+    texts = []
+    for document, own in zip(documents, edits, strict=True):
+        if document.error:
+            raise UsageError(f"{document.name:.200} is not valid YAML: {document.error:.300}")
+        version = entries(document.root).get("version")
+        if version is not None and _WITHOUT_EXTENSIONS.fullmatch(scalar(version)):
+            own.add((version.start_mark.index, version.end_mark.index, '"3.7"'))
+        parts, position = [], 0
+        for start, end, replacement in sorted(own):
+            parts += [document.text[position:start], replacement]
+            position = end
+        texts.append("".join([*parts, document.text[position:]]))
+    return texts
+
+
+def _hidden_keys(document: ComposeDocument) -> Iterator[_Edit]:
+    keys = [key for key, _ in pairs(document.root) if scalar(key) == "name"]
+    for service in document.section("services").values():
+        keys += [
+            key
+            for key, value in pairs(service)
+            if scalar(key) in HIDDEN_KEYS or (scalar(key) == "depends_on" and isinstance(value, MappingNode))
+        ]
+    for key in keys:
+        yield key.start_mark.index, key.end_mark.index, f'"{HIDDEN_PREFIX}{key.value}"'
+
+
+def _placeholder_files(document: ComposeDocument) -> Iterator[_Edit]:
+    """Give the Docker CLI an empty file to read for each secret that comes from AWS."""
+    for secret in document.section("secrets").values():
+        if LABEL_SOURCE in label_keys(secret) and not entries(secret).keys() & {"file", "external", "driver"}:
+            first = secret.value[0][0].start_mark
+            separator = ", " if secret.flow_style else "\n" + " " * first.column
+            yield first.index, first.index, f"file: /dev/null{separator}"

@@ -1,0 +1,125 @@
+"""Plan a stack's migrations: the services that others need to have completed. This module performs no I/O.
+
+A job runs in every deployment. Any other migration runs unless its current spec has already succeeded.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.operations.deploy.preview import ServiceChange, replaces_tasks
+from quorate.operations.deploy.stack_specs import Problem, StackSpecs
+from quorate.swarm.state.reruns import may_finish
+from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import StackState, by_path
+
+_LABEL_SCHEDULE = "quorate.job.schedule"
+
+
+@dataclass(frozen=True)
+class MigrationPlan:
+    """The specs to deploy.
+
+    `completed` names the migrations to leave alone, and `repeated` unchanged ones that have not succeeded.
+    """
+
+    specs: StackSpecs
+    completed: frozenset[str] = frozenset()
+    repeated: frozenset[str] = frozenset()
+    problems: Sequence[Problem] = ()
+
+    def describe(self, change: ServiceChange) -> ServiceChange:
+        """Correct a change that was found by comparing files."""
+        if change.service in self.completed:
+            return ServiceChange(change.service, "unchanged")
+        if change.service in self.repeated:
+            return ServiceChange(change.service, "update", (*change.details, "its last run did not succeed"))
+        return change
+
+
+def plan_migrations(
+    specs: StackSpecs, names: Collection[str], before: StackState, networks: Mapping[str, Raw]
+) -> MigrationPlan:
+    """Make each migration in `names` run once, unless it has already succeeded."""
+    services, completed, repeated = dict(specs.services), set(), set()
+    problems: list[Problem] = []
+    existing, current = {service.name: service for service in before.services}, before.specs
+    for name in sorted(names):
+        wanted = SwarmService(name, 0, _run_once(specs.services[name]))
+        services[name] = wanted.spec
+        problems += _problems(wanted)
+        if wanted.is_job or (live := existing.get(name)) is None:
+            continue
+        unchanged = _is_unchanged(wanted, replace(live, spec=current[name]), networks)
+        if unchanged and _has_succeeded(live, before):
+            # Even an identical update can run it again (`swarm.state.reruns`), so it is not written at all.
+            completed.add(name)
+            continue
+        if unchanged:
+            repeated.add(name)
+        # Swarm replaces a task only if its template changes, and the old task must not count as the result.
+        template = {**wanted.template, "ForceUpdate": live.template.get("ForceUpdate", 0) + 1}
+        services[name] = {**wanted.spec, "TaskTemplate": template}
+    return MigrationPlan(
+        replace(specs, services=services), frozenset(completed), frozenset(repeated), problems
+    )
+
+
+def running_migrations(names: Collection[str], state: StackState) -> list[str]:
+    """Return the migrations that an update would interrupt. One that keeps failing does not count."""
+    return [
+        service.name
+        for service in state.services
+        if service.name in names
+        and may_finish(service)
+        and any(
+            slot.task.occupies and slot.task.wanted != "shutdown" and len(slot.failures) < CRASH_LOOP_FAILURES
+            for slot in service_state(service, state.tasks).slots
+        )
+    ]
+
+
+def _run_once(spec: Raw) -> Raw:
+    """Apply Compose's default of no restart, instead of Swarm's, which repeats the task forever."""
+    policy = spec["TaskTemplate"].get("RestartPolicy") or {}
+    condition = policy.get("Condition") or ("on-failure" if policy.get("MaxAttempts") else "none")
+    spec = {
+        **spec,
+        "TaskTemplate": {**spec["TaskTemplate"], "RestartPolicy": {**policy, "Condition": condition}},
+    }
+    if SwarmService("", 0, spec).is_job:
+        return spec
+    # Swarm counts even a successful exit as a failed update, and its rollback would run the old migration.
+    return {**spec, "UpdateConfig": {**(spec.get("UpdateConfig") or {}), "FailureAction": "continue"}}
+
+
+def _problems(service: SwarmService) -> Iterator[Problem]:
+    name = service.name
+    if not service.is_job and service.restart_condition == "any":
+        message = (
+            f"other services wait for {name} to complete, but its restart policy always restarts it. Remove "
+            "`restart`, or set `deploy.restart_policy.condition` to none or on-failure"
+        )
+        yield Problem("migration-restarts", name, message)
+    if _LABEL_SCHEDULE in service.labels:
+        message = (
+            f"other services wait for {name} to complete, but a scheduled job does not run at deployment. "
+            f"Remove its label {_LABEL_SCHEDULE}, or the dependency"
+        )
+        yield Problem("migration-scheduled", name, message)
+
+
+def _is_unchanged(wanted: SwarmService, live: SwarmService, networks: Mapping[str, Raw]) -> bool:
+    def settings(service: SwarmService) -> object:
+        placement = by_path(service.template.get("Placement") or {})
+        return service.is_job, service.replicas, service.labels, placement
+
+    return settings(wanted) == settings(live) and not replaces_tasks(wanted.spec, live.spec, networks)
+
+
+def _has_succeeded(service: SwarmService, stack: StackState) -> bool:
+    state = service_state(service, stack.tasks)
+    finished = [s for s in state.slots if s.phase is Phase.FINISHED and s.task.id not in stack.outdated]
+    return len(finished) >= state.desired and (bool(finished) or service.replicas == 0)

@@ -1,0 +1,169 @@
+"""Write a stack's services, each once its dependencies are ready, and report their progress."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import Any
+
+from quorate.errors import QuorateError
+from quorate.operations.cluster.logs.task_logs import last_lines
+from quorate.operations.deploy.convergence import Convergence, ServiceProgress, progress_text
+from quorate.operations.deploy.dependencies import Dependencies, migrations_of
+from quorate.operations.deploy.prepare import Prepared
+from quorate.operations.deploy.preview import replaces_tasks
+from quorate.operations.deploy.replica_counts import present_counts
+from quorate.operations.deploy.rollout_order import RolloutOrder, moving_services
+from quorate.operations.deploy.secret_sources import mask_secrets
+from quorate.operations.deploy.write import with_ids, write_objects, write_service
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import StackState
+
+_LOG_LINES = 20
+_Write = Callable[[StackEngine], list[str]]
+
+
+class Rollout:
+    """The writes of one deployment. `ask` calls the leader, and `say` takes a subject and a message.
+
+    `state` is the stack's latest snapshot, and `services` the progress of the services written so far.
+    """
+
+    def __init__(
+        self,
+        ask: Callable[[Callable[[StackEngine], Any]], Any],
+        say: Callable[[str, str], None],
+        *,
+        stack: str,
+        prepared: Prepared,
+        dependencies: Dependencies,
+        before: StackState,
+        rollback: bool,
+    ) -> None:
+        self.state = before
+        self.services: Sequence[ServiceProgress] = ()
+        self._ask, self._say, self._stack = ask, say, stack
+        self._prepared, self._rollback = prepared, rollback
+        self._order = RolloutOrder(prepared, dependencies, before)
+        # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
+        fitting = set(prepared.order) - {outcome.service for outcome in prepared.preview.unplaced}
+        awaiting_nodes = fitting if prepared.preview.growth else ()
+        self._convergence = Convergence((), before, before, awaiting_nodes, migrations_of(dependencies))
+        self._ids: dict[str, Mapping[str, str]] = {}
+        self._shown: dict[str, str] = {}
+
+    @property
+    def waiting(self) -> Sequence[str]:
+        """The services that have not been written."""
+        return sorted(self._order.waiting)
+
+    def start(self) -> None:
+        """Write the networks, configs and secrets, and the services that have no dependencies."""
+        batch = self._take_batch()
+        specs = self._prepared.specs
+        self._ids = {
+            kind: self._ask(partial(write_objects, kind=kind, specs=objects))
+            for kind, objects in specs.objects.items()
+            if specs.uses(kind)
+        }
+        self._write(batch)
+
+    def advance(self) -> bool:
+        """Poll once, and write the services that are now unblocked. Return whether to keep waiting."""
+        converging = self.poll()
+        if batch := self._take_batch():
+            self._write(batch)
+            return bool(self.waiting)
+        progress = {service.service: service for service in self.services}
+        blockers = {name: self._order.blockers(name, self.state, progress) for name in self.waiting}
+        moving = [name for name in moving_services(self.state) if blockers.get(name) == []]
+        for name, others in blockers.items():
+            if cause := "the steward to finish moving its tasks" if name in moving else ", ".join(others):
+                self._show(name, f"waiting for {cause}")
+        return converging or bool(moving)
+
+    def poll(self) -> bool:
+        """Report changes in progress. Return whether a service is still converging."""
+        self._look()
+        self.services = self._convergence.look(self.state, time.monotonic())
+        for progress in self.services:
+            completed = (
+                progress.state == "converged" and progress.service in self._prepared.preview.migrations
+            )
+            self._show(
+                progress.service, "the migration has completed" if completed else progress_text(progress)
+            )
+        return any(progress.state == "converging" for progress in self.services)
+
+    def migration_logs(self, docker_host: str) -> dict[str, list[str]]:
+        """Return the last output of each unfinished migration's failed task, or else its running ones."""
+        logs = {}
+        for progress in self.services:
+            name = progress.service
+            if progress.state == "converged" or name not in self._prepared.preview.migrations:
+                continue
+            ids = {service.id for service in self.state.services if service.name == name}
+            tasks = [task for task in self.state.tasks if task.service in ids]
+            failed = [task for task in tasks if progress.task and task.id == progress.task.id]
+            try:
+                found = last_lines(docker_host, failed or [task for task in tasks if task.alive], _LOG_LINES)
+            except QuorateError as error:
+                self._say(name, f"cannot read its log: {error}")
+                continue
+            if found.unread and not found.lines:
+                self._say(name, "cannot read its log from its node")
+            else:
+                logs[name] = mask_secrets((line.text for line in found.lines), self._prepared.specs)
+        return logs
+
+    def _look(self) -> None:
+        self.state = self._ask(partial(StackEngine.stack, name=self._stack))
+
+    def _show(self, name: str, text: str) -> None:
+        if self._shown.get(name) != text:
+            self._shown[name] = text
+            self._say(name, text)
+
+    def _take_batch(self) -> list[str]:
+        """Return the services to write next, after removing those that may hold their ports."""
+        batch = self._order.next_services(self.state, self.services)
+        for service_id in self._order.take_removals(batch, self.services):
+            self._ask(partial(StackEngine.remove_service, service_id=service_id))
+        return batch
+
+    def _write(self, batch: Sequence[str]) -> None:
+        prepared = self._prepared
+        # The autoscaler may have changed a count while a migration was running.
+        labels = {name: prepared.specs.services[name].get("Labels") or {} for name in batch}
+        specs = prepared.specs.with_counts(present_counts(labels, self.state.specs, time.time()))
+        for name in batch:
+            spec, migration = with_ids(specs.services[name], self._ids), prepared.preview.migrations.get(name)
+            write: _Write = partial(
+                write_service,
+                spec=spec,
+                login=specs.logins.get(name, ""),
+                skip_unchanged=self._rollback,
+                keeps_tasks=name not in prepared.replaced,
+            )
+            self._order.waiting.remove(name)
+            if migration != "skip":
+                for warning in self._ask(_without_restart(write, spec) if migration else write):
+                    self._say(name, warning)
+        self._look()
+        self._convergence.add(batch, self.state)
+
+
+def _without_restart(write: _Write, spec: Raw) -> _Write:
+    """Keep a retry after a lost response from restarting a job that the first attempt has started."""
+    runs: list[tuple[str, int] | None] = []
+
+    def write_once(engine: StackEngine) -> list[str]:
+        live = engine.service(spec["Name"])
+        runs.append((live.id, live.iteration) if live else None)
+        if live and runs[-1] != runs[0] and not replaces_tasks(spec, live.spec, engine.objects("network")):
+            return []
+        return write(engine)
+
+    return write_once

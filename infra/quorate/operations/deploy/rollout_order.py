@@ -1,0 +1,107 @@
+"""Decide which services a deployment may write next. This module performs no I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from quorate.operations.deploy.convergence import ServiceProgress
+from quorate.operations.deploy.dependencies import Condition, Dependencies, find_cycle, migrations_of
+from quorate.operations.deploy.ports import published
+from quorate.operations.deploy.prepare import Prepared
+from quorate.operations.deploy.stack_specs import Problem, container_of
+from quorate.swarm.state.services import HALTED, Raw
+from quorate.swarm.state.stacks import StackState
+
+_STARTED = frozenset({"starting", "running", "complete"})
+"""A task is `starting` from the start of its container until its health check passes."""
+
+
+class RolloutOrder:
+    """Tracks the services that are `waiting` to be written, and those that remain to be removed."""
+
+    def __init__(self, prepared: Prepared, dependencies: Dependencies, before: StackState) -> None:
+        self.waiting = list(prepared.order)
+        self._prepared = prepared
+        self._dependencies = dependencies
+        self._migrations = migrations_of(dependencies)
+        self._removable = [service for service in before.services if service.id in prepared.removed]
+
+    def next_services(self, stack: StackState, services: Sequence[ServiceProgress]) -> list[str]:
+        """Return the services that may be written now, in order. `services` are those already written."""
+        progress, moving = {service.service: service for service in services}, moving_services(stack)
+        batch: list[str] = []
+        for name in self.waiting:
+            holders = self._prepared.port_holders.get(name, ())
+            ports_are_free = all(other in batch or other not in self.waiting for other in holders)
+            if ports_are_free and name not in moving and not self.blockers(name, stack, progress):
+                batch.append(name)
+        return batch
+
+    def take_removals(self, batch: Sequence[str], services: Sequence[ServiceProgress]) -> list[str]:
+        """Return the IDs of the services to remove before `batch` is written.
+
+        A pruned service may be the old version of a waiting one, so it stays until the migrations have
+        completed, unless its ports or volumes are needed earlier. A recreated job stays until its own turn.
+        """
+        converged = {service.service for service in services if service.state == "converged"}
+        later = set(self.waiting) - set(batch)
+        migrated = not later or self._migrations.keys() <= converged
+        needed = {resource for name in batch for resource in _resources(self._prepared.specs.services[name])}
+        removed = [
+            service
+            for service in self._removable
+            if service.name not in later
+            and (migrated or service.name in batch or not needed.isdisjoint(_resources(service.spec)))
+        ]
+        self._removable = [service for service in self._removable if service not in removed]
+        return [service.id for service in removed]
+
+    def blockers(self, name: str, stack: StackState, progress: Mapping[str, ServiceProgress]) -> list[str]:
+        """Return the dependencies of a service that have not met their conditions."""
+        found = []
+        for other, dependency in sorted(self._dependencies.get(name, {}).items()):
+            state = progress[other].state if other in progress else "waiting"
+            # A migration gets one attempt, so a database that has only started is not enough for it.
+            may_start = dependency.condition is Condition.STARTED and name not in self._migrations
+            if not (
+                state == "converged"
+                or (state == "failed" and not dependency.required)
+                or (state == "converging" and may_start and _has_started(other, stack))
+            ):
+                found.append(other)
+        return found
+
+
+def order_problems(prepared: Prepared, dependencies: Dependencies) -> Iterator[Problem]:
+    """Refuse a service that needs a port from one that waits for it."""
+    graph = {
+        name: [*dependencies.get(name, ()), *prepared.port_holders.get(name, ())] for name in prepared.order
+    }
+    if names := sorted(set(find_cycle(graph))):
+        message = (
+            f"{' and '.join(names)} wait for each other, through depends_on and a published port that moves "
+            "between them. Release the port in a separate deployment"
+        )
+        yield Problem("port-in-use", names[0], message)
+
+
+def moving_services(stack: StackState) -> list[str]:
+    """Return the services whose tasks the steward is moving. An update would stop their old tasks early."""
+    # A paused move never finishes on its own, and the new spec may fix it.
+    return [service.name for service in stack.services if service.touched and service.update not in HALTED]
+
+
+def _has_started(name: str, stack: StackState) -> bool:
+    return any(
+        task.state in _STARTED and task.id not in stack.outdated
+        for service in stack.services
+        if service.name == name
+        for task in stack.tasks_of(service)
+    )
+
+
+def _resources(spec: Raw) -> set[str]:
+    """Return the ports and writable volumes that a service may not be able to share with its successor."""
+    mounts = container_of(spec).get("Mounts") or ()
+    sources = {mount["Source"] for mount in mounts if mount.get("Source") and not mount.get("ReadOnly")}
+    return {*published(spec.get("EndpointSpec")), *sources}

@@ -1,0 +1,158 @@
+"""Fill secrets that have the label `quorate.source` from Parameter Store or Secrets Manager.
+
+Values stay in memory until they are sent to the engine. No message quotes any part of one.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from typing import Any
+
+from boto3 import Session
+from botocore.exceptions import ClientError
+
+from quorate.errors import Failed, UsageError
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.deploy.stack_specs import LABEL_SOURCE, StackSpecs
+from quorate.swarm.state.services import Raw
+
+_SOURCE = re.compile(r"(ssm|secretsmanager):([\w/+=.@:!-]{1,2048})(?:#(.+))?", re.ASCII)
+_ARN_REGION = re.compile(r"arn:[\w-]+:\w+:([a-z]+(?:-[a-z0-9]+)+):")
+_ACTIONS = {"ssm": "ssm:GetParameter", "secretsmanager": "secretsmanager:GetSecretValue"}
+_MISSING = frozenset({"ParameterNotFound", "ParameterVersionNotFound", "ResourceNotFoundException"})
+_DENIED = frozenset({"AccessDenied", "AccessDeniedException", "DecryptionFailure", "InvalidKeyId"})
+_REJECTED = frozenset({"InvalidParameterException", "InvalidRequestException", "ValidationException"})
+_SHORTEST_MASKED = 4
+
+
+@dataclass(frozen=True)
+class SecretSource:
+    """A parameter or secret in `service`, by name or ARN. `key` selects a field of a JSON object."""
+
+    service: str
+    name: str
+    key: str | None = None
+
+    def __str__(self) -> str:
+        return f"{self.service}:{self.name:.200}"
+
+
+class AwsSecrets:
+    """Reads each parameter or secret once, so that all of its keys come from the same version."""
+
+    def __init__(self, session: Session) -> None:
+        self._session: Any = session
+        self._values: dict[tuple[str, str], bytes] = {}
+
+    def read(self, source: SecretSource) -> bytes:
+        """Raises Failed if the value is missing or access is denied, and Unknown if AWS does not respond."""
+        identity = source.service, source.name
+        if identity not in self._values:
+            with translate_aws_errors(f"cannot read {source}"):
+                self._values[identity] = self._fetch(source)
+        value = self._values[identity]
+        return value if source.key is None else _field(source, source.key, value)
+
+    def _fetch(self, source: SecretSource) -> bytes:
+        in_arn = _ARN_REGION.match(source.name)
+        region = in_arn[1] if in_arn else self._session.region_name
+        client = self._session.client(source.service, region_name=region, config=CALLS)
+        try:
+            if source.service == "ssm":
+                return str(
+                    client.get_parameter(Name=source.name, WithDecryption=True)["Parameter"]["Value"]
+                ).encode()
+            response = client.get_secret_value(SecretId=source.name)
+        except ClientError as error:
+            code, message = (error.response.get("Error", {}).get(key) for key in ("Code", "Message"))
+            if code in _MISSING:
+                raise Failed(f"{source} has no value in {region}. Create it, or correct the label") from error
+            if code in _DENIED:
+                raise Failed(
+                    f"cannot read {source} ({code}). Your credentials need {_ACTIONS[source.service]} on it, "
+                    "and kms:Decrypt if it uses a customer managed key"
+                ) from error
+            if code in _REJECTED:
+                raise Failed(f"cannot read {source}: AWS returned {code}: {message}") from error
+            raise
+        return bytes(
+            response["SecretBinary"] if "SecretBinary" in response else response["SecretString"].encode()
+        )
+
+
+def read_without_aws(source: SecretSource) -> bytes:
+    """Refuse a source in a deployment that was given no AWS session."""
+    raise Failed(f"there is no AWS session to read {source}. Use `quorate cluster deploy`")
+
+
+def sourced_secrets(specs: StackSpecs) -> dict[str, SecretSource]:
+    """Return the source of each secret that has one. Raises UsageError if a label is invalid or misplaced."""
+    for name, spec in specs.objects["config"].items():
+        if _label(spec) is not None:
+            raise UsageError(f"config {name} has the label {LABEL_SOURCE}, which applies only to secrets")
+    sources = {}
+    for name, spec in sorted(specs.objects["secret"].items()):
+        if (label := _label(spec)) is None:
+            continue
+        if spec.get("Driver"):
+            raise UsageError(f"secret {name} has both a driver and the label {LABEL_SOURCE}. Remove one")
+        if not (match := _SOURCE.fullmatch(label)):
+            raise UsageError(
+                f"secret {name} has an invalid {LABEL_SOURCE} {label!r:.200}: expected ssm:/PATH, "
+                "secretsmanager:NAME or secretsmanager:NAME#KEY"
+            )
+        sources[name] = SecretSource(match[1], match[2], match[3])
+    return sources
+
+
+def with_secret_values(specs: StackSpecs, read: Callable[[SecretSource], bytes]) -> StackSpecs:
+    """Replace the content of each secret that has a source."""
+    secrets = dict(specs.objects["secret"])
+    for name, source in sourced_secrets(specs).items():
+        try:
+            # Swarm treats empty content as "keep the current value".
+            if not (value := read(source)):
+                raise Failed(f"the value in {source} is empty, which Swarm does not allow")
+        except Failed as error:
+            raise Failed(f"nothing was changed, because secret {name} has no value: {error}") from None
+        secrets[name] = {**secrets[name], "Data": base64.b64encode(value).decode()}
+    return replace(specs, objects={**specs.objects, "secret": secrets})
+
+
+def mask_secrets(lines: Iterable[str], specs: StackSpecs) -> list[str]:
+    """Hide the values of the stack's secrets in a task's output, which may end up in a pipeline's log."""
+    values = (base64.b64decode(spec.get("Data") or "") for spec in specs.objects["secret"].values())
+    parts = {part.strip() for value in values for part in value.decode(errors="replace").splitlines()}
+    masked = list(lines)
+    for part in sorted(parts, key=len, reverse=True):
+        if len(part) >= _SHORTEST_MASKED:
+            masked = [line.replace(part, "***") for line in masked]
+    return masked
+
+
+def _label(spec: Raw) -> str | None:
+    label: str | None = (spec.get("Labels") or {}).get(LABEL_SOURCE)
+    return label
+
+
+def _field(source: SecretSource, key: str, value: bytes) -> bytes:
+    try:
+        # Numbers keep their spelling.
+        document = json.loads(value, parse_int=str, parse_float=str, parse_constant=str)
+    except (ValueError, RecursionError):
+        document = None
+    if not isinstance(document, dict):
+        raise Failed(
+            f"{source} is not a JSON object. To use its entire value, remove #{key:.80} from the label"
+        )
+    if key not in document:
+        raise Failed(f"{source} has no key {key!r:.80}. Add it, or correct the label")
+    found = json.dumps(document[key]) if isinstance(document[key], bool) else document[key]
+    if not isinstance(found, str):
+        raise Failed(f"key {key!r:.80} of {source} is null, a list or an object: expected a single value")
+    return found.encode(errors="surrogatepass")
