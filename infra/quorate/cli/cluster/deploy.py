@@ -108,6 +108,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.pool_growth import read_offers
     from quorate.operations.deploy.revisions import read_revisions
     from quorate.operations.deploy.secret_sources import AwsSecrets
+    from quorate.operations.deploy.service_roles import read_role_names
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
@@ -130,6 +131,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     pinning=read_pinning(table),
                     volume_facts=lambda: read_volume_facts(table),
                     read_secret=AwsSecrets(table.session).read,
+                    role_names=lambda: read_role_names(table),
                 ),
                 arguments,
                 ProbeOutput(table).describe,

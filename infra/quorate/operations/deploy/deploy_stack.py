@@ -42,6 +42,7 @@ from quorate.operations.deploy.secret_sources import (
     sourced_secrets,
     with_secret_values,
 )
+from quorate.operations.deploy.service_roles import RoleNames, with_role_variables
 from quorate.operations.deploy.stack_file import FileService, Fingerprints
 from quorate.operations.deploy.stack_specs import FILE_KINDS, Objects, StackSpecs
 from quorate.placement import Occupancy
@@ -112,6 +113,7 @@ class StackDeploy:
     pinning: Pinning | None = None
     volume_facts: Callable[[], VolumeFacts] = VolumeFacts
     read_secret: Callable[[SecretSource], bytes] = read_without_aws
+    role_names: RoleNames = lambda: None
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -242,6 +244,7 @@ class StackDeploy:
         check = partial(
             prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins, volumes=volumes
         )
+        check = partial(check, role_names=self.role_names)
         prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
         found = prepared.preview
         warnings = [] if isinstance(source, Revision) else [*source.warnings]
@@ -294,7 +297,7 @@ class StackDeploy:
         for warning in specs.warnings:
             if not (inspected and is_repeated(warning)):
                 self.say(self.stack, warning)
-        return specs.with_counts(files.counts)
+        return with_role_variables(specs.with_counts(files.counts))
 
     def _offers(self, now: Occupancy) -> Sequence[Offer]:
         try:

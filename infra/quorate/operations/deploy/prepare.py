@@ -13,6 +13,7 @@ from quorate.operations.deploy.host_needs import resource_problems
 from quorate.operations.deploy.pinning import StackPins
 from quorate.operations.deploy.ports import port_holders, write_order
 from quorate.operations.deploy.preview import DeployPreview, ServiceChange, preview, replaces_tasks
+from quorate.operations.deploy.service_roles import RoleNames, check_roles
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs
 from quorate.operations.deploy.validation import find_problems, label_warnings, network_warnings
 from quorate.swarm.docker.stack_client import StackEngine
@@ -49,6 +50,7 @@ def prepare(
     pools: Offers,
     pins: StackPins | None = None,
     volumes: StackVolumes | None = None,
+    role_names: RoleNames = lambda: None,
 ) -> Prepared:
     """Check `specs` against the swarm, and add their `pins`, which are None without `pinVolumes`.
 
@@ -71,6 +73,9 @@ def prepare(
     }
     problems = [*find_problems(engine, stack, specs, existing, live), *volumes.problems]
     now = engine.occupancy()
+    roles = check_roles(wanted, now.nodes, role_names)
+    problems += roles.problems
+    warnings += roles.warnings
     replaced = {
         change.service
         for change in changes
@@ -98,6 +103,7 @@ def prepare(
             *(problem for problem in capacity.problems if problem.subject not in explained),
             *resource_problems(wanted, now.nodes),
             *addresses.problems,
+            *roles.outdated,
         ),
         pins={name: pin.value for name, pin in pins.pins.items()},
         volume_zones=volumes.zones,
