@@ -46,16 +46,16 @@ soak: venv system  ## boot clusters under seeded faults until one fails (BOOTS=3
 	@PYTHONPATH=infra:lab:tests $(python) -m lab.agent.soak --boots $(or $(BOOTS),300) --seed $(or $(SEED),1)
 
 lint: venv       ## check style, types, import rules, shell scripts and workflows
-	@$(python) -m ruff check -q infra lab tests benchmarks ansible
-	@$(python) -m ruff format -q --check infra lab tests benchmarks ansible
+	@$(python) -m ruff check -q infra lab tests benchmarks ansible scripts
+	@$(python) -m ruff format -q --check infra lab tests benchmarks ansible scripts
 	@$(python) -m mypy
 	@PYTHONPATH=infra:lab .venv/bin/lint-imports --no-logo | tail -n 12
 	@scripts/lint-shell
 	@actionlint=$$(scripts/setup actionlint | tail -n 1) && "$$actionlint" .github/workflows/*.yml
 
 format: venv
-	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible
-	@$(python) -m ruff format -q infra lab tests benchmarks ansible
+	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible scripts
+	@$(python) -m ruff format -q infra lab tests benchmarks ansible scripts
 
 bench: venv system  ## run the benchmarks (ONLY="planner drains" selects some)
 	@PYTHONPATH=infra:lab $(python) benchmarks/run.py $(ONLY)
