@@ -12,9 +12,12 @@ from enum import StrEnum
 
 from quorate._version import __version__
 from quorate.contract.codec import convert, parse_object
+from quorate.contract.drills import DRILL
 
 INVENTORY_PATH = "/inventory"
 SCHEMA = 1
+FEATURES = (DRILL,)
+"""What commands may rely on this agent for. Agents that differ in this can have the same version."""
 
 
 class MountKind(StrEnum):
@@ -49,9 +52,8 @@ def merge_mounts(mounts: Iterable[LocalMount]) -> tuple[LocalMount, ...]:
 
 def write_inventory(mounts: Iterable[LocalMount], disk_percent: int | None = None) -> str:
     listed = [asdict(mount) for mount in mounts]
-    return json.dumps(
-        {"schema": SCHEMA, "agent": __version__, "disk_percent": disk_percent, "mounts": listed}
-    )
+    agent = {"agent": __version__, "features": FEATURES}
+    return json.dumps({"schema": SCHEMA, **agent, "disk_percent": disk_percent, "mounts": listed})
 
 
 def read_inventory(document: str | bytes) -> tuple[LocalMount, ...]:
@@ -66,6 +68,12 @@ def read_agent_version(document: str | bytes) -> str:
     """Return the agent version in a valid inventory, or an empty string if it has none."""
     version = json.loads(document).get("agent")
     return version[:40] if isinstance(version, str) else ""
+
+
+def has_feature(document: str | bytes, feature: str) -> bool:
+    """Return whether a valid inventory lists this feature."""
+    features = json.loads(document).get("features")
+    return isinstance(features, list) and feature in features
 
 
 def read_disk_percent(document: str | bytes) -> int | None:
