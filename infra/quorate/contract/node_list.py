@@ -17,7 +17,9 @@ from quorate.contract.items import REPORT_ITEM
 from quorate.errors import Unknown
 
 NODE_LIST_ITEM = f"{REPORT_ITEM}#nodes"
-"""Written only by the leader's steward, on every change and at least once a minute."""
+"""Written only by the leader's steward, on every change and about once a minute."""
+LAG_SECONDS = 90.0
+"""A list that is this much older than the report is no longer being written."""
 MAX_BYTES = 300_000  # DynamoDB limits an item to 400 KB
 _MAX_JSON_BYTES = 20_000_000
 

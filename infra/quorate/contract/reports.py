@@ -81,6 +81,15 @@ class FragileServices:
 
 
 @dataclass(frozen=True)
+class ReportedServices:
+    """The number of services in each state, worst first, and the names of the stacks and the failed jobs."""
+
+    states: Mapping[str, int] = field(default_factory=dict)
+    stacks: tuple[str, ...] = ()
+    failed_jobs: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class ReportedIngress:
     """The ingress network's addresses. `size` is 0 if there is no such network, or it was not counted."""
 
@@ -146,6 +155,8 @@ class Report(Record):
     ingress: ReportedIngress | None = None
     """None from an older leader."""
     volumes: tuple[ReportedVolume, ...] = ()
+    services: ReportedServices | None = None
+    """None from an older leader, and if the services could not be read."""
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from sys import intern
 
+from quorate.contract.node_list import NodeLoad
 from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
 from quorate.placement import Occupancy, Task
@@ -54,6 +55,8 @@ class Demand:
     """Deprecated and empty. `service_state` counts finished replicas."""
     newest: Mapping[str, float] = field(default_factory=dict)
     """The Unix time at which each service's newest task was created, by service ID."""
+    loads: Mapping[str, NodeLoad] = field(default_factory=dict)
+    """Each node's tasks, capacity and reservations, by node ID."""
 
 
 def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
@@ -68,6 +71,7 @@ class TaskSummary:
         self._placed: list[Task] = []
         self._pending: list[PendingTask] = []
         self._running: dict[str, int] = defaultdict(int)
+        self._running_on: dict[str, int] = defaultdict(int)
         self._desired: dict[str, int] = defaultdict(int)
         self._newest: dict[str, str] = defaultdict(str)
         # The node of each task, by its service and its own reservations of CPU and memory.
@@ -80,6 +84,7 @@ class TaskSummary:
                 self._pending += read_pending([task])
             elif state in ALIVE and service and (node := intern(task.get("NodeID") or "")):
                 self._running[service] += state == "running"
+                self._running_on[node] += state == "running"
                 self._placed.append(Task(service, node))
                 reserved = ((task.get("Spec") or {}).get("Resources") or {}).get("Reservations") or {}
                 self._nodes[service, reserved.get("NanoCPUs", 0), reserved.get("MemoryBytes", 0)].append(node)
@@ -88,14 +93,29 @@ class TaskSummary:
         return replace(read_occupancy(nodes, services, ()), tasks=tuple(self._placed))
 
     def demand(self, nodes: Iterable[Raw], services: Sequence[Raw]) -> Demand:
+        now = self.occupancy(nodes, services)
         return Demand(
-            self._as_reserved(self.occupancy(nodes, services)),
+            self._as_reserved(now),
             tuple(map(read_service, services)),
             tuple(self._pending),
             running=dict(self._running),
             desired=dict(self._desired),
             newest={service: unix_time(created) for service, created in self._newest.items()},
+            loads=self._loads(now),
         )
+
+    def _loads(self, now: Occupancy) -> dict[str, NodeLoad]:
+        cpus, memory = defaultdict[str, int](int), defaultdict[str, int](int)
+        for (_, task_cpus, task_memory), node_ids in self._nodes.items():
+            for node_id in node_ids if task_cpus or task_memory else ():
+                cpus[node_id] += task_cpus
+                memory[node_id] += task_memory
+        return {
+            node.id: NodeLoad(
+                self._running_on[node.id], node.cpus, node.memory, cpus[node.id], memory[node.id]
+            )
+            for node in now.nodes
+        }
 
     def _as_reserved(self, now: Occupancy) -> Occupancy:
         """Correct each node's resources for its tasks that were created from an earlier spec.

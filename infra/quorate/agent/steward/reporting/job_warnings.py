@@ -70,7 +70,7 @@ class JobWarnings:
 
 
 def _duplicate_warning(leader: Node) -> ReportedWarning:
-    name = leader.instance or leader.hostname_or_id
+    name = leader.hostname_or_id
     return ReportedWarning(
         "duplicate-job-runs",
         name,

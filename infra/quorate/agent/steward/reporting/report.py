@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter, defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate._version import __version__
@@ -15,12 +15,16 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.reporting.node_list import NodeListWriter, with_job_tasks
+from quorate.agent.steward.reporting.role_warnings import role_warnings
+from quorate.agent.steward.reporting.service_summary import summarize_services
 from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, CRASH_LOOP, service_warnings
 from quorate.agent.steward.reporting.service_watch import ServiceWatch
 from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.compatibility import READER
 from quorate.contract.labels import LABEL_POOL, LABEL_SLOT, LABEL_ZONE
+from quorate.contract.node_list import NodeLoad
 from quorate.contract.reports import (
     MAX_NAMES,
     REPORT_SECONDS,
@@ -29,6 +33,7 @@ from quorate.contract.reports import (
     ReportedIngress,
     ReportedManager,
     ReportedPool,
+    ReportedServices,
     ReportedVersions,
     ReportedWarning,
     bounded_warnings,
@@ -66,6 +71,9 @@ class Reporter:
     def __post_init__(self) -> None:
         self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
         self._watch = ServiceWatch(self.journal)
+        self._node_list = NodeListWriter(self.leadership, self.journal, self.clock)
+        self._services: ReportedServices | None = None
+        self._loads: Mapping[str, NodeLoad] = {}
 
     def report(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
         """Write the report if it is due, and return the number of seconds until the next one.
@@ -81,14 +89,18 @@ class Reporter:
             return REPORT_SECONDS
         warnings = (*decision.warnings, *self._service_warnings, *self._reads.warnings)
         decision = replace(decision, warnings=warnings)
+        written_at = self._written_at
         due = self._writes.run("the report", lambda: self._write(snapshot, decision, troubles))
         self.reports = due is not None
         for warning in self._writes.warnings:
             self.journal.warning(warning.message, once="report")
-        return REPORT_SECONDS if due is None else due
+        if due is None:
+            return REPORT_SECONDS
+        nodes_due = self._node_list.write(snapshot, self._loads, proved=self._written_at != written_at)
+        return min(due, max(nodes_due, SHORTEST_SECONDS))
 
     def _write(self, snapshot: Snapshot, decision: Decision, problems: Sequence[str]) -> float:
-        new = compose(snapshot, decision, problems, self._fragile)
+        new = replace(compose(snapshot, decision, problems, self._fragile), services=self._services)
         content = replace(new, at=0.0, fragile=replace(new.fragile, at=0.0))
         interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
         left = interval - (self.clock() - self._written_at)
@@ -127,13 +139,15 @@ class Reporter:
         # If the read fails, it is not repeated at once and its old findings are not reported as current.
         self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
         self.services_below_count, self._fragile = None, FragileServices()
-        self.crash_looping_services = None
+        self.crash_looping_services, self._services, self._loads = None, None, {}
         demand = snapshot.demand or self.leadership.engine.demand()
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         states = self._watch.states(self.leadership.engine, demand, snapshot.utc)
-        self._service_warnings = service_warnings(demand, states)
+        self._service_warnings = (*service_warnings(demand, states), *role_warnings(demand, snapshot.plan))
         self.services_below_count = sum(warning.code == BELOW_COUNT for warning in self._service_warnings)
         self.crash_looping_services = sum(warning.code == CRASH_LOOP for warning in self._service_warnings)
+        self._services = summarize_services(demand, states)
+        self._loads = with_job_tasks(demand.loads, states.values())
         self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)
 
 

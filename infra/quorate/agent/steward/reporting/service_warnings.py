@@ -9,7 +9,7 @@ from quorate.contract.reports import ReportedWarning
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
-from quorate.swarm.state.reduced_count import intended_count
+from quorate.swarm.state.replica_count import configured_count
 from quorate.swarm.state.service_state import Phase, ServiceState, task_error
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -45,7 +45,7 @@ def service_warnings(
 
 def desired_count(service: SwarmService, demand: Demand) -> int:
     """Return how many tasks should run. For a global service, these are the ones Swarm has created."""
-    count = intended_count(service)
+    count = configured_count(service)
     return demand.desired.get(service.id, 0) if count is None else count
 
 
@@ -65,7 +65,7 @@ def _below_count(
             BELOW_COUNT,
             service.name,
             f"service {service.name} is running {ready}/{desired} tasks{f': {reason}' if reason else ''}. "
-            f"Run `docker service ps --no-trunc {service.name}` for details",
+            f"Run `quorate cluster docker -- service ps --no-trunc {service.name}`",
         )
 
 
@@ -77,7 +77,7 @@ def _failures(
             CRASH_LOOP,
             service.name,
             f"service {service.name} is crash-looping: {state.cause}. "
-            f"Run `docker service logs {service.name}`",
+            f"Run `quorate cluster logs {service.name}`",
         )
     if UNHEALTHY in task.error:
         yield health_check_warning(service.name, task.id, hostnames.get(task.node, task.node))

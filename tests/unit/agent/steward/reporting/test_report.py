@@ -21,6 +21,7 @@ class Ledger:
 
     def __init__(self) -> None:
         self.reports: list[Report] = []
+        self.items: list[tuple[str, str]] = []
         self.engine = self.table = self
 
     def demand(self) -> Demand:
@@ -35,6 +36,9 @@ class Ledger:
 
     def write_report(self, report: Report) -> None:
         self.reports.append(report)
+
+    def write_fenced(self, name: str, document: str, epoch: int) -> None:
+        self.items.append((name, document))
 
 
 def test_a_change_just_after_a_status_report_is_written_when_the_rate_limit_allows() -> None:

@@ -18,6 +18,7 @@ from quorate.contract.reports import (
 )
 from quorate.swarm.state.demand import read_demand
 from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.start_first import widened_spec
 
 REPORT = Report(1.0, "cluster", "leader", 1, 1, "zone")
 TWO = {"Replicated": {"Replicas": 2}}
@@ -105,3 +106,10 @@ def test_the_report_of_an_older_steward_has_no_warnings():
     document = json.loads(REPORT.to_json())
     del document["warnings"]
     assert read_report(json.dumps(document)) == REPORT
+
+
+def test_the_extra_replica_of_a_rebalance_causes_no_warning():
+    widened = widened_spec(demand_of().services[0])
+    assert not service_warnings(demand_of(widened["Mode"], ["running"] * 2, widened["Labels"]))
+    (warning,) = service_warnings(demand_of(widened["Mode"], ["running"], widened["Labels"]))
+    assert "1/2 tasks" in warning.message

@@ -1,0 +1,28 @@
+"""Counts the services by state and by stack, for the one line that `status` gives them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+
+from quorate.contract.reports import ReportedServices, shortened_texts
+from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.service_state import Phase, ServiceState
+from quorate.swarm.state.stacks import LABEL_STACK
+
+
+def summarize_services(demand: Demand, states: Mapping[str, ServiceState]) -> ReportedServices:
+    """`states` has every service that `demand` does not show to be healthy, by ID."""
+    phases, failed_jobs = Counter[Phase](), []
+    for service in demand.services:
+        state = states.get(service.id)
+        phase = state.phase if state else Phase.RUNNING if demand.running.get(service.id) else Phase.IDLE
+        phases[phase] += 1
+        if phase is Phase.FAILED and service.is_job:
+            failed_jobs.append(service.name)
+    stacks = {stack for service in demand.services if (stack := service.labels.get(LABEL_STACK))}
+    return ReportedServices(
+        states={phase.value: phases[phase] for phase in Phase if phases[phase]},
+        stacks=shortened_texts(stack[:64] for stack in sorted(stacks)),
+        failed_jobs=shortened_texts(sorted(failed_jobs)),
+    )
