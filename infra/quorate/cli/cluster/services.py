@@ -1,0 +1,99 @@
+"""`quorate cluster services`: list the services, their states and the causes."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import closing, suppress
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.cluster.render.phrases import rough_duration, some
+from quorate.cli.command import Parser, printable
+from quorate.errors import EXIT_SUCCESS, Unknown
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.operations.cluster.service_overview import ServicePort, ServiceRow
+
+DESCRIPTION = """\
+List the services with their states, replicas, images and ports, and the last
+and next run of jobs. The cause of each problem follows the table."""
+EXAMPLES = """\
+quorate cluster services
+quorate cluster services shop
+quorate cluster services shop_web --json"""
+NOTES = """\
+The exit code does not depend on the services' states. Requires the OpenSSH
+client and the AWS session-manager-plugin."""
+_COLUMNS = ("NAME", "STATE", "REPLICAS", "IMAGE", "PORTS", "LAST RUN", "NEXT RUN")
+_CALL_SECONDS = 60.0
+
+
+def parser() -> Parser:
+    parser = common.new_parser("services", services, DESCRIPTION, EXAMPLES, NOTES)
+    parser.add_argument("selectors", nargs="*", metavar="NAME", help="List only these services or stacks")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return services(parser().parse_args(argv))
+
+
+def services(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.cluster.service_overview import service_overview
+    from quorate.swarm.docker.stack_client import StackEngine
+
+    table = common.open_table(arguments)
+    with leader_engine(table) as tunnel, closing(StackEngine(tunnel.docker_host, _CALL_SECONDS)) as engine:
+        now = time.time()
+        rows = service_overview(engine, arguments.selectors, now)
+    if arguments.json:
+        print(json.dumps({"schema": 1, "cluster": table.cluster, "services": [asdict(row) for row in rows]}))
+    elif rows:
+        lines = output.table([_COLUMNS, *(_cells(row, now) for row in rows)])
+        notes = [*(f"{row.name}: {row.cause}" for row in rows if row.cause), *_single_zone(table, rows)]
+        print(*lines, *[""] * bool(notes), *map(printable, notes), sep="\n")
+    else:
+        print(f"{table.cluster} has no services. Deploy some with `quorate cluster deploy STACK FILE`")
+    return EXIT_SUCCESS
+
+
+def _cells(row: ServiceRow, now: float) -> list[str]:
+    cells = (
+        row.name,
+        row.state,
+        f"{row.ready}/{row.desired}{f' {row.mode}' * (row.mode != 'replicated')}".replace("replicated-", ""),
+        _short_image(row.image),
+        ", ".join(map(_port, row.ports)),
+        row.last_run and f"{rough_duration(max(0.0, now - row.last_run))} ago",
+        row.next_run and (f"in {rough_duration(row.next_run - now)}" if row.next_run > now else "due"),
+    )
+    return [cell or "-" for cell in cells]
+
+
+def _short_image(image: str) -> str:
+    """Omit the registry, and the digest of a tagged image."""
+    name, _, digest = image.partition("@")
+    host, _, path = name.partition("/")
+    name = path if path and ("." in host or ":" in host or host == "localhost") else name
+    return f"{name}@{digest[:19]}" if digest and ":" not in name else name
+
+
+def _port(port: ServicePort) -> str:
+    protocol = "" if port.protocol == "tcp" else f"/{port.protocol}"
+    return f"{port.published or '*'}->{port.target}{protocol}{' (host)' * (port.mode == 'host')}"
+
+
+def _single_zone(table: RequestTable, rows: Sequence[ServiceRow]) -> Iterator[str]:
+    """Name the services whose replicas are all in one zone, which the table does not show."""
+    replicated = {row.name for row in rows if row.desired > 1}
+    with suppress(Unknown):
+        report = table.report() if replicated else None
+        if report and (names := [name for name in report.fragile.one_zone if name in replicated]):
+            yield f"A zone outage would stop all tasks of {some(names)}. See `quorate cluster rebalance`"

@@ -1,0 +1,114 @@
+"""List the instances of a cluster's Auto Scaling groups, also during a zone outage."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import Any
+
+from boto3.session import Session
+
+from quorate.aws_pages import all_pages
+from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
+from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.instances import describe_instances
+from quorate.operations.cluster.stopped_voters import NOT_RUNNING
+
+_MAX_CALLS = 8
+
+
+@dataclass(frozen=True)
+class ClusterInstance:
+    """An instance. `zone` is a zone ID and `state` is EC2's. A value that is unknown is empty."""
+
+    id: str
+    slot: str = ""
+    pool: str = ""
+    lifecycle: str = ""
+    zone: str = ""
+    state: str = ""
+    address: str = ""
+    type: str = ""
+
+    @property
+    def hostname(self) -> str:
+        """The image derives the hostname from the address."""
+        return f"ip-{self.address.replace('.', '-')}" if self.address else ""
+
+    @property
+    def may_run(self) -> bool:
+        return self.state not in NOT_RUNNING
+
+
+def cluster_instances(
+    cluster: str, session: Session, others: Callable[[], Iterable[str]] = tuple
+) -> tuple[list[ClusterInstance], list[str]]:
+    """Return the instances, and a message for each read that failed. Warm pools are not included.
+
+    `others` returns further IDs, which are included if EC2 knows them. EC2 is asked by ID for each zone,
+    because a disrupted zone fails every call that includes it.
+    """
+    with ThreadPoolExecutor(_MAX_CALLS) as threads:
+        try:
+            # A session is not thread-safe, so the clients are created here while earlier calls are running.
+            with translate_aws_errors("autoscaling DescribeAutoScalingGroups"):
+                autoscaling = all_pages(session.client("autoscaling", config=CALLS))
+                groups = threads.submit(_by_zone_name, autoscaling, cluster)
+                ec2 = session.client("ec2", config=CALLS)
+                zone_ids = threads.submit(_zone_ids, ec2)
+                by_zone = groups.result()
+        except Unknown as error:
+            return [], [f"cannot read the Auto Scaling groups: {error}"]
+        ids = {zone: [instance.id for instance in listed] for zone, listed in by_zone.items()}
+        reads = {zone: threads.submit(describe_instances, ec2, ids[zone]) for zone in ids}
+        ungrouped = threads.submit(describe_instances, ec2, sorted(set(others()).difference(*ids.values())))
+    instances, problems = [], []
+    for zone, listed in by_zone.items():
+        zone_id = zone_ids.result().get(zone, "")
+        try:
+            described = {raw["InstanceId"]: raw for raw in reads[zone].result()}
+        except Unknown as error:
+            described = {}
+            problems.append(f"cannot read the instances in {zone_id or zone}: {error}")
+        instances += [_described(instance, zone_id, described.get(instance.id, {})) for instance in listed]
+    try:
+        instances += [_described(ClusterInstance(raw["InstanceId"]), "", raw) for raw in ungrouped.result()]
+    except Unknown as error:
+        problems.append(f"cannot read the instances that have left their groups: {error}")
+    return instances, problems
+
+
+def _by_zone_name(autoscaling: Any, cluster: str) -> dict[str, list[ClusterInstance]]:
+    tagged = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
+    found = defaultdict(list)
+    for group in autoscaling.describe_auto_scaling_groups(Filters=tagged)["AutoScalingGroups"]:
+        slot, pool = ClusterNames(cluster).slot_or_pool(group["AutoScalingGroupName"])
+        for raw in group["Instances"]:
+            instance = ClusterInstance(raw["InstanceId"], slot or "", pool or "", raw["LifecycleState"])
+            found[raw["AvailabilityZone"]].append(instance)
+    return found
+
+
+def _zone_ids(ec2: Any) -> dict[str, str]:
+    # The leader's list has the zone of every node that has joined.
+    with suppress(Unknown), translate_aws_errors("ec2 DescribeAvailabilityZones"):
+        return {
+            zone["ZoneName"]: zone["ZoneId"]
+            for zone in ec2.describe_availability_zones()["AvailabilityZones"]
+        }
+    return {}
+
+
+def _described(instance: ClusterInstance, zone: str, raw: Mapping[str, Any]) -> ClusterInstance:
+    return replace(
+        instance,
+        zone=zone,
+        state=raw.get("State", {}).get("Name", ""),
+        address=raw.get("PrivateIpAddress", ""),
+        type=raw.get("InstanceType", ""),
+    )

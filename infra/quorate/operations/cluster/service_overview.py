@@ -1,0 +1,123 @@
+"""List a swarm's services with their states, from a manager's engine."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from difflib import get_close_matches
+
+from quorate.errors import UsageError
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.replica_count import configured_count
+from quorate.swarm.state.service_state import Phase, is_periodic, service_state
+from quorate.swarm.state.services import HALTED, UPDATING, Raw, ServiceTask, SwarmService, read_service
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_MODES = {"Global": "global", "ReplicatedJob": "replicated-job", "GlobalJob": "global-job"}
+
+
+@dataclass(frozen=True)
+class ServicePort:
+    """`mode` is ingress or host. `published` is 0 if each node chooses the port."""
+
+    published: int
+    target: int
+    protocol: str
+    mode: str
+
+
+@dataclass(frozen=True)
+class ServiceRow:
+    """A service. `state` is a `Phase`, and `update` is Swarm's state of its last update.
+
+    `last_run` and `next_run` are Unix times, for a service whose tasks run to completion.
+    """
+
+    name: str
+    id: str
+    stack: str
+    mode: str
+    state: str
+    healthy: bool
+    cause: str
+    update: str
+    ready: int
+    desired: int
+    image: str
+    ports: tuple[ServicePort, ...]
+    last_run: float | None
+    next_run: float | None
+
+
+def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) -> list[ServiceRow]:
+    """Return the services by name. `selectors` are services or stacks, and none means all.
+
+    Raises UsageError for a selector that matches nothing, and otherwise as `Engine` does.
+    """
+    raws = {raw["ID"]: raw for raw in engine.objects("service").values()}
+    services = _select([read_service(raw) for raw in raws.values()], selectors)
+    tasks = defaultdict(list)
+    for task in engine.task_history([service.id for service in services]):
+        tasks[task.service].append(task)
+    rows = (_row(service, raws[service.id], tasks[service.id], now) for service in services)
+    return sorted(rows, key=lambda row: row.name)
+
+
+def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[SwarmService]:
+    def names(service: SwarmService) -> set[str]:
+        return {service.name, service.id, service.labels.get(LABEL_STACK, service.name)}
+
+    known = {name for service in services for name in names(service)}
+    for selector in selectors:
+        if selector not in known:
+            near = "".join(f" (did you mean {name!r}?)" for name in get_close_matches(selector, known, n=1))
+            raise UsageError(
+                f"no service or stack is named {selector!r:.80}{near}. Run `quorate cluster services` to "
+                "list them all"
+            )
+    return [service for service in services if not selectors or not names(service).isdisjoint(selectors)]
+
+
+def _row(service: SwarmService, raw: Raw, tasks: Iterable[ServiceTask], now: float) -> ServiceRow:
+    state, count = service_state(service, tasks, now), configured_count(service)
+    # The last exit of any other service was a crash.
+    completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
+    return ServiceRow(
+        name=service.name,
+        id=service.id,
+        stack=service.labels.get(LABEL_STACK, ""),
+        mode=next((_MODES[mode] for mode in service.spec.get("Mode") or {} if mode in _MODES), "replicated"),
+        state=state.phase.value,
+        healthy=state.healthy,
+        cause="; ".join(filter(None, (state.cause, _update_note(service)))),
+        update=service.update,
+        ready=state.ready,
+        desired=state.desired if count is None else count,
+        image=service.image,
+        ports=_ports(raw),
+        last_run=state.last_run if completes else None,
+        next_run=state.next_run,
+    )
+
+
+def _update_note(service: SwarmService) -> str:
+    if service.update in HALTED:
+        return service.update_says or "its update is paused"
+    if service.update in UPDATING:
+        return "it is being updated" if service.update == "updating" else "it is being rolled back"
+    return ""
+
+
+def _ports(raw: Raw) -> tuple[ServicePort, ...]:
+    # The endpoint has the ports that Swarm has chosen, but it is empty until they are allocated.
+    ports = (raw.get("Endpoint") or {}).get("Ports") or (raw["Spec"].get("EndpointSpec") or {}).get("Ports")
+    return tuple(
+        ServicePort(
+            port.get("PublishedPort", 0),
+            port.get("TargetPort", 0),
+            port.get("Protocol") or "tcp",
+            port.get("PublishMode") or "ingress",
+        )
+        for port in ports or ()
+    )
