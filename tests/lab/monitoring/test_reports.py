@@ -111,4 +111,4 @@ def test_status_fails_at_once_when_every_manager_is_terminated(site):
 
     found = site.operator.cluster("status")
     assert found.returncode == 1 and "survives" not in found.stdout
-    assert found.stdout.startswith(f"{CLUSTER}: EC2 shows 3 of 3 managers as not running")
+    assert found.stdout.startswith(f"{CLUSTER}: unhealthy: EC2 shows 3 of 3 managers as not running")

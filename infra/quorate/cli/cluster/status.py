@@ -20,7 +20,7 @@ from quorate.cli.command import (
     printable,
 )
 from quorate.cli.options import duration
-from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, Unknown
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.status import ClusterState
@@ -30,9 +30,9 @@ if TYPE_CHECKING:
     from quorate.operations.cluster.stopped_voters import VoterStates
 
 DESCRIPTION = """\
-Show managers, fault tolerance, pools and warnings from the leader's latest
-report, and the current state of the managers' instances and of the Auto
-Scaling groups."""
+Show a verdict, a summary of the managers, pools, services, backups and alarms,
+and one line for each problem with its next step. It combines the leader's
+latest report with the current state in AWS."""
 EXAMPLES = """\
 quorate cluster status
 quorate cluster status --watch 10s
@@ -41,6 +41,7 @@ NOTES = """\
 exit codes: 0 the managers are healthy; 1 a manager is missing, unreachable,
 stopped or terminated, or the swarm cannot commit a write; 3 no recent report.
 Warnings, services and alarms do not change the exit code."""
+_UPDATE_POLICY = ". Run `pulumi up`, and attach the current `operatorPolicy`"
 
 
 def parser() -> Parser:
@@ -146,9 +147,33 @@ def _state(table: RequestTable) -> ClusterState:
     except Unknown as error:
         state = replace(state, images_unknown=str(error))
     try:
-        return replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
+        state = replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:
-        return replace(state, outdated_unknown=str(error))
+        state = replace(state, outdated_unknown=str(error))
+    return _with_hostnames(table, _with_alarms(table, state))
+
+
+def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
+    from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
+
+    try:
+        plan = table.plan()
+        alarms = read_alarms(table.session, table.cluster) if plan and plan.monitoring else ()
+    except QuorateError as error:
+        return replace(state, alarms_unknown=f"{error}{_UPDATE_POLICY * ('Denied' in str(error))}")
+    try:
+        return replace(state, alarms=alarms, subscriber_warnings=subscriber_warnings(table.session, alarms))
+    except Unknown as error:
+        return replace(state, alarms=alarms, subscribers_unknown=str(error))
+
+
+def _with_hostnames(table: RequestTable, state: ClusterState) -> ClusterState:
+    """Read the node list only if the status names a node that it knows by ID."""
+    if state.complaints or state.outdated or state.request or (state.report and state.report.awaited):
+        with suppress(Unknown):
+            if nodes := table.node_list():
+                return replace(state, hostnames=nodes.hostnames)
+    return state
 
 
 def _checked_report(table: RequestTable) -> tuple[Report | None, VoterStates]:

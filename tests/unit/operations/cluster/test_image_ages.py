@@ -44,7 +44,8 @@ def test_status_dates_an_ami_by_its_build_time_or_else_its_creation_or_launch_ti
         f"image {copied} on 2 nodes is 46 days old",
         f"image {custom} on 1 node is 45 days old",
         f"image {deleted} on 1 node is at least 45 days old",
-    } <= set(shown(state).splitlines())
+    } == {age.description for age in ages}
+    assert "oldest image 46 days old" in shown(state)
     assert [(warning.code, warning.subject) for warning in state.warnings] == [("old-image", copied)]
     assert image_ages(boto3.Session(region_name=REGION), [], now) == ()
 

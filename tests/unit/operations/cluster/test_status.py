@@ -103,7 +103,8 @@ def test_status_shows_a_stopped_manager_first_and_omits_the_fault_tolerance(
     end(InstanceIds=[voter.instance for voter in voters[:count]])
     found = run("status")
     assert found.text.startswith(
-        f"shop: EC2 shows {count} of 3 managers as not running: a1 ({voters[0].instance}) is {state}"
+        f"shop: unhealthy: EC2 shows {count} of 3 managers as not running: "
+        f"a1 ({voters[0].instance}) is {state}"
     )
     assert found.code == 1 and "survives" not in found.text
 

@@ -38,12 +38,13 @@ def report(snapshot):
 
 def test_status_lists_each_nodes_agent_and_engine_versions(report):
     state = ClusterState("q", 0, report, (), outdated_managers=("i-b1",), outdated_unknown="denied")
-    rows = [line.split() for line in shown(state).splitlines() if line.startswith("i-")]
-    assert rows[1:] == [
-        ["i-b1", "manager-b-1", "20.10.24+dfsg1", "old", "outdated"],
-        ["i-c1", "manager-c-1", "20.10.24+dfsg1", "9.0", "current"],
-        ["i-w1", "general", "20.10.24+dfsg1", "unknown", "unknown"],
+    assert [list(node.values()) for node in state.to_json()["nodes"][1:]] == [
+        ["i-b1", "manager", "manager-b-1", "20.10.24+dfsg1", "", True],
+        ["i-c1", "manager", "manager-c-1", "20.10.24+dfsg1", "9.0", False],
+        ["i-w1", "worker", "general", "20.10.24+dfsg1", None, None],
     ]
+    assert "engine 20.10.24+dfsg1; agent " in shown(state)
+    assert "1 manager with an outdated image or template: b1. Run" in shown(state)
     assert (report.old_managers, replace(report, agent="").old_managers) == (("b1",), ("a1", "b1", "c1"))
 
 

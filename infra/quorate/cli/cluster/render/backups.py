@@ -1,27 +1,31 @@
-"""Format the backup lines of a cluster's status."""
+"""Format the state of a cluster's backups."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from quorate.operations.cluster.backups import ENABLE, NOT_RUNNING, BackupState
+from quorate.operations.cluster.backups import NOT_RUNNING, BackupState
 
 
 def backup_lines(
     state: BackupState | None, error: str, now: float, duration: Callable[[float], str]
 ) -> Iterator[str]:
+    """Yield the summary."""
     if error:
-        yield f"cannot read the backup status: {error}"
+        yield f"unknown: {error}"
     if state is None:
         return
-    status, age = state.status, state.age(now)
     if state.config is None:
-        yield f"no backups: they are disabled. {ENABLE}"
-    elif age is None:
-        yield "no backups yet. Run `quorate cluster backup`"
+        yield "disabled; see docs/operations/backup.md"
+    elif (age := state.age(now)) is None:
+        yield "none yet; run `quorate cluster backup`"
     else:
-        yield f"last backup: {duration(age)} ago ({status.last_id})"
-    if status.failure:
-        yield f"warning: a backup failed {duration(max(0.0, now - status.failed_at))} ago: {status.failure}"
-    elif state.is_overdue(now):
-        yield f"warning: the next backup is overdue. {NOT_RUNNING}"
+        yield f"last {duration(age)} ago ({state.status.last_id})"
+
+
+def backup_problem(state: BackupState, now: float, duration: Callable[[float], str]) -> str:
+    """Describe a failed or overdue backup with its next step, or return an empty string."""
+    if failure := state.status.failure:
+        age = duration(max(0.0, now - state.status.failed_at))
+        return f"a backup failed {age} ago: {failure.rstrip('.')}. See docs/operations/backup.md#failures"
+    return f"the next backup is overdue. {NOT_RUNNING}" if state.is_overdue(now) else ""

@@ -3,18 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli.cluster.render.backups import backup_lines
+from quorate.cli.cluster.render.phrases import rough_duration, some
+from quorate.cli.cluster.render.problems import (
+    NOT_WRITABLE,
+    Problem,
+    describe_group,
+    find_problems,
+    unschedulable_nodes,
+)
 from quorate.cli.cluster.render.scaling import NO_LEADER, explanations, is_present
-from quorate.cli.cluster.render.versions import NodeVersions, node_versions, version_lines
+from quorate.cli.cluster.render.summary import summary_lines
+from quorate.cli.cluster.render.versions import NodeVersions, node_versions
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting
 from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
+from quorate.operations.cluster.alarms import AlarmState, firing_warning
 from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
 from quorate.operations.cluster.stopped_voters import VoterStates
 
@@ -27,8 +36,8 @@ if TYPE_CHECKING:
     from quorate.operations.cluster.pools.group_states import GroupState
 
 COMPLAINT_SECONDS = 2 * 3600.0
-SHOWN_DECISIONS = 5
-NOT_WRITABLE = "the swarm cannot commit a write: too few managers are connected and hold the Raft log"
+SHOWN_DECISIONS = 1
+_SCREEN_LINES = 23  # and the prompt
 
 
 @dataclass(frozen=True)
@@ -57,6 +66,16 @@ class ClusterState:
     abandoned_roll: Request | None = None
     images: Sequence[ImageAge] = ()
     images_unknown: str = ""
+    alarms: Sequence[AlarmState] | None = None
+    alarms_unknown: str = ""
+    subscriber_warnings: Sequence[ReportedWarning] = ()
+    subscribers_unknown: str = ""
+    hostnames: Mapping[str, str] = field(default_factory=dict)
+
+    def name(self, node: str) -> str:
+        """Return the hostname for an instance ID or node ID, or the ID if it is unknown."""
+        managers = self.report.managers if self.report else ()
+        return self.hostnames.get(node) or next((m.name for m in managers if m.instance == node), node)
 
     @property
     def age(self) -> float:
@@ -87,7 +106,7 @@ class ClusterState:
         if self.report is None:
             return "no leader has reported yet: the cluster is forming, or its image is too old to report"
         if self.age > OLD_SECONDS:
-            return f"the last report is {_duration(self.age)} old: {NO_LEADER}"
+            return f"the last report is {rough_duration(self.age)} old: {NO_LEADER}"
         return ""
 
     @property
@@ -110,6 +129,10 @@ class ClusterState:
     def warnings(self) -> list[ReportedWarning]:
         """The conditions that need attention, but do not make the cluster unhealthy."""
         found = [*(self.report.warnings if self.report else ()), *old_image_warnings(self.images)]
+        found += [
+            *(firing_warning(alarm) for alarm in self.alarms or () if alarm.firing),
+            *self.subscriber_warnings,
+        ]
         return [*found, abandonment_warning(self.abandoned_roll)] if self.abandoned_roll else found
 
     @property
@@ -148,9 +171,14 @@ class ClusterState:
         """Return the document for `quorate cluster status --json`."""
         tolerance = self.tolerance
         current = not (self.unknown or self.voters.contradict_report)
+        problems = find_problems(self)
+        verdict = "unhealthy" if self.trouble else "needs-attention" if problems else "healthy"
         return {
             "schema": 1,
             "cluster": self.cluster,
+            "verdict": "unknown" if self.unknown and not self.stopped else verdict,
+            "problems": [asdict(problem) for problem in problems],
+            "alarms": None if self.alarms is None else [asdict(alarm) for alarm in self.alarms],
             "known": not self.unknown,
             "report_age_seconds": round(self.age, 1) if self.report else None,
             "report": asdict(self.report) if self.report else None,
@@ -172,109 +200,82 @@ class ClusterState:
 
 
 def shown(state: ClusterState) -> str:
-    """Format the state as text."""
-    lines = [*_managers(state), *map(printable, _details(state))]
-    return "\n".join(formatting.wrapped(line) if len(line) > WIDTH else line for line in lines)
+    """Format the state as text: the verdict, the summary, work in progress, and one line per problem."""
+    problems = find_problems(state)
+    head = [*map(printable, _verdict(state, problems)), "", *summary_lines(state)]
+    notes = list(map(printable, _notes(state)))
+    if not problems:
+        notes = _fitting(notes, _SCREEN_LINES - _height(head) - 1)
+    lines = [printable(f"{problem.severity}: {problem.message}") for problem in problems]
+    return "\n\n".join("\n".join(part).rstrip() for part in (head, notes, [*lines, *_risk(state)]) if part)
 
 
-def _managers(state: ClusterState) -> Iterator[str]:
+def _verdict(state: ClusterState, problems: Sequence[Problem]) -> Iterator[str]:
     report, tolerance = state.report, state.tolerance
-    if state.stopped:
-        yield printable(f"{state.cluster}: {state.stopped}")
-    if report is None:
-        yield f"{state.cluster}: no leader has reported yet"
-    elif state.unknown or state.voters.contradict_report:
-        yield (
-            f"{state.cluster}: fault tolerance is unknown. The last report, by {report.leader} "
-            f"{_duration(state.age)} ago, is out of date. {_advice(state, len(report.managers))}"
-        )
-        yield ""
-    elif tolerance is not None:
-        yield f"{state.cluster}, reported by {report.leader} {_duration(state.age)} ago:"
-        yield ""
-        yield from [NOT_WRITABLE] if report.writable is False else live.shown(tolerance).splitlines()
-        yield ""
+    age = rough_duration(state.age) if report else ""
+    if state.stopped or (state.trouble and not state.unknown):
+        yield f"{state.cluster}: unhealthy: {state.trouble}"
+    elif report is None or state.unknown:
+        yield f"{state.cluster}: unknown: {f'the last report is {age} old' if report else 'no report'}"
+    else:
+        verdict = f"needs attention: {formatting.count(len(problems), 'warning')}" if problems else "healthy"
+        yield f"{state.cluster}: {verdict} (reported {age} ago)"
+    if report and (state.unknown or state.voters.contradict_report):
+        yield f"The fault tolerance is unknown. The report by {report.leader} is out of date."
+    elif report and tolerance and report.writable is not False:
+        yield live.answer(tolerance)
 
 
-def _advice(state: ClusterState, voters: int) -> str:
-    if state.voters.stopped and 2 * len(state.voters.stopped) < voters and not state.unknown:
-        return "The other managers can keep the quorum: check again in a minute"
-    return "See docs/operations/troubleshooting.md#quorum-is-lost"
+def _risk(state: ClusterState) -> Iterator[str]:
+    """While the managers are unhealthy, name every single failure that would break the quorum."""
+    tolerance = state.tolerance
+    if state.trouble and not state.unknown and tolerance and tolerance.has_quorum and tolerance.fatal:
+        fatal = ", ".join(f"{failure.kind} {failure.name}" for failure in tolerance.fatal)
+        yield printable(f"risk: the loss of any one of these breaks the quorum: {fatal}")
 
 
-def _details(state: ClusterState) -> Iterator[str]:
-    if unverified := state.voters.unknown:
-        yield f"cannot read the EC2 state of {', '.join(unverified)}: {next(iter(unverified.values()))}"
-    yield from version_lines(state.nodes, state.outdated_managers)
-    yield from (image.description for image in state.images)
-    if state.images_unknown:
-        yield f"cannot read the age of the nodes' images: {state.images_unknown}"
-    if (report := state.report) is not None:
-        yield from _workers(report)
+def _notes(state: ClusterState) -> Iterator[str]:
+    """Yield work in progress and failed reads, the most important first."""
+    if request := state.request:
+        named = replace(request, nodes=tuple(map(state.name, request.nodes)))
+        yield f"active request: {named.subject} since {request.at} by {request.by}"
+    yield from _failed_reads(state)
+    for reason, names in unschedulable_nodes(state.report).items():
+        if reason in {"drain", "pause"}:
+            step = "After maintenance, run `quorate cluster undrain NODE`"
+            yield f"unschedulable ({reason}): {some(names)}. {step}"
+    yield from (describe_group(group) for group in state.groups if not (group.full or group.failure))
+    if report := state.report:
         yield from (f"steward: {note}" for note in report.notes)
-        yield from (f"error on the leader: {problem}" for problem in report.troubles)
-        fragile = report.fragile
-        if fragile.one_replica:
-            yield f"a node failure would stop (one replica): {', '.join(fragile.one_replica)}"
-        if fragile.one_zone:
-            yield f"a zone outage would stop (all tasks in one zone): {', '.join(fragile.one_zone)}"
-    if state.request is not None:
-        request = state.request
-        yield f"active request: {request.subject} since {request.at} by {request.by}"
+        for instance, reason in report.awaited.items():
+            yield f"not a healthy target yet: {state.name(instance)} ({reason})"
     if state.present_scaling is not None:
         yield from explanations(state.present_scaling, SHOWN_DECISIONS)
-    if state.scaling_unknown:
-        yield f"cannot read the autoscaling report: {state.scaling_unknown}"
-    yield from backup_lines(state.backup, state.backup_unknown, state.now, _duration)
-    yield from _groups(state.groups)
-    for instance, it in state.recent_complaints.items():
-        yield f"{instance} reports: {it.failure} ({_duration(state.now - it.at)} ago)"
-    if state.complaints_unknown:
-        yield f"cannot read the node reports: {state.complaints_unknown}"
-    yield from _outdated_pools(state)
-    if state.warnings:
-        yield ""
-        yield from (f"warning: {warning.message}" for warning in state.warnings)
 
 
-def _outdated_pools(state: ClusterState) -> Iterator[str]:
-    if state.outdated_unknown:
-        yield f"cannot check for outdated nodes: {state.outdated_unknown}"
-    for pool, instances in state.outdated.items():
-        behind = (
-            f"{formatting.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
-        )
-        yield f"{behind}: {', '.join(instances)}. Replace them with `quorate cluster roll {pool}`"
+def _failed_reads(state: ClusterState) -> Iterator[str]:
+    unverified = state.voters.unknown
+    errors = {
+        f"read the EC2 state of {', '.join(unverified)}": next(iter(unverified.values()), ""),
+        "read the age of the nodes' images": state.images_unknown,
+        "read the autoscaling report": state.scaling_unknown,
+        "read the node reports": state.complaints_unknown,
+        "check for outdated nodes": state.outdated_unknown,
+        "check that the alarms have a subscriber": state.subscribers_unknown,
+    }
+    return (f"cannot {action}: {error}" for action, error in errors.items() if error)
 
 
-def _workers(report: Report) -> Iterator[str]:
-    for pool in report.pools:
-        total = formatting.count(len(pool.nodes), "node")
-        yield f"pool {pool.name or 'unknown'}: {sum(pool.nodes.values())} of {total} schedulable"
-    yield from (f"unschedulable: {name} ({reason})" for name, reason in report.resting.items())
-    yield from (
-        f"not a healthy target yet: {instance} ({reason})" for instance, reason in report.awaited.items()
-    )
+def _fitting(notes: list[str], height: int) -> list[str]:
+    if _height(notes) <= height:
+        return notes
+    kept = next((number for number in range(len(notes), 0, -1) if _height(notes[:number]) < height), 0)
+    return [
+        *notes[:kept],
+        f"{formatting.count(len(notes) - kept, 'more note')}; see `quorate cluster status --json`",
+    ]
 
 
-def _groups(groups: Sequence[GroupState]) -> Iterator[str]:
-    lacking = [group for group in groups if not group.full]
-    if not groups:
-        yield "AWS: no Auto Scaling groups found for this cluster"
-    elif not lacking:
-        total = formatting.count(sum(group.desired for group in groups), "instance")
-        yield f"AWS: {formatting.count(len(groups), 'group')} with {total}, all in service"
-    for group in groups:
-        if group.warm:
-            yield f"AWS: {formatting.count(group.warm, 'instance')} of {group.name} in its warm pool"
-    for group in lacking:
-        states = ", ".join(f"{count} {state}" for state, count in group.instances.items()) or "no instances"
-        reason = f"; its last activity failed: {group.failure}" if group.failure else ""
-        yield f"AWS: {group.name} should have {group.desired} in service: {states}{reason}"
-
-
-def _duration(seconds: float) -> str:
-    for unit, size in (("d", 86400), ("h", 3600), ("min", 60)):
-        if seconds >= 2 * size:
-            return f"{seconds / size:.0f} {unit}"
-    return f"{seconds:.0f} s"
+def _height(lines: Sequence[str]) -> int:
+    """Count the rows that these lines take on a terminal."""
+    return sum(max(1, -(-len(line) // WIDTH)) for line in lines)

@@ -1,0 +1,170 @@
+"""List the problems of a cluster's status, each as one line that ends with its next step."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from quorate.cli.cluster.render.backups import backup_problem
+from quorate.cli.cluster.render.phrases import rough_duration, some
+from quorate.cli.planner.commands.live import answer
+from quorate.cli.planner.render.formatting import count
+
+if TYPE_CHECKING:
+    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.contract.reports import Report, ReportedWarning
+    from quorate.layout.live_tolerance import LiveTolerance
+    from quorate.operations.cluster.pools.group_states import GroupState
+
+NOT_WRITABLE = "the swarm cannot commit a write: too few managers are connected and hold the Raft log"
+_TROUBLESHOOTING = "See docs/operations/troubleshooting.md"
+_QUORUM_LOST = f"{_TROUBLESHOOTING}#quorum-is-lost"
+_NOT_REPLACED = f"{_TROUBLESHOOTING}#an-unresponsive-node-is-not-replaced"
+_MANAGERS_MISSING = "Postpone maintenance, and see docs/operations/monitoring.md#managers-are-missing"
+_LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
+_NEXT_STEPS = {
+    "health-check-failed": f"{_TROUBLESHOOTING}#a-service-is-unhealthy",
+    "invalid-label": "Correct the label, and deploy again",
+    "inventory-": "Run `quorate cluster volume list`",
+    "local-data": "See docs/guides/storage.md",
+    "network-": "See docs/operations/networks.md",
+    "node-not-replaced": _NOT_REPLACED,
+    "pin-": "See docs/guides/storage.md",
+    "pool-": "Run `quorate cluster status --scaling`",
+    "replacement-paused": _NOT_REPLACED,
+    "skipped": _LEADER_JOURNAL,
+    "volume-waiting": "See docs/operations/monitoring.md#a-task-is-waiting-for-its-volume",
+    "volume": "Run `quorate cluster volume list`",
+    "warnings-omitted": "Fix the others first",
+    "zone-imbalance": "Run `quorate cluster nodes`",
+    "": _TROUBLESHOOTING,
+}
+"""By the first matching prefix of a warning's code, for a message that names no command or page."""
+
+
+@dataclass(frozen=True)
+class Problem:
+    """`severity` is error if the problem changes the exit code, and otherwise warning."""
+
+    severity: str
+    code: str
+    subject: str
+    message: str
+
+
+def find_problems(state: ClusterState) -> list[Problem]:
+    """Return the errors, then the warnings."""
+    errors = [Problem("error", *problem) for problem in _manager_errors(state)]
+    others = (*_aws_warnings(state), *_node_warnings(state), *_reported_warnings(state), *_outdated(state))
+    return [*errors, *(Problem("warning", *problem) for problem in others)]
+
+
+_Found = Iterator[tuple[str, str, str]]
+
+
+def _manager_errors(state: ClusterState) -> _Found:
+    report, stopped = state.report, state.voters.stopped
+    if report is None:
+        step = "Wait, or run `quorate cluster nodes` to see whether the managers are joining"
+        yield "no-report", state.cluster, f"no leader has reported yet. {step}"
+        return
+    keeps_quorum = 2 * len(stopped) < len(report.managers) and not state.unknown
+    for voter in stopped:
+        step = (
+            "The other managers can keep the quorum: check again in a minute"
+            if keeps_quorum
+            else _QUORUM_LOST
+        )
+        yield "manager-stopped", voter.name, f"manager {voter.name} is {voter.state}. {step}"
+    if state.unknown:
+        reason = "the swarm has no leader, or the leader cannot reach AWS"
+        yield "report-stale", state.cluster, f"{reason}. {_QUORUM_LOST}"
+    elif report.writable is False:
+        yield "not-writable", state.cluster, f"{NOT_WRITABLE}. {_QUORUM_LOST}"
+    elif (tolerance := state.tolerance) is not None:
+        yield from _tolerance_errors(state.cluster, tolerance, {voter.name for voter in stopped})
+
+
+def _tolerance_errors(cluster: str, tolerance: LiveTolerance, stopped: set[str]) -> _Found:
+    for name in (name for name in tolerance.unreachable if name not in stopped):
+        yield "manager-unreachable", name, f"manager {name} is unreachable. {_MANAGERS_MISSING}"
+    for difference in tolerance.differences:
+        found = f"{difference.zone} has {count(difference.found, 'manager')} instead of {difference.planned}"
+        extra = difference.found > difference.planned
+        step = (
+            "Wait for the replacement to finish; see `quorate cluster events`" if extra else _MANAGERS_MISSING
+        )
+        yield "manager-count", difference.zone, f"{found}. {step}"
+    if not (tolerance.meets_goal or tolerance.unreachable or tolerance.differences):
+        yield "survival-goal", cluster, f"{answer(tolerance)} {_MANAGERS_MISSING}"
+
+
+def _aws_warnings(state: ClusterState) -> _Found:
+    if not state.groups:
+        yield "no-groups", state.cluster, "the cluster has no Auto Scaling groups. Run `pulumi up --refresh`"
+    for group in (group for group in state.groups if group.failure):
+        failure = f"{describe_group(group)}; its last activity failed: {group.failure.rstrip('. ')}"
+        yield "launch-failed", group.name, f"{failure}. {_TROUBLESHOOTING}#a-zone-has-no-capacity"
+    for trouble in state.report.troubles if state.report else ():
+        yield "leader-error", "leader", f"error on the leader: {trouble}. {_LEADER_JOURNAL}"
+    if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):
+        yield "backup", "backups", problem
+
+
+def describe_group(group: GroupState) -> str:
+    """Compare a group's instances with its desired capacity."""
+    states = ", ".join(f"{number} {state}" for state, number in group.instances.items()) or "no instances"
+    return f"group {group.name} should have {group.desired} in service: {states}"
+
+
+def _node_warnings(state: ClusterState) -> _Found:
+    for reason, names in unschedulable_nodes(state.report).items():
+        if reason not in {"drain", "pause"}:
+            step = "See docs/operations/networks.md" if "ingress" in reason else _NOT_REPLACED
+            yield "node-unschedulable", names[0], f"unschedulable ({reason}): {some(names)}. {step}"
+    for instance, report in state.recent_complaints.items():
+        name, age = state.name(instance), rough_duration(max(0.0, state.now - report.at))
+        step = f"Run `quorate cluster shell {name}`, and see docs/operations/monitoring.md"
+        yield "node-report", name, f"{name} reports: {report.failure} ({age} ago). {step}"
+
+
+def unschedulable_nodes(report: Report | None) -> dict[str, list[str]]:
+    """Return the hostnames of the workers that take no tasks, by reason."""
+    by_reason = defaultdict(list)
+    for name, reason in report.resting.items() if report else ():
+        by_reason[reason].append(name)
+    return by_reason
+
+
+def _reported_warnings(state: ClusterState) -> _Found:
+    warnings = state.warnings
+    looping = {warning.subject for warning in warnings if warning.code == "service-crash-loop"}
+    for warning in warnings:
+        if not (warning.code == "service-below-count" and warning.subject in looping):
+            yield warning.code, warning.subject, _with_next_step(warning)
+    services = state.report.services if state.report else None
+    for job in services.failed_jobs if services else ():
+        if not any(warning.subject == job and "fail" in warning.code for warning in warnings):
+            yield "job-failed", job, f"job {job} has failed. Run `quorate cluster logs {job}`"
+
+
+def _with_next_step(warning: ReportedWarning) -> str:
+    # A probe's output can contain anything.
+    own_text = warning.message.partition("; the last probe")[0]
+    if any(hint in own_text for hint in ("`quorate ", "`pulumi ", "`docker ", "docs/")):
+        return warning.message
+    step = next(step for prefix, step in _NEXT_STEPS.items() if warning.code.startswith(prefix))
+    return f"{warning.message.rstrip('.')}. {step}"
+
+
+def _outdated(state: ClusterState) -> _Found:
+    outdated = "with an outdated image or template"
+    if managers := state.outdated_managers:
+        found = f"{count(len(managers), 'manager')} {outdated}: {some(sorted(map(state.name, managers)))}"
+        yield "outdated", "managers", f"{found}. Run `quorate cluster roll --managers`"
+    for pool, instances in state.outdated.items():
+        found = f"{count(len(instances), 'node')} in pool {pool} {outdated}"
+        names = some(sorted(map(state.name, instances)))
+        yield "outdated", pool, f"{found}: {names}. Run `quorate cluster roll {pool}`"

@@ -1,0 +1,98 @@
+"""Read the state of a cluster's CloudWatch alarms, and check that they notify someone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from boto3.session import Session
+
+from quorate.aws_pages import all_pages
+from quorate.contract.metrics import namespace
+from quorate.contract.reports import ReportedWarning
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+
+ALARM_FIRING = "alarm-firing"
+NO_SUBSCRIBER = "alarm-topic-unsubscribed"
+_RUNBOOK = "Quorate runbook: "
+
+
+@dataclass(frozen=True)
+class AlarmState:
+    """An alarm, named without its cluster. `state` is OK, ALARM or INSUFFICIENT_DATA, since a Unix time."""
+
+    name: str
+    state: str
+    since: float
+    description: str = ""
+    topics: tuple[str, ...] = ()
+
+    @property
+    def firing(self) -> bool:
+        return self.state == "ALARM"
+
+
+def read_alarms(session: Session, cluster: str) -> tuple[AlarmState, ...]:
+    """Return the cluster's alarms by name. Raises Unknown if an AWS call fails."""
+    prefix = f"{cluster}-"
+    with translate_aws_errors("cloudwatch DescribeAlarms"):
+        client = all_pages(session.client("cloudwatch", config=SHORT_CALLS))
+        found = client.describe_alarms(AlarmNamePrefix=prefix).get("MetricAlarms", [])
+    return tuple(
+        AlarmState(
+            raw["AlarmName"].removeprefix(prefix),
+            raw["StateValue"],
+            (raw.get("StateTransitionedTimestamp") or raw["StateUpdatedTimestamp"]).timestamp(),
+            raw.get("AlarmDescription", ""),
+            tuple(arn for arn in raw.get("AlarmActions", ()) if arn.split(":")[2:3] == ["sns"]),
+        )
+        for raw in sorted(found, key=lambda raw: raw["AlarmName"])
+        # The prefix also matches the alarms of a cluster whose name continues with a hyphen.
+        if raw.get("Namespace") == namespace(cluster)
+    )
+
+
+def firing_warning(alarm: AlarmState) -> ReportedWarning:
+    """Describe an alarm with the summary and the runbook from its description."""
+    summary = alarm.description.partition(". First run ")[0]
+    runbook = alarm.description.partition(_RUNBOOK)[2] or "docs/operations/monitoring.md#alarms"
+    return ReportedWarning(
+        ALARM_FIRING,
+        alarm.name,
+        f"alarm {alarm.name} is firing{f': {summary}' * bool(summary)}. See {runbook}",
+    )
+
+
+def subscriber_warnings(session: Session, alarms: Iterable[AlarmState]) -> list[ReportedWarning]:
+    """Return a warning for each topic of these alarms that has no confirmed subscriber.
+
+    Raises Unknown if an AWS call fails, as it does for a topic in another account.
+    """
+    topics = sorted({topic for alarm in alarms for topic in alarm.topics})
+    return [
+        ReportedWarning(NO_SUBSCRIBER, topic, f"alarms notify nobody: topic {topic.split(':')[-1]} {problem}")
+        for topic in topics
+        if (problem := _subscriber_problem(session, topic))
+    ]
+
+
+def _subscriber_problem(session: Session, topic: str) -> str:
+    with translate_aws_errors("sns ListSubscriptionsByTopic"):
+        client = all_pages(session.client("sns", config=SHORT_CALLS))
+        try:
+            subscriptions = client.list_subscriptions_by_topic(TopicArn=topic).get("Subscriptions", [])
+        except client.exceptions.NotFoundException:
+            return (
+                "does not exist. Correct `quorate:monitoring` if it names it, and run `pulumi up --refresh`"
+            )
+    # In place of its ARN, a subscription that gets no messages has PendingConfirmation or Deleted.
+    states = {subscription["SubscriptionArn"] for subscription in subscriptions}
+    if any(state.startswith("arn:") for state in states):
+        return ""
+    if "PendingConfirmation" in states:
+        return "has no confirmed subscriber. Follow the link in the message from SNS within 48 hours"
+    return (
+        "has no confirmed subscriber. Subscribe to it, or list addresses in `quorate:monitoring` and run "
+        "`pulumi up --refresh`"
+    )

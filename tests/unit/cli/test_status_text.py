@@ -1,0 +1,158 @@
+"""The layout of `status`: a verdict, a summary that fits one screen, and one line per problem."""
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from quorate.cli.cluster.render import problems
+from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.contract.backups import BackupConfig, BackupStatus
+from quorate.contract.node_reports import NodeReport
+from quorate.contract.reports import (
+    FragileServices,
+    Report,
+    ReportedManager,
+    ReportedPool,
+    ReportedServices,
+    ReportedVersions,
+    ReportedWarning,
+)
+from quorate.contract.requests import Request
+from quorate.operations.cluster.alarms import AlarmState
+from quorate.operations.cluster.backups import BackupState
+from quorate.operations.cluster.image_ages import ImageAge
+from quorate.operations.cluster.pools.group_states import GroupState
+
+NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)
+
+
+def healthy(zones=3, per_zone=1, pools=1, workers=2, **reported):
+    managers = tuple(
+        ReportedManager(
+            f"ip-10-20-{100 + z}-{200 + n}", f"manager-{z}-{n}", f"use1-az{z}", True, f"i-m{z}{n}"
+        )
+        for z in range(zones)
+        for n in range(per_zone)
+    )
+    nodes = {f"pool{p}": {f"i-{p}w{n}": True for n in range(workers)} for p in range(pools)}
+    report = Report(
+        *(NOW - 4, "swarm", managers[0].name, 1, 4, "zone"),
+        planned={manager.zone: per_zone for manager in managers},
+        managers=managers,
+        pools=tuple(ReportedPool(*pool) for pool in nodes.items()),
+        fragile=FragileServices(NOW, ("shop_db",), ("shop_api",)),
+        versions=(ReportedVersions("26.1.5", "0.3.0", tuple(i for pool in nodes.values() for i in pool)),),
+        services=ReportedServices({"running": 3, "finished": 1}, ("blog", "shop")),
+    )
+    return ClusterState(
+        "shop",
+        NOW,
+        replace(report, **reported),
+        [GroupState(f"shop-worker-{pool}", workers, {"InService": workers}) for pool in nodes],
+        backup=BackupState(HOURLY, BackupStatus(last_id="b7", last_at=NOW - 600)),
+        images=[ImageAge("ami-1", 12, True, ("i-m00",))],
+        alarms=[AlarmState("no-leader", "OK", 0), AlarmState("crash-loop", "OK", 0)],
+    )
+
+
+def problem_lines(state):
+    return [line for line in shown(state).splitlines() if line.startswith(("error: ", "warning: "))]
+
+
+def test_a_healthy_status_has_a_verdict_and_a_summary_but_no_risks():
+    assert shown(healthy()).splitlines() == [
+        "shop: healthy (reported 4 s ago)",
+        "The swarm survives the loss of any one zone; it tolerates 1 node, or 1 zone.",
+        "",
+        "Managers  use1-az0  ip-10-20-100-200 (leader)",
+        "          use1-az1  ip-10-20-101-200",
+        "          use1-az2  ip-10-20-102-200",
+        "Pools     pool0  2 of 2 nodes schedulable",
+        "Versions  engine 26.1.5; agent 0.3.0; image 12 days old",
+        "Services  3 running, 1 finished; stacks blog, shop",
+        "Backups   last 10 min ago (b7)",
+        "Alarms    none of 2 firing",
+    ]
+    assert (healthy().to_json()["verdict"], healthy().to_json()["problems"]) == ("healthy", [])
+
+
+@pytest.mark.parametrize("notes", [0, 3, 200])
+@pytest.mark.parametrize(("zones", "per_zone", "pools"), [(3, 1, 1), (6, 3, 4), (15, 5, 50)])
+def test_a_healthy_cluster_of_any_size_fits_80_by_24_characters(zones, per_zone, pools, notes):
+    services = ReportedServices({"running": 5000}, tuple(f"{'long-name-' * 5}{n}" for n in range(200)))
+    state = healthy(zones, per_zone, pools, 1000 // pools, services=services, notes=("waits " * 20,) * notes)
+    lines = shown(state).splitlines()
+    assert lines[0].startswith("shop: healthy")
+    assert sum(max(1, -(-len(line) // 80)) for line in lines) <= 23, shown(state)
+
+
+def test_an_unhealthy_status_names_every_manager_whose_loss_breaks_the_quorum():
+    first, second, third = healthy().report.managers
+    state = healthy(managers=(first, second, replace(third, reachable=False)))
+    lines = shown(state).splitlines()
+    assert lines[0] == f"shop: unhealthy: {third.name} is unreachable"
+    assert f"          use1-az2  {third.name} (unreachable)" in lines
+    assert lines[-1].startswith("risk: ") and first.name in lines[-1] and second.name in lines[-1]
+    assert state.to_json()["verdict"] == "unhealthy"
+
+
+def warned(*warnings):
+    return healthy(warnings=tuple(ReportedWarning(*warning) for warning in warnings))
+
+
+@pytest.mark.parametrize(
+    ("state", "text"),
+    [
+        (replace(healthy(), report=None), "error: no leader has reported yet"),
+        (healthy(at=NOW - 500), "error: the swarm has no leader"),
+        (healthy(writable=False), "error: the swarm cannot commit a write"),
+        (healthy(managers=healthy().report.managers[:2]), "error: use1-az2 has no manager instead of 1"),
+        (healthy(zones=2), "error: The swarm does not survive"),
+        (healthy(resting={f"w{n}": "down" for n in range(200)}), "(down): w0, w1, w2, w3, w4 and 195 more"),
+        (healthy(troubles=("ec2 is throttled",)), "ec2 is throttled"),
+        (healthy(services=ReportedServices({"failed": 1}, (), ("migrate",))), "job migrate has failed"),
+        (replace(healthy(), groups=[GroupState("g", 1, failure="No capacity.")]), "failed: No capacity. See"),
+        (replace(healthy(), backup=BackupState(HOURLY, BackupStatus(failure="full"))), "a backup failed"),
+        (replace(healthy(), alarms=[AlarmState("worker-disk", "ALARM", 0)]), "alarm worker-disk is firing"),
+        (replace(healthy(), outdated_managers=["i-m10"]), "outdated image or template: ip-10-20-101-200."),
+        (replace(healthy(), outdated={"p": ["i-1"]}, hostnames={"i-1": "ip-1"}), "template: ip-1."),
+        (replace(healthy(), complaints={"i-m00": NodeReport(NOW, "full", 1, 1)}), "ip-10-20-100-200 reports"),
+        (warned(("volume-lost", "db", "volume db: it is gone\nfor good")), r"gone\nfor good"),
+        (warned(("from-a-later-release", "x", "something")), "something"),
+        (
+            warned(
+                ("service-below-count", "web", "0/1 tasks"), ("service-crash-loop", "web", "crash-looping")
+            ),
+            "crash-looping",
+        ),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_each_problem_is_one_line_with_a_next_step(state, text):
+    (line,) = problem_lines(state)
+    assert text in line and re.search(r"`(quorate|pulumi) |docs/", line), line
+    assert not shown(state).startswith("shop: healthy")
+    assert len(state.to_json()["problems"]) == 1 and state.to_json()["verdict"] != "healthy"
+
+
+def test_maintenance_is_shown_by_hostname_but_is_not_a_problem():
+    request = Request("r", "drain", ("7ojdwjxhb4o63ykf8sh13fsqp",), "ana", "2026-01-01T00:00:00Z")
+    state = replace(healthy(resting={"ip-1": "drain"}), request=request, hostnames={request.nodes[0]: "ip-1"})
+    assert "active request: drain of ip-1 since" in shown(state)
+    assert "unschedulable (drain): ip-1" in shown(state) and not problem_lines(state)
+
+
+def test_an_older_leaders_status_points_to_the_list_of_services():
+    assert "Services  not reported; run `quorate cluster services`" in shown(healthy(services=None))
+
+
+def test_the_next_steps_refer_to_existing_pages_and_headings():
+    source = Path(problems.__file__).read_text()
+    source = source.replace("{_TROUBLESHOOTING}", "docs/operations/troubleshooting.md")
+    links = set(re.findall(r"(docs/[\w/-]+\.md)(?:#([\w-]+))?", source))
+    assert len(links) > 5
+    for page, anchor in links:
+        headings = re.findall(r"^#+ (.*)", (Path(__file__).parents[3] / page).read_text(), re.MULTILINE)
+        assert anchor in {"", *(heading.lower().replace(" ", "-") for heading in headings)}, page

@@ -1,0 +1,119 @@
+"""Firing alarms and their subscribers. Stubber checks each request and response against AWS's models."""
+
+from contextlib import ExitStack
+from datetime import UTC, datetime
+from functools import cache
+from types import SimpleNamespace
+
+import boto3
+import pytest
+from botocore.stub import Stubber
+
+from quorate.cli.cluster import status
+from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.components.monitoring import _description
+from quorate.settings.alarms import Alarm
+
+TOPIC = "arn:aws:sns:us-east-1:123456789012:shop-alarms"
+CONFIRMED = f"{TOPIC}:6b0e71bd-7e97-4d97-80ce-4a0994e55286"
+ARNS = SimpleNamespace(naming=SimpleNamespace(cluster="shop"), region=SimpleNamespace(name="us-east-1"))
+
+
+@cache
+def client(service):
+    return boto3.Session("key", "secret", region_name="us-east-1").client(service)
+
+
+@pytest.fixture
+def aws():
+    with ExitStack() as stack:
+        stubs = {service: stack.enter_context(Stubber(client(service))) for service in ("cloudwatch", "sns")}
+        yield SimpleNamespace(**stubs)
+        for stub in stubs.values():
+            stub.assert_no_pending_responses()
+
+
+def alarm(name, state="OK", cluster="shop"):
+    return {
+        "AlarmName": f"{cluster}-{name}",
+        "Namespace": f"Quorate/{cluster}",
+        "StateValue": state,
+        "StateUpdatedTimestamp": datetime.now(UTC),
+        "AlarmDescription": _description(Alarm(name, None, "A disk is full", "monitoring.md#disk"), ARNS),
+        "AlarmActions": [TOPIC, "arn:aws:lambda:us-east-1:123456789012:function:page"],
+    }
+
+
+def pages(stub, operation, key, contents):
+    for number, content in enumerate(contents, 1):
+        stub.add_response(
+            operation, {key: content} | ({"NextToken": f"t{number}"} if contents[number:] else {})
+        )
+
+
+def subscribe(aws, *arns):
+    pages(
+        aws.sns,
+        "list_subscriptions_by_topic",
+        "Subscriptions",
+        [[], *([{"SubscriptionArn": a}] for a in arns)],
+    )
+
+
+def read(monitoring=True):
+    session = SimpleNamespace(client=lambda service, config: client(service))
+    table = SimpleNamespace(
+        cluster="shop", session=session, plan=lambda: SimpleNamespace(monitoring=monitoring)
+    )
+    return status._with_alarms(table, ClusterState("shop", 0, None, ()))
+
+
+def test_status_names_the_firing_alarms_of_its_own_cluster_with_their_runbooks(aws):
+    listed = [[alarm("no-leader"), alarm("no-leader", "ALARM", "shop-eu")], [alarm("worker-disk", "ALARM")]]
+    pages(aws.cloudwatch, "describe_alarms", "MetricAlarms", listed)
+    subscribe(aws, CONFIRMED)
+    state = read()
+    assert [warning.message for warning in state.warnings] == [
+        "alarm worker-disk is firing: A disk is full. See docs/operations/monitoring.md#disk"
+    ]
+    assert "Alarms    1 of 2 firing: worker-disk" in shown(state)
+
+
+@pytest.mark.parametrize(
+    ("arns", "step"),
+    [
+        ((), "Subscribe"),
+        (("Deleted",), "pulumi up --refresh"),
+        (("PendingConfirmation",), "within 48 hours"),
+        (("PendingConfirmation", CONFIRMED), None),
+    ],
+)
+def test_status_warns_unless_the_alarm_topic_has_a_confirmed_subscriber(aws, arns, step):
+    pages(aws.cloudwatch, "describe_alarms", "MetricAlarms", [[alarm("no-leader"), alarm("crash-loop")]])
+    subscribe(aws, *arns)
+    assert [(w.subject, step in w.message) for w in read().warnings] == [(TOPIC, True)] * bool(step)
+
+
+def test_status_warns_if_the_alarm_topic_does_not_exist(aws):
+    pages(aws.cloudwatch, "describe_alarms", "MetricAlarms", [[alarm("no-leader")]])
+    aws.sns.add_client_error("list_subscriptions_by_topic", "NotFound", http_status_code=404)
+    assert "topic shop-alarms does not exist" in shown(read())
+
+
+def test_status_shows_alarms_as_unknown_without_the_permission_to_read_them(aws):
+    aws.cloudwatch.add_client_error("describe_alarms", "AccessDenied", http_status_code=403)
+    state = read()
+    assert not state.warnings and state.to_json()["alarms"] is None
+    assert "Alarms    unknown: cloudwatch DescribeAlarms: AWS returned AccessDenied" in shown(state)
+
+
+def test_status_shows_alarms_without_the_permission_to_list_subscribers(aws):
+    pages(aws.cloudwatch, "describe_alarms", "MetricAlarms", [[alarm("no-leader", "INSUFFICIENT_DATA")]])
+    aws.sns.add_client_error("list_subscriptions_by_topic", "AuthorizationError", http_status_code=403)
+    state = read()
+    assert not state.warnings and "none of 1 firing; 1 without data" in shown(state)
+    assert "cannot check that the alarms have a subscriber" in shown(state)
+
+
+def test_status_reads_no_alarms_without_monitoring(aws):
+    assert read(monitoring=False).alarms == ()
