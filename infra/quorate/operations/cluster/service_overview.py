@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from difflib import get_close_matches
 
 from quorate.errors import UsageError
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.replica_count import configured_count
-from quorate.swarm.state.service_state import Phase, is_periodic, service_state
-from quorate.swarm.state.services import HALTED, UPDATING, Raw, ServiceTask, SwarmService, read_service
+from quorate.swarm.state.service_state import Phase, ServiceState, is_periodic, service_state
+from quorate.swarm.state.services import HALTED, UPDATING, Raw, SwarmService, read_service
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _MODES = {"Global": "global", "ReplicatedJob": "replicated-job", "GlobalJob": "global-job"}
@@ -53,14 +53,22 @@ class ServiceRow:
 def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) -> list[ServiceRow]:
     """Return the services by name. `selectors` are services or stacks, and none means all.
 
+    A job's runs are services too, but they are shown only as the state of their job.
+
     Raises UsageError for a selector that matches nothing, and otherwise as `Engine` does.
     """
     raws = {raw["ID"]: raw for raw in engine.objects("service").values()}
-    services = _select([read_service(raw) for raw in raws.values()], selectors)
+    every = [read_service(raw) for raw in raws.values()]
+    runs: dict[str, list[SwarmService]] = {service.name: [] for service in every if service.is_job}
+    for run in (service for service in every if service.run_of in runs):
+        runs[run.run_of].append(run)
+    services = _select([service for service in every if service.run_of not in runs], selectors)
+    owners = {run.id: service.id for service in services for run in (service, *runs.get(service.name, ()))}
     tasks = defaultdict(list)
-    for task in engine.task_history([service.id for service in services]):
-        tasks[task.service].append(task)
-    rows = (_row(service, raws[service.id], tasks[service.id], now) for service in services)
+    for task in engine.task_history(owners):
+        tasks[owners.get(task.service)].append(task)
+    states = ((s, service_state(s, tasks[s.id], now, runs.get(s.name, ()))) for s in services)
+    rows = (_row(service, raws[service.id], state) for service, state in states)
     return sorted(rows, key=lambda row: row.name)
 
 
@@ -79,8 +87,8 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
     return [service for service in services if not selectors or not names(service).isdisjoint(selectors)]
 
 
-def _row(service: SwarmService, raw: Raw, tasks: Iterable[ServiceTask], now: float) -> ServiceRow:
-    state, count = service_state(service, tasks, now), configured_count(service)
+def _row(service: SwarmService, raw: Raw, state: ServiceState) -> ServiceRow:
+    count = configured_count(service)
     # The last exit of any other service was a crash.
     completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
     return ServiceRow(

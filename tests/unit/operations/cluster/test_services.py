@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.cli.cluster import services as command
+from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.contract.reports import FragileServices
 from quorate.errors import UsageError
 from quorate.operations.cluster.access import leader_engine
@@ -104,6 +105,18 @@ def test_services_omits_a_rebalances_extra_replica_and_names_a_single_zone(swarm
     swarm.add("shop_api", *tasks, mode={"Replicated": {"Replicas": 3}}, labels=moving)
     lines = swarm.run()
     assert lines[1].split()[2] == "2/2" and "A zone outage would stop all tasks of shop_api" in lines[-1]
+
+
+def test_a_scheduled_job_has_the_state_of_its_latest_run_and_its_runs_are_not_listed(swarm):
+    template = {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 0}}
+    swarm.add("shop_nightly", mode=template, labels={"quorate.job.schedule": "0 3 * * *"})
+    for number, state in enumerate(("complete", "failed"), 1):
+        labels = {LABEL_JOB_NAME: "shop_nightly", LABEL_JOB_RUN: str(number)}
+        task, never = (1, state, "shutdown", 1200 / number), {"Condition": "none"}
+        swarm.add(f"shop_nightly-run-{number}", task, labels=labels, policy=never)
+    _, row, _, cause = swarm.run("shop_nightly")
+    assert row.startswith("shop_nightly failed 0/1 job app:1 - 10 min ago in ") and "exit (1)" in cause
+    assert len(swarm.run()) == 4
 
 
 def test_services_selects_by_service_or_stack_and_rejects_an_unknown_name(swarm):

@@ -28,7 +28,7 @@ def service_warnings(
     warnings: list[ReportedWarning] = []
     hostnames = {node.id: node.hostname or node.id for node in demand.occupancy.nodes}
     reasons = {task.service: task.error for task in demand.pending if task.error}
-    for service in demand.services:
+    for service in (service for service in demand.services if not service.run_of):
         try:
             state = (states or {}).get(service.id)
             warnings += _below_count(service, demand, state, reasons.get(service.id, ""))

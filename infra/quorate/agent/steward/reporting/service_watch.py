@@ -35,16 +35,24 @@ class ServiceWatch:
     """The version and state of each service that was last read, by ID."""
 
     def states(self, engine: Engine, demand: Demand, now: float) -> dict[str, ServiceState]:
-        """Return the states of the services that `demand` does not show to be healthy, by ID."""
-        services = [service for service in demand.services if _needs_history(service, demand, now)]
+        """Return the states of the services that `demand` does not show to be healthy, by ID.
+
+        A job's runs have no state of their own: the latest one determines that of the job.
+        """
+        runs = [service for service in demand.services if service.run_of]
+        services = [s for s in demand.services if not s.run_of and _needs_history(s, demand, now)]
         tasks: dict[str, list[ServiceTask]] = defaultdict(list)
-        for task in engine.task_history([service.id for service in services]) if services else ():
+        for task in engine.task_history([service.id for service in (*services, *runs)]) if services else ():
             tasks[task.service].append(task)
         active = {node.id for node in demand.occupancy.nodes if node.ready and node.active}
         states = {}
         for service in services:
-            history = [*self._forgotten(service, tasks[service.id], active, now), *tasks[service.id]]
-            states[service.id] = service_state(service, history, now)
+            history = tasks[service.id]
+            if own_runs := [run for run in runs if run.run_of == service.name]:
+                history = [*history, *(task for run in own_runs for task in tasks[run.id])]
+            else:
+                history = [*self._forgotten(service, history, active, now), *history]
+            states[service.id] = service_state(service, history, now, own_runs)
         for service in demand.services:
             self._record(service, states.get(service.id))
         self._last = {service.id: (service.version, states[service.id]) for service in services}

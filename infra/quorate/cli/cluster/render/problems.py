@@ -34,6 +34,7 @@ _NEXT_STEPS = {
     "pin-": "See docs/guides/storage.md",
     "pool-": "Run `quorate cluster status --scaling`",
     "replacement-paused": _NOT_REPLACED,
+    "role-": "See docs/guides/service-roles.md",
     "skipped": _LEADER_JOURNAL,
     "volume-waiting": "See docs/operations/monitoring.md#a-task-is-waiting-for-its-volume",
     "volume": "Run `quorate cluster volume list`",

@@ -12,6 +12,7 @@ from quorate.agent.steward.data.poll import Target, poll
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.state.decision import Decision
 from quorate.contract.inventory import write_inventory
+from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.contract.node_list import LAG_SECONDS, MAX_BYTES, ListedNode, NodeList, NodeLoad
 from quorate.contract.reports import ReportedServices
 from quorate.errors import Unknown
@@ -173,6 +174,24 @@ def test_reservations_count_each_tasks_own_spec_and_include_running_jobs():
     leader.ledger.demand = Mock(side_effect=Unknown("timed out"))
     leader.run(HEALTHY, after=60)
     assert leader.node("i-w1").load is None and leader.ledger.reports[-1].services is None
+
+
+def test_a_failed_run_counts_as_its_job_and_not_as_a_service_that_lacks_tasks():
+    run = {"Labels": {LABEL_JOB_NAME: "nightly", LABEL_JOB_RUN: "1"}, "Mode": {"Replicated": {"Replicas": 1}}}
+    services = [
+        {"ID": "job", "Spec": {"Name": "nightly", "Mode": {"ReplicatedJob": {"TotalCompletions": 0}}}},
+        {"ID": "run", "Spec": {"Name": "nightly-run-1", **run}},
+    ]
+    task = {"ID": "t", "ServiceID": "run", "DesiredState": "shutdown", "Status": {"State": "failed"}}
+    leader = Leader()
+    leader.ledger.demand = lambda: read_demand([], services, [])
+    leader.ledger.task_history = lambda ids: [read_task(task)] * ("run" in ids)
+
+    leader.run(HEALTHY)
+
+    (report,) = leader.ledger.reports
+    assert report.services == ReportedServices({"failed": 1}, (), ("nightly",))
+    assert not report.warnings and not report.fragile.one_replica
 
 
 @pytest.mark.parametrize(
