@@ -32,7 +32,7 @@ table = boto3.client("dynamodb")
 groups = boto3.client("autoscaling")
 only = [{{"Name": "tag:quorate:cluster", "Values": ["{CLUSTER}"]}}]
 list(groups.get_paginator("describe_auto_scaling_groups").paginate(Filters=only))
-for item in ("report", "report#scaling", "request#change", "answer#change", "request#roll"):
+for item in ("plan", "report", "report#scaling", "request#change", "answer#change", "request#roll"):
     table.get_item(TableName="{CLUSTER}", Key={{"id": {{"S": item}}}}, ConsistentRead=True)
 boto3.client("sts").get_caller_identity()
 reports = [{{"id": {{"S": f"report#{{number}}"}}}} for number in range(4)]
