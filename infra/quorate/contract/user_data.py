@@ -93,7 +93,8 @@ class UserData(Document):
     def sets_engine(self) -> bool:
         """Whether any engine or kernel setting overrides the image's defaults."""
         keys = (self.registry_mirror, self.engine_log_driver, self.engine_log_options, self.engine_proxy)
-        return any(value != UNSET for value in (*keys, self.container_log_group, self.sysctls))
+        overrides = any(value != UNSET for value in (*keys, self.container_log_group, self.sysctls))
+        return overrides or self.serves_roles
 
     @property
     def kernel_parameters(self) -> dict[str, int]:

@@ -159,8 +159,8 @@ def _require_configured_engine(user_data: UserData, environment: Environment) ->
     if user_data.sets_engine and not environment.engine_record.exists():
         reason = f": {environment.engine_error.read_text()}" if environment.engine_error.exists() else ""
         raise Failed(
-            f"the engine started without the stack's `registry`, `engine` and `logs` settings{reason}. "
-            "See `journalctl -u quorate-configure-engine`"
+            f"the engine started without the stack's `registry`, `engine`, `logs` and `serviceRoles` "
+            f"settings{reason}. See `journalctl -u quorate-configure-engine`"
         )
 
 

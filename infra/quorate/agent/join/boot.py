@@ -17,6 +17,7 @@ from quorate.agent.join.launch_hook import LaunchHook
 from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, QuorateError, Unknown
+from quorate.swarm.cloud.errors import Throttled
 from quorate.swarm.docker.client import EngineRefused, Membership
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Claim, Group
@@ -358,8 +359,9 @@ class Boot:
     def _retry_until(self, done: Callable[[], bool], problem: str, *, patient: bool = False) -> None:
         """Retry with backoff until `done` returns True. Raises Failed at the deadline.
 
-        With `patient`, every retryable error extends the deadline. Errors from AWS and the engine are logged
-        once and retried, because a new instance's IAM role may not have propagated yet.
+        Throttling extends the deadline, because a replacement would only add calls. With `patient`, every
+        retryable error does. Errors from AWS and the engine are logged once and retried, because a new
+        instance's IAM role may not have propagated yet.
         """
         for _ in Backoff(first=0.25, most=4.0, factor=1.25).rounds():
             if self.deadline.passed:
@@ -372,6 +374,6 @@ class Boot:
             except (Unknown, EngineRefused) as error:
                 problem = str(error)
                 self.context.journal.warning(f"{problem}; trying again", once="trouble")
-                if patient:
-                    self.hook.heartbeat()
+                self.hook.heartbeat()
+                if patient or (isinstance(error, Throttled) and not self.hook.is_ending()):
                     self.deadline = Deadline(JOIN_SECONDS)

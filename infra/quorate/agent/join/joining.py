@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from quorate.agent.join.context import JoinContext
 from quorate.errors import Failed, QuorateError, Unknown
+from quorate.swarm.cloud.errors import Throttled
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.local_socket import listening
 from quorate.swarm.retry import Backoff, Deadline
@@ -17,10 +18,49 @@ LISTEN_SECONDS = 1.0  # connection timeout for each manager
 ACTIVE_SECONDS = 4.0  # how long to wait for a join that continues after the API call fails
 # Engine errors that waiting for a leader cannot fix. Any other error means that the swarm is unreachable.
 LOCAL_ERRORS = ("x509", "fingerprint", "invalid join token", "already part of a swarm", "remote ca", "alpn")
+_TOKEN_REUSE_SECONDS = (120.0, 300.0)  # the range from which each duration is drawn
+_THROTTLED_SECONDS = (2.0, 90.0)
 
 
 class ManagersUnreachable(Unknown):
     """No manager responded, or there is no leader. The node must wait, not fail or create a swarm."""
+
+
+class _WorkerToken:
+    """Limits the workers' reads, because applications share Parameter Store's quota of 40 per second."""
+
+    def __init__(self, context: JoinContext) -> None:
+        self._context = context
+        self._backoff = Backoff(first=0.5, most=60.0, factor=2.0)
+        self._pauses = self._backoff.pauses()
+        self._result: str | Unknown = ""
+        self._reuse = Deadline(0.0)
+
+    def read(self) -> str:
+        """Return the token, or raise Unknown. A worker repeats either result until its next read is due."""
+        if self._context.user_data.manages or self._reuse.passed:
+            self._result, seconds = self._fetch()
+            self._reuse = Deadline(seconds)
+        if isinstance(self._result, Unknown):
+            raise self._result.with_traceback(None)
+        return self._result
+
+    def reject(self, error: Unknown) -> None:
+        """Read the token again soon, because it may have been rotated. Until then, `read` raises `error`."""
+        self._result, self._reuse = error, Deadline(next(self._pauses))
+
+    def _fetch(self) -> tuple[str | Unknown, float]:
+        name = self._context.user_data.token_parameter
+        try:
+            token = self._context.aws.get_parameter(name)
+        except Throttled as error:
+            return error, self._backoff.draw(*_THROTTLED_SECONDS)
+        except Unknown as error:
+            return error, next(self._pauses)
+        if not token.startswith(PUBLISHED_FORM):
+            # Pulumi creates the parameter with a placeholder, which the first manager replaces.
+            return Unknown(f"{name}: no worker token has been published yet"), next(self._pauses)
+        return token, self._backoff.draw(*_TOKEN_REUSE_SECONDS)
 
 
 @dataclass
@@ -29,18 +69,17 @@ class Joining:
 
     context: JoinContext
 
+    def __post_init__(self) -> None:
+        self._token = _WorkerToken(self.context)
+
     def attempt(self, claim: Claim) -> None:
-        """Make one attempt to join and verify. Read the token each time, because it may be rotated.
+        """Make one attempt to join and verify.
 
         ManagersUnreachable, Unknown and EngineRefused are retryable. Failed means that the node joined the
         wrong swarm.
         """
         context = self.context
         self._leave_former_attempt()
-        token = context.aws.get_parameter(context.user_data.token_parameter)
-        if not token.startswith(PUBLISHED_FORM):
-            # Pulumi creates the parameter with a placeholder, which the first manager replaces.
-            raise Unknown(f"{context.user_data.token_parameter}: no worker token has been published yet")
         own = f"{context.identity.address}:"
         managers = (
             tuple(address for address in claim.addresses if not address.startswith(own)) or claim.addresses
@@ -51,12 +90,17 @@ class Joining:
             raise ManagersUnreachable(
                 f"cannot reach a leader through {', '.join(managers)}: no manager is listening"
             )
+        token = self._token.read()
         try:
             context.engine.join(context.identity.address, reachable, token)
         except (EngineRefused, Unknown) as error:
             if not self._becomes_active():
                 self._abort()
-                raise _classified(error, managers) from error
+                failure = _classified(error, managers)
+                # Rotating the CA changes the token too.
+                if "token" in str(error).lower() or not isinstance(failure, ManagersUnreachable):
+                    self._token.reject(failure)
+                raise failure from error
         if not self._becomes_active():
             self._abort()
             raise Unknown("swarm join: the node did not become active and has left the swarm")
@@ -103,7 +147,7 @@ class Joining:
         return False
 
 
-def _classified(error: QuorateError, managers: tuple[str, ...]) -> QuorateError:
+def _classified(error: QuorateError, managers: tuple[str, ...]) -> Unknown:
     """Classify an engine error as Unknown if it is local to this node, or else as ManagersUnreachable."""
     text = str(error)
     if any(mark in text.lower() for mark in LOCAL_ERRORS):

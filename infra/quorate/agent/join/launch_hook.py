@@ -10,6 +10,9 @@ metadata service reports when Auto Scaling is terminating the instance, but othe
 target-lifecycle-state is InService before, during and after the wait (EC2 Auto Scaling User Guide, "Retrieve
 the target lifecycle state through instance metadata"). Managers read the actual state from their group.
 Workers lack that permission and rely on a timeout.
+
+All Auto Scaling calls of an account share one rate limit, which the steward needs too. A thousand workers can
+boot together, so each sends few heartbeats, and after a throttled call spreads its retry over minutes.
 """
 
 from __future__ import annotations
@@ -17,7 +20,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
@@ -26,11 +29,16 @@ from quorate.contract.cluster_names import TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, longest_wait
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import Throttled
 from quorate.swarm.retry import HEARTBEAT_SECONDS, Backoff, Deadline
 
 OVER_SECONDS = 300.0  # assume that the hook has finished after this long of continuous rejections
 GIVE_UP_SECONDS = 600.0  # how long to retry ABANDON; after that the hook has timed out anyway
 END_SECONDS = 60.0  # how long to wait for the termination hook after ABANDON
+_BOOT_SECONDS = 120.0  # how long the hook is assumed to have run before `join` started
+_FIRST_WORKER_HEARTBEAT = (20.0, 240.0)  # the range of seconds from which each delay is drawn
+_WORKER_HEARTBEAT = (150.0, 300.0)
+_SHORTEST_SPREAD, _LONGEST_SPREAD = 20.0, 240.0  # the limits of the range for a retry after throttling
 WAITING = frozenset({"Pending", "Pending:Wait"})
 
 
@@ -88,10 +96,12 @@ class LaunchHook:
     termination: str = TERMINATION_HOOK
     clock: Callable[[], float] = time.monotonic
     may_hold_data: Callable[[], bool] = lambda: False
-    _heartbeat_at: float = field(init=False)
 
     def __post_init__(self) -> None:
-        self._began = self._heartbeat_at = self.clock()
+        self._backoff = Backoff(first=0.3, most=5.0 if self.lists_group else 20.0)
+        self._began = self.clock()
+        self._expires_at = self._began + LAUNCH_SECONDS - _BOOT_SECONDS
+        self._heartbeat_at = self._began + self._heartbeat_delay(_FIRST_WORKER_HEARTBEAT)
 
     @property
     def was_completed(self) -> bool:
@@ -103,11 +113,14 @@ class LaunchHook:
 
         Failures are only logged. AWS limits the total wait, so the remaining time is logged every hour.
         """
-        if self.clock() - self._heartbeat_at < HEARTBEAT_SECONDS:
+        now = self.clock()
+        if now < self._heartbeat_at:
             return
-        self._heartbeat_at = self.clock()
-        waited = self._heartbeat_at - self._began
-        if waited >= LAUNCH_SECONDS and not self.was_completed:
+        self._heartbeat_at = now + self._heartbeat_delay(_WORKER_HEARTBEAT)
+        if self.was_completed:
+            return
+        waited = now - self._began
+        if waited >= LAUNCH_SECONDS:
             hours = max(0, math.ceil((longest_wait(LAUNCH_SECONDS) - waited) / 3600))
             self.journal.warning(
                 f"launch hook: AWS will replace this instance unless it joins within {hours} h", once="limit"
@@ -116,6 +129,26 @@ class LaunchHook:
             self.aws.heartbeat(self.name, self.group, self.instance)
         except Unknown as error:
             self.journal.warning(f"launch hook: cannot send a heartbeat: {error}")
+            self._heartbeat_at = min(self._heartbeat_at, self.clock() + self._spread_delay())
+        else:
+            self._expires_at = now + LAUNCH_SECONDS
+
+    def _heartbeat_delay(self, of_worker: tuple[float, float]) -> float:
+        return HEARTBEAT_SECONDS if self.lists_group else self._backoff.draw(*of_worker)
+
+    def _spread_delay(self) -> float:
+        """Return a random delay of up to half the hook's remaining time, which leaves more attempts.
+
+        Managers are few, and the quorum may be waiting for one, so they retry sooner.
+        """
+        left = self._expires_at - self.clock()
+        # Well past the timeout, the hook has ended one way or the other.
+        spread = (
+            _LONGEST_SPREAD
+            if left < -_BOOT_SECONDS
+            else min(max(left / 2, _SHORTEST_SPREAD), _LONGEST_SPREAD)
+        )
+        return self._backoff.draw(2.0, _SHORTEST_SPREAD if self.lists_group else spread)
 
     def complete(self) -> None:
         """Put the instance into service, retrying indefinitely while AWS does not respond."""
@@ -157,22 +190,33 @@ class LaunchHook:
                     return
             except Unknown as error:
                 self.journal.warning(f"termination hook: {error}; trying again", once="hook")
+                if isinstance(error, Throttled):
+                    self._backoff.sleep(self._backoff.draw(2.0, END_SECONDS))
 
     def _answer(self, result: str, deadline: Deadline | None = None) -> Ending:
         """Send the result until AWS accepts it or the hook is no longer active."""
         refused: Deadline | None = None
-        for number in Backoff(first=0.3, most=5.0).rounds(deadline):
+        throttled = False
+        for number in self._backoff.rounds(deadline):
             try:
                 if self.aws.complete(self.name, self.group, self.instance, result):
                     return Ending.TAKEN
                 refused = refused or Deadline(OVER_SECONDS)
+                # The hook has either ended or not started yet.
+                self._expires_at = self.clock() + LAUNCH_SECONDS
                 problem = "no lifecycle action is active"
             except Unknown as error:
-                problem = str(error)
+                # The hook may have started since the last rejection.
+                refused, problem = None, str(error)
+                throttled = throttled or isinstance(error, Throttled)
+                if result == "CONTINUE":
+                    self.heartbeat()
             if self._is_over() or (refused is not None and refused.passed):
                 return Ending.OVER
-            if number:  # the first attempt is often rejected
+            if number or throttled:  # the first attempt is often rejected
                 self.journal.warning(f"launch hook: {problem}; trying again", once="hook")
+            if throttled:
+                self._backoff.sleep(self._spread_delay())
         return Ending.UNANSWERED
 
     def _is_over(self) -> bool:

@@ -26,6 +26,10 @@ class Absent(Unknown):
     """The requested parameter, table or target group does not exist, or does not exist yet."""
 
 
+class Throttled(Unknown):
+    """The account has exceeded a rate limit, which it shares with every other caller in the region."""
+
+
 DENIALS = frozenset(
     {
         "AccessDenied",
@@ -40,6 +44,14 @@ DENIALS = frozenset(
     }
 )
 ABSENCES = frozenset({"ParameterNotFound", "ResourceNotFoundException", "TargetGroupNotFound"})
+_THROTTLES = frozenset(
+    {
+        "ProvisionedThroughputExceededException",
+        "RequestLimitExceeded",
+        "Throttling",
+        "ThrottlingException",
+    }
+)
 
 
 def failure_of(what: str, error: ClientError | BotoCoreError) -> Failed | Unknown:
@@ -54,7 +66,7 @@ def failure_of(what: str, error: ClientError | BotoCoreError) -> Failed | Unknow
         return Denied(text)
     if code in ABSENCES:
         return Absent(text)
-    return Unknown(text)
+    return Throttled(text) if code in _THROTTLES else Unknown(text)
 
 
 def require_field(answer: Any, field: str, what: str) -> Any:

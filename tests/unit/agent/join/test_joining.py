@@ -42,3 +42,4 @@ def test_a_node_does_not_try_to_join_while_no_manager_accepts_connections(contex
         joining.Joining(context).attempt(CLAIM)
 
     context.engine.join.assert_not_called()
+    context.aws.get_parameter.assert_not_called()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ from quorate.agent.join.local_data import may_hold_data
 from quorate.agent.journal import Journal
 from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.errors import Unknown
+from quorate.swarm.cloud.errors import Throttled
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Group, GroupInstance
 
@@ -185,3 +187,28 @@ def test_the_time_left_on_the_launch_hook_is_logged_once_an_hour(hook_of: Hook) 
         aws.now += 60
         hook.heartbeat()
     assert [line.split(" within ")[1] for line in lines] == ["17 h", "16 h", "15 h"]
+
+
+def test_throttling_after_an_early_rejection_is_not_taken_for_a_finished_hook(hook_of: Hook) -> None:
+    aws, heartbeats = AutoScaling(waits_at=0.1), [0.0]
+    accept = aws.complete
+
+    def complete(*arguments: str) -> bool:
+        if 0 < aws.now < 2000:
+            raise Throttled("Rate exceeded")
+        return accept(*arguments)
+
+    aws.complete, aws.heartbeat = complete, lambda *_: heartbeats.append(aws.now)
+    hook_of(aws, clock=lambda: aws.now).complete()
+
+    assert aws.state == "InService"
+    assert max(later - earlier for earlier, later in pairwise([*heartbeats, aws.now])) < 600
+
+
+def test_an_instance_in_service_sends_no_launch_hook_heartbeats(hook_of: Hook) -> None:
+    aws = AutoScaling()
+    hook_of(aws).complete()
+    aws.heartbeat = lambda *_: pytest.fail("a heartbeat was sent")
+    rebooted = hook_of(aws, clock=lambda: aws.now)
+    aws.now += 600
+    rebooted.heartbeat()
