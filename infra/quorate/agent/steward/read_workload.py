@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
 
-from quorate.agent.steward.ingress.read_targets import read_ingress
+from quorate.agent.steward.ingress.read_targets import RecentTargets, read_ingress
 from quorate.agent.steward.isolation import Isolation
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED
 from quorate.contract.requests import PORTS, REPLACE, ROLL, ROLL_MANAGERS, TERMINATE
@@ -33,12 +33,17 @@ class WorkloadReader:
     isolation: Isolation
     _interrupted: frozenset[str] = frozenset()
 
+    def __post_init__(self) -> None:
+        self._targets = RecentTargets(self.aws, self.isolation.clock)
+
     def read(self, snapshot: Snapshot, complain: Callable[[str], None]) -> Snapshot:
         """Return the completed snapshot. `complain` receives a line for each failed AWS call."""
         if snapshot.plan is None or snapshot.groups is None:
             return snapshot
         run, requests = self.isolation.run, snapshot.requests
-        targets = partial(read_ingress, self.aws, self.engine, snapshot.plan, snapshot.nodes)
+        # An operator who has just asked expects the current states.
+        source = self.aws if requests and requests.new else self._targets
+        targets = partial(read_ingress, source, self.engine, snapshot.plan, snapshot.nodes)
         ingress = run("load balancer targets", lambda: targets(requests=requests, complain=complain))
         workload = run("drains", lambda: self._read_workload(snapshot))
         needs_ports = requests is not None and requests.check is not None and requests.check.kind == PORTS

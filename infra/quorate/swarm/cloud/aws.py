@@ -43,6 +43,9 @@ class Aws(ItemCalls):
     All methods can raise Unknown, Denied, Absent or ConditionFailed.
     """
 
+    changed_target_groups: frozenset[str] = frozenset()
+    """The groups whose targets this client has tried to change. A reader that caches them clears this."""
+
     def __init__(self, region: str, metadata: str | None = None) -> None:
         self._region = region
         self._metadata = metadata
@@ -231,10 +234,12 @@ class Aws(ItemCalls):
 
     def register_target(self, target_group: str, instance: str) -> None:
         """Register a running instance on the target group's port, even if it is still deregistering."""
+        self.changed_target_groups |= {target_group}
         self._call("elbv2", "register_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
 
     def deregister_target(self, target_group: str, instance: str) -> None:
         """Deregister a target. It remains listed until the deregistration delay expires."""
+        self.changed_target_groups |= {target_group}
         self._call("elbv2", "deregister_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
 
     # EC2

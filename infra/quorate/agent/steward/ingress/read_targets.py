@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 
 from quorate.contract.labels import LABEL_INGRESS
 from quorate.contract.plan import Plan
@@ -14,9 +15,38 @@ from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.ingress import IngressState, published_ports, serves_on_its_node
 from quorate.swarm.state.snapshot import Node, Requests
 
+REUSE_SECONDS = 2.0  # ELB allows an account 10 reads per second, and a pass follows each action after 0.3 s
+
+
+@dataclass
+class RecentTargets:
+    """Reuses each target group's last response or error, unless this client has changed the group since."""
+
+    aws: Aws
+    clock: Callable[[], float]
+    _responses: dict[str, tuple[float, Mapping[str, str] | Unknown]] = field(default_factory=dict)
+
+    def target_states(self, target_group: str) -> Mapping[str, str]:
+        """Return target states by instance ID. Raises what `Aws.target_states` raises."""
+        now, changed = self.clock(), self.aws.changed_target_groups
+        self._responses = {
+            key: entry
+            for key, entry in self._responses.items()
+            if now - entry[0] < REUSE_SECONDS and key not in changed
+        }
+        self.aws.changed_target_groups = frozenset()
+        if target_group not in self._responses:
+            try:
+                self._responses[target_group] = now, self.aws.target_states(target_group)
+            except Unknown as error:
+                self._responses[target_group] = now, error
+        if isinstance(response := self._responses[target_group][1], Exception):
+            raise response
+        return response
+
 
 def read_ingress(
-    aws: Aws,
+    aws: Aws | RecentTargets,
     engine: Engine,
     plan: Plan | None,
     nodes: Sequence[Node],
