@@ -24,6 +24,7 @@ from quorate.agent.steward.drain.terminating_nodes import (
     record_leaving,
     release_leaving,
 )
+from quorate.agent.steward.drill.hold import announce_drill, end_drill
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.ingress.place_targets import place_targets
 from quorate.agent.steward.ingress.targets_view import TargetsView
@@ -68,6 +69,7 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
     # while instance data is unavailable.
     publish_token(snapshot, draft)
     publish_addresses(snapshot, draft)
+    announce_drill(snapshot, draft)
 
     # The plan and the groups are required to determine which nodes belong to the cluster.
     if snapshot.plan is None or snapshot.groups is None:
@@ -128,6 +130,7 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
 
     # Dead non-voting nodes are harmless, so they are removed last.
     remove_gone_nodes(view, draft)
+    end_drill(snapshot, draft)
     bridge_failed_zones(snapshot, draft)
     return True
 

@@ -18,6 +18,7 @@ from typing import Generic, TypeVar
 
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.agent.steward.addresses.counter import AddressCounter
+from quorate.agent.steward.drill.watch import DrillWatch
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.membership.check_voters import VoterCheck
@@ -97,6 +98,7 @@ class Observer:
         self._table = CoordinationTable(self.aws, self.user_data.table)
         self._began = self.clock()
         self._check_seen = CachedResponse[str]()
+        self._drills = DrillWatch()
         self.isolation = Isolation(self.clock)
         self._workload = WorkloadReader(self.engine, self.aws, self.isolation)
         self._addresses = AddressCounter(Networks(self.engine), self.clock)
@@ -162,6 +164,7 @@ class Observer:
             token_published=self._token_published(token),
             workload_known=False,
             swarm_spec=swarm_spec,
+            drill=self._drills.hold(swarm_spec.drill, now, self.wall_clock()),
             addresses=self._addresses.count,
             volumes=self._or_none("volumes", items.volumes) if items else None,
             volume_request=self._or_none("volume request", items.volume_request) if items else None,

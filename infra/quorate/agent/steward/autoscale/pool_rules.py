@@ -36,11 +36,12 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     """Take the next step of autoscaling and of zone balancing in every pool."""
     before, demand, warmup = draft.before.pools, view.snapshot.demand, draft.timers.autoscale_warmup
     giving = ScaleIn(view, moves, draft)
-    zones_out = _zones_out(view)
+    zones_out, drill = _zones_out(view), view.snapshot.drill
     halt = _reason_not_to_scale_in(view, zones_out, warmup)
 
     def continue_drains(memory: PoolMemory) -> PoolMemory:
-        memory = launch_for_volumes(view, draft, memory, zones_out)
+        if not drill:
+            memory = launch_for_volumes(view, draft, memory, zones_out)
         return giving.advance(balance_zones(view, moves, draft, memory, halt), halt)
 
     if not view.plan.autoscaled:
@@ -57,9 +58,11 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         draft.remember_pools(continue_drains(before))
         return
     pools, memory = view_pools(view, demand, before, zones_out)
-    if demand.leading_seconds < warmup:
-        draft.poll_within(warmup - demand.leading_seconds)
-        text = f"pool autoscaling is paused: the leader was elected less than {warmup:.0f} s ago"
+    if drill or demand.leading_seconds < warmup:
+        if not drill:
+            draft.poll_within(warmup - demand.leading_seconds)
+        cause = drill.description if drill else f"the leader was elected less than {warmup:.0f} s ago"
+        text = f"pool autoscaling is paused: {cause}"
         reported = tuple(explain_pool(view, pool, memory, text) for pool in pools)
         draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(text,))))
         return
@@ -108,6 +111,8 @@ def _zones_out(view: ClusterView) -> frozenset[str]:
 
 def _reason_not_to_scale_in(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
     requests, demand = view.snapshot.requests, view.snapshot.demand
+    if view.snapshot.drill:
+        return view.snapshot.drill.description
     if zones_out:
         return f"zone {', '.join(sorted(zones_out))} is unavailable"
     if demand and demand.leading_seconds < warmup:

@@ -91,7 +91,8 @@ class _Pool:
             message = f"pool {self._name} is not balanced across its zones ({zones}): {state.retry.reason}"
             self._draft.warn("zone-imbalance", self._name, message)
         if not state.node:
-            self._replace_stranded()
+            if not self._view.snapshot.drill:
+                self._replace_stranded()
             return self._start(state, halt)
         if state.terminated_at:
             return self._confirm(state)

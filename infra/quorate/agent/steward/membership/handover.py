@@ -67,7 +67,7 @@ def consider_handover(
     `unlisted` means that the groups list instances, but not this one. `now` is the wall-clock time. `nonce`
     is a fresh value, used if a new probe request is needed.
     """
-    if usable(look):
+    if usable(look) or look.drill:
         return decision, None
     silence = before or Silence(look.now)
     if look.now - silence.since < silence_seconds:

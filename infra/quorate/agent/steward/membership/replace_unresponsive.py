@@ -53,9 +53,11 @@ class _Replacement:
         self._pauses: set[str] = set()
 
     def decide(self) -> None:
-        draft = self._draft
+        draft, drill = self._draft, self._view.snapshot.drill
         for host, problem in self._silent.values():
-            if host.id not in self._marked or draft.now - self._marked[host.id] >= RETRY_SECONDS:
+            if drill:
+                draft.waits(host.id, f"{host.id} is running, but {problem}: {drill.description}", Code.DRILL)
+            elif host.id not in self._marked or draft.now - self._marked[host.id] >= RETRY_SECONDS:
                 self._consider(host, problem)
         for reason in sorted(self._pauses):
             draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
@@ -171,10 +173,12 @@ def _operator_drain(view: ClusterView, checker: TerminationChecker, host: Assign
 
 
 def _silence_key(view: ClusterView, host: Assignment) -> str:
-    """Return the key of an instance's unresponsiveness timer, which differs during a zone outage.
+    """Return the key of an instance's unresponsiveness timer, which differs during a zone outage or a drill.
 
-    The timer therefore restarts when the zone recovers, giving slower engines time to start.
+    The timer therefore restarts when either ends, giving slower engines time to start.
     """
+    if view.snapshot.drill:
+        return f"{host.id} during a drill"
     return host.id if host.ec2 and host.ec2.zone in view.answering_zones else f"{host.id} with its zone"
 
 

@@ -27,7 +27,7 @@ _DEVICES = tuple(f"/dev/xvd{first}{second}" for first in "bc" for second in asci
 
 def advance_attachment(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     """Take every step that needs no further input."""
-    if volume.holder and view.node_of(volume.holder) is None:
+    if volume.holder and view.node_of(volume.holder) is None and not view.drilling:
         draft.lasted("silent", volume.holder)
     for _ in Phase:
         _RULES[volume.phase](view, draft, volume)
@@ -167,6 +167,9 @@ def _should_release(view: VolumeView, draft: VolumeDraft, volume: DurableVolume)
     if volume.held or volume.role is not Role.ACTIVE or volume.holder in view.leaving:
         return True
     node = view.node_of(volume.holder)
+    if view.drilling and view.in_cluster(volume.holder):
+        # The holder keeps it through the cut, and until Swarm has placed the task again.
+        return node is not None and (bool(wanted) or node.availability != "active")
     lingered = draft.lasted("unclaimed", volume.key) >= LINGER_SECONDS
     if volume.volume_id not in view.ebs:
         return False  # Without EC2 it cannot move, and its holder can still restart the task.
@@ -194,6 +197,8 @@ def _cause_to_force(view: VolumeView, draft: VolumeDraft, volume: DurableVolume)
         return None
     if volume.holder in view.stopped:
         return "instance-stopped", "its instance is not running"
+    if view.drilling:
+        return None
     needed = claimants(view, volume) or volume.held or volume.holder in view.leaving
     if needed and draft.lasted("silent", volume.holder) >= draft.timers.unresponsive:
         return "node-unresponsive", f"its node has been down for {draft.timers.unresponsive:.0f} s"

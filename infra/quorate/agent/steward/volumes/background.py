@@ -63,6 +63,9 @@ class BackgroundMover:
     def follow(self, snapshot: Snapshot) -> None:
         """Pass on a poll, and start or stop the thread as its plan requires."""
         if snapshot.plan is None or snapshot.groups is None:
+            # The mover continues with the last complete poll, which may be older than a drill.
+            if self._snapshot and self._snapshot.drill != snapshot.drill:
+                self._snapshot = replace(self._snapshot, drill=snapshot.drill)
             return
         if snapshot.plan.durable_volumes is None:
             self._stop()

@@ -86,6 +86,7 @@ class VolumeObserver:
             leaving=frozenset(leaving | (snapshot.interrupted or set())),
             inventories=snapshot.inventories,
             zones=snapshot.plan.zones,
+            drilling=snapshot.drill is not None,
         )
         self._read_tags(view, restored=bool(snapshot.plan.restore_from))
         stopped = self._read_stopped(view, snapshot.instance_id)

@@ -51,6 +51,8 @@ class VolumeView:
     outcomes: Mapping[VolumeAction, Outcome] = field(default_factory=dict)
     zones: tuple[str, ...] = ()
     """The cluster's zone IDs."""
+    drilling: bool = False
+    """Whether a drill may be the reason why a holder is silent."""
 
     @cached_property
     def claims(self) -> Mapping[str, list[Claim]]:
