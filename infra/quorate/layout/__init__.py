@@ -23,6 +23,7 @@ ranking.py            the branch-and-bound search used by plans.py
 probability.py        probability of quorum loss
 lifetime.py           mean time to quorum loss
 durability.py         permanent losses that committed writes survive
+losses.py             the outages that a drill simulates
 latency.py            commit latency
 cost.py               monthly cost
 pareto.py             Pareto-optimal layouts by cost, fault tolerance and latency

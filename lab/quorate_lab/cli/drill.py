@@ -5,15 +5,12 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser, interrupt_on_sigterm
+from quorate.cli.drill_report import table_of
 from quorate_lab.cli.options import add_json, lab_parser
 from quorate_lab.cli.output import print_json, print_table
 from quorate_lab.lab import Lab
-
-if TYPE_CHECKING:
-    from quorate_lab.drill.rehearse import DrillResult
 
 DESCRIPTION = """\
 Fail each zone and host, and verify the predicted outcome.
@@ -69,38 +66,6 @@ def drill(lab: Lab, arguments: argparse.Namespace) -> int:
     else:
         print_table(table_of(results))
     for result in results:
-        if not result.as_predicted:
-            print(
-                f"lab: {result.lost}: predicted {result.predicted}, {_describe_mismatch(result)}",
-                file=sys.stderr,
-            )
+        for mismatch in result.mismatches:
+            print(f"lab: {result.lost}: {mismatch}", file=sys.stderr)
     return 0 if as_predicted else 1
-
-
-def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
-    """Return the results of simulated outages as a table: a header row and one row per outage."""
-    rows: list[tuple[str, ...]] = [
-        ("LOST", "PREDICTED", "SEEN", "LEADER AFTER", "FULL COUNT AFTER", "FAILED REQUESTS")
-    ]
-    rows += [
-        (
-            result.lost,
-            result.predicted,
-            result.seen,
-            _seconds(result.seconds_to_leader),
-            _seconds(result.seconds_to_full_count),
-            f"{result.failed_requests} of {result.requests}",
-        )
-        for result in results
-    ]
-    return rows
-
-
-def _describe_mismatch(result: DrillResult) -> str:
-    if result.predicted == result.seen:
-        return "which was correct, but the service did not converge"
-    return f"observed {result.seen}"
-
-
-def _seconds(value: float | None) -> str:
-    return "-" if value is None else f"{value:.1f} s"

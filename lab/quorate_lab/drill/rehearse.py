@@ -5,11 +5,18 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext, suppress
-from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Any
+from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from quorate.errors import Failed, Refused, Unknown
-from quorate.layout import quorum
+from quorate.swarm.rules.drill_result import (
+    LEADER,
+    NO_LEADER,
+    NO_LEADER_SECONDS,
+    PREDICTION_SECONDS,
+    DrillResult,
+    has_leader,
+)
 from quorate_lab import folder
 from quorate_lab.drill import service
 from quorate_lab.drill.predict import Loss, host_losses, pair_losses, zone_losses
@@ -20,39 +27,7 @@ if TYPE_CHECKING:
     from quorate_lab.lab import Lab
     from quorate_lab.status import Status
 
-LEADER, NO_LEADER = "leader", "no leader"
-PREDICTION_SECONDS = 120.0
-"""The timeout for a predicted recovery."""
-NO_LEADER_SECONDS = 45.0
-"""Quorum counts as lost after this long without a leader. An election takes less time."""
 POLL_SECONDS = 0.25
-
-
-@dataclass(frozen=True)
-class DrillResult:
-    """The predicted and observed outcome of one outage.
-
-    The durations run from the outage until a leader is elected, and until the service has all its replicas
-    again. Each is None if that did not happen.
-    """
-
-    lost: str
-    predicted: str
-    seen: str
-    seconds_to_leader: float | None
-    seconds_to_full_count: float | None
-    failed_requests: int
-    requests: int
-
-    @property
-    def as_predicted(self) -> bool:
-        """Whether the outage kept or lost quorum as predicted and, if it kept it, the service recovered."""
-        if self.predicted != self.seen:
-            return False
-        return self.seen == NO_LEADER or self.seconds_to_full_count is not None
-
-    def to_json(self) -> dict[str, Any]:
-        return {**asdict(self), "as_predicted": self.as_predicted}
 
 
 def drill(lab: Lab, only: str, progress: ProgressListener) -> Iterator[DrillResult]:
@@ -131,9 +106,10 @@ class Rehearsal:
         finally:
             self._end_outage(loss)
         self._progress.tell(f"{result.seen}, predicted {result.predicted}")
+        ended = time.monotonic()
         self.wait_whole()
         self._progress.done()
-        return result
+        return replace(result, seconds_to_recovery=round(time.monotonic() - ended, 1))
 
     def _start_outage(self, loss: Loss) -> None:
         for zone in loss.zones:
@@ -187,10 +163,7 @@ class Rehearsal:
             if host.role != MANAGER or host.docker_host is None:
                 continue
             with suppress(Failed, Unknown):
-                nodes = Engine(host.docker_host, timeout=2.0).nodes()
-                members = [node for node in nodes if node.reachability is not None]
-                alive = [node for node in members if node.reachable and node.id not in lost]
-                if len(alive) >= quorum(len(members)) and any(node.leader for node in alive):
+                if has_leader(Engine(host.docker_host, timeout=2.0).nodes(), lost):
                     return host.docker_host
         return None
 
