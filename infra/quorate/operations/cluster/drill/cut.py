@@ -1,0 +1,142 @@
+"""Cut nodes off with a packet filter that starts and ends by itself.
+
+Two set elements expire in the kernel: one at the start of the cut, and one at its end. No process has to
+survive, and the rules match nothing afterwards. Packets are dropped, because a refusal counts as a response.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import ExitStack
+from functools import partial
+from ipaddress import IPv4Address
+from typing import Self
+
+from boto3.session import Session
+
+from quorate.errors import Unknown
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
+from quorate.operations.cluster.access.find_nodes import RunningNode
+
+LEAD_SECONDS = 15.0  # from arming the nodes until the cut
+COMMAND_SECONDS = 6.0  # Arming and disarming both fit in the lead.
+_SKEW_SECONDS = 5.0
+_NFT = "sudo -n /usr/sbin/nft"
+_DELETE = "table inet quorate_drill\ndelete table inet quorate_drill"
+"""Declaring the table first makes this succeed if it does not exist."""
+DISARM_SCRIPT = f"{_NFT} -f - <<EOF\n{_DELETE}\nEOF\n"
+
+
+def arm_script(
+    address: str, peers: Sequence[str], start: float, seconds: float, *, check: bool = False
+) -> str:
+    """Return the shell script that cuts off the node at `address` for `seconds` from the Unix time `start`.
+
+    The node still reaches `peers`, ARP, DHCP, and Amazon's metadata, time and DNS addresses. EC2's status
+    checks use ARP, so Auto Scaling sees a healthy instance. `check` only lets the kernel validate the rules.
+    """
+    kept = ", ".join([*(str(IPv4Address(peer)) for peer in peers), "169.254.169.0/24"])
+    # The node computes the delay, so a script that arrives late cannot outlast the record.
+    # The kernel rounds a timeout down, and one of 0 never expires.
+    delay = (
+        "delay=1000"
+        if check
+        else f"""\
+delay=$(({int(start * 1000)} - $(date +%s%3N)))
+[ "$delay" -ge 1000 ] && [ "$delay" -le {int((LEAD_SECONDS + _SKEW_SECONDS) * 1000)} ] ||
+  {{ echo "the command arrived late, or the node's clock is wrong" >&2; exit 1; }}"""
+    )
+    return f"""\
+set -- $(ip -o -4 address show to {IPv4Address(address)})
+[ -n "$2" ] || {{ echo "no interface has the address {address}" >&2; exit 1; }}
+{delay}
+end=$((delay + {int(seconds * 1000)}))
+{_NFT} {"--check " if check else ""}-f - <<EOF
+{_DELETE}
+table inet quorate_drill {{
+  set waiting {{ type ifname; flags timeout; elements = {{ "$2" timeout ${{delay}}ms }}; }}
+  set cut {{ type ifname; flags timeout; elements = {{ "$2" timeout ${{end}}ms }}; }}
+  chain inbound {{
+    type filter hook prerouting priority -350;
+    iifname @waiting accept
+    ip saddr {{ {kept} }} accept
+    udp sport 67 udp dport 68 accept
+    iifname @cut drop
+  }}
+  chain outbound {{
+    type filter hook postrouting priority 350;
+    oifname @waiting accept
+    ip daddr {{ {kept} }} accept
+    udp sport 68 udp dport 67 accept
+    oifname @cut drop
+  }}
+}}
+EOF
+"""
+
+
+class ZoneCut:
+    """Sessions to the nodes of one zone, as a context manager. Methods return one message per failed node."""
+
+    def __init__(self, session: Session, nodes: Sequence[RunningNode]) -> None:
+        self._session, self._nodes = session, nodes
+        self._tunnels: list[tuple[EngineTunnel, ExitStack]] = []
+        self._in_doubt = False
+        """Whether some command has not returned, and so may still take effect."""
+        self.may_be_armed = False
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def connect(self) -> list[str]:
+        """Log in to one node at a time, which stays within Session Manager's rate limit."""
+        problems = []
+        for node in self._nodes:
+            stack = ExitStack()
+            try:
+                self._tunnels.append((stack.enter_context(engine_tunnel(self._session, node)), stack))
+            except Unknown as error:
+                problems.append(str(error))
+        return problems
+
+    def close(self) -> None:
+        """End the sessions. Do this before the cut starts, which would leave them hanging."""
+        tunnels, self._tunnels = self._tunnels, []
+        with ThreadPoolExecutor(len(tunnels) or 1) as pool:
+            list(pool.map(ExitStack.close, [stack for _, stack in tunnels]))
+
+    def check(self, seconds: float) -> list[str]:
+        """Test that every node accepts the rules, without applying them."""
+        return self._run(partial(self._script, 0.0, seconds, check=True), timeout=30.0)
+
+    def arm(self, start: float, seconds: float) -> list[str]:
+        """Schedule the cut. `start` is a Unix time by the nodes' clocks, LEAD_SECONDS from now."""
+        self.may_be_armed = True
+        return self._run(partial(self._script, start, seconds, check=False), COMMAND_SECONDS)
+
+    def disarm(self) -> list[str]:
+        """Remove the rules."""
+        in_doubt = self._in_doubt or len(self._tunnels) < len(self._nodes)
+        problems = self._run(lambda _: DISARM_SCRIPT, COMMAND_SECONDS)
+        self.may_be_armed &= in_doubt or bool(problems)
+        return problems
+
+    def _script(self, start: float, seconds: float, node: RunningNode, *, check: bool) -> str:
+        return arm_script(node.address, [peer.address for peer in self._nodes], start, seconds, check=check)
+
+    def _run(self, script: Callable[[RunningNode], str], timeout: float) -> list[str]:
+        in_doubt, self._in_doubt = self._in_doubt, True
+        pool = ThreadPoolExecutor(len(self._tunnels) or 1)
+        runs = {
+            pool.submit(tunnel.run, "sh", script(tunnel.running_node).encode()): tunnel.node
+            for tunnel, _ in self._tunnels
+        }
+        pool.shutdown(wait=False)
+        done, late = wait(runs, timeout)
+        self._in_doubt = in_doubt or bool(late)
+        failed = [str(error) for run in done if (error := run.exception())]
+        return sorted([*failed, *(f"{runs[run]} did not respond within {timeout:.0f} s" for run in late)])

@@ -1,0 +1,53 @@
+"""Find the tasks that a drill would separate from their local data.
+
+Swarm replaces each task of a node that is down. The original keeps running until its node reconnects, and is
+then stopped. The replacement finds the data only if it starts on the same node, and in a named volume.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.contract.inventory import LocalMount, MountKind, read_inventory
+from quorate.contract.labels import LABEL_POOL
+from quorate.operations.cluster.drill.survey import Survey
+from quorate.swarm.rules.service_mounts import may_run_on
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.volume_marks import MountClass, marked_class, matches
+from quorate.swarm.state.volumes import local_mounts
+
+
+def data_risks(survey: Survey) -> Iterator[str]:
+    """Describe each mount at risk. The inventories of the zone's nodes must be valid."""
+    for node in survey.cut_nodes.values():
+        # Only the node knows the volumes that an image declares.
+        inventory = read_inventory(survey.inventories[node.address])
+        anonymous = [mount for mount in inventory if mount.kind is MountKind.ANONYMOUS]
+        for service in survey.services:
+            if not any(task.node == node.id for task in survey.tasks_of(service)):
+                continue
+            mounts = {*local_mounts(service.spec), *(m for m in anonymous if service.name in m.services)}
+            for mount in sorted(mounts):
+                if _is_only_copy(survey, service, node, mount) and not _returns(survey, service, node, mount):
+                    yield f"{service.name} would restart without its {mount} on {node.hostname_or_id}"
+
+
+def _is_only_copy(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
+    found, pool = marked_class(mount, service.spec), survey.plan.volumes_of(node.labels.get(LABEL_POOL))
+    if found is MountClass.REPLICATED or (found is MountClass.DATA and matches(mount.name, pool.replicated)):
+        return all(task.node in survey.cut_nodes for task in survey.tasks_of(service))
+    return found is MountClass.DATA and not matches(mount.name, pool.disposable)
+
+
+def _returns(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
+    """Return whether the task's replacement is certain to get the same mount."""
+    if mount.kind is MountKind.ANONYMOUS or ".Task.ID" in mount.name or ".Task.Name" in mount.name:
+        return False
+    others = [other for other in survey.nodes if other.id != node.id and may_run_on(service, other)]
+    if service.is_global or not others:
+        return True
+    # With one task on every eligible node, and room for no second one, each node gets a task back.
+    one_per_node = (service.template.get("Placement") or {}).get("MaxReplicas") == 1
+    occupied = {task.node for task in survey.tasks_of(service)}
+    return one_per_node and ".Task.Slot" not in mount.name and all(other.id in occupied for other in others)

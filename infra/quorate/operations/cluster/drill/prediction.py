@@ -1,0 +1,88 @@
+"""Predict what a zone's outage does to the leader and to each service. This module performs no I/O."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from quorate.operations.cluster.drill.survey import Survey
+from quorate.placement.simulation import Simulation
+from quorate.swarm.state.durable_mounts import durable_mounts
+from quorate.swarm.state.service_state import is_periodic
+from quorate.swarm.state.services import PERIODIC_SECONDS, SwarmService
+
+
+@dataclass(frozen=True)
+class ServiceEffect:
+    """A service with tasks in the zone. `remaining` of its `running` tasks can run in the other zones.
+
+    `twice` counts the replacements that start while the original tasks still run in the zone.
+    """
+
+    id: str
+    name: str
+    running: int
+    in_zone: int
+    remaining: int
+    twice: int
+    durable: bool = False
+    limits_restarts: bool = False
+
+
+@dataclass(frozen=True)
+class Prediction:
+    """`instances` are the ones to be cut off, `managers` of which vote. `election` means that one leads."""
+
+    zone: str
+    instances: tuple[str, ...]
+    managers: int
+    election: bool
+    services: tuple[ServiceEffect, ...]
+
+    @property
+    def down(self) -> list[str]:
+        """The names of the services that have no task until the zone returns."""
+        return [service.name for service in self.services if not service.remaining]
+
+    def adds_risk_to(self, confirmed: Prediction) -> bool:
+        """Return whether it has other nodes, or a kind of effect that the operator has not seen."""
+        return self.instances != confirmed.instances or not self._effects <= confirmed._effects
+
+    @property
+    def _effects(self) -> set[tuple[str, bool, bool]]:
+        return {(service.id, not service.remaining, bool(service.twice)) for service in self.services}
+
+
+def predict(survey: Survey) -> Prediction:
+    nodes = survey.cut_nodes.values()
+    unschedulable = Simulation.of(survey.occupancy).shortfall(survey.zone)
+    effects = (
+        _effect(survey, service, unschedulable[service.id])
+        for service in sorted(survey.services, key=lambda service: service.name)
+        # These have no steady count.
+        if not (service.is_job or is_periodic(service))
+    )
+    return Prediction(
+        zone=survey.zone,
+        instances=tuple(sorted(f"{node.instance}" for node in nodes)),
+        managers=sum(node.member for node in nodes),
+        election=any(node.leader for node in nodes),
+        services=tuple(effect for effect in effects if effect.in_zone),
+    )
+
+
+def _effect(survey: Survey, service: SwarmService, unschedulable: int) -> ServiceEffect:
+    running = [task for task in survey.tasks_of(service) if task.state == "running"]
+    in_zone = sum(task.node in survey.cut_nodes for task in running)
+    twice = 0 if service.is_global else max(0, in_zone - unschedulable)
+    # A replacement that waits out a long restart delay may start too late to count.
+    replaced = twice if service.restart_delay < PERIODIC_SECONDS else 0
+    return ServiceEffect(
+        id=service.id,
+        name=service.name,
+        running=len(running),
+        in_zone=in_zone,
+        remaining=len(running) - in_zone + replaced,
+        twice=twice,
+        durable=bool(durable_mounts(service.template)),
+        limits_restarts=service.limits_restarts,
+    )

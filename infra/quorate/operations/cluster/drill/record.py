@@ -1,0 +1,46 @@
+"""Write and remove the record that keeps the steward from reacting to the cut."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from quorate.contract.drills import DRILL, Drill
+from quorate.errors import Unknown
+from quorate.operations.cluster.drill.refusals import DrillCode, describe_other_drill
+from quorate.operations.cluster.drill.vantage import Vantage
+from quorate.operations.cluster.follow import ACCEPT_SECONDS, RequestFailed
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
+
+
+def write_record(vantage: Vantage, drill: Drill, now: float) -> None:
+    """Create or extend the record. The spec's version lets only one of two concurrent drills succeed."""
+    engine = vantage.engine()
+    spec = engine.inspect_swarm()[2]
+    if other := describe_other_drill(spec.drill, now, drill.id):
+        raise RequestFailed(f"the cluster is busy: {other}. Try again later", DrillCode.BUSY)
+    engine.update_swarm(spec.with_drill(drill.to_json()))
+
+
+def await_leader(table: RequestTable, drill: Drill) -> None:
+    """Wait until the leader reports that it honours the record. Raises Unknown if it does not."""
+    for _ in polls(1.0, ACCEPT_SECONDS):
+        report = table.report()
+        if report and any(
+            (warning.code, warning.subject) == (DRILL, drill.id) for warning in report.warnings
+        ):
+            return
+    raise Unknown(
+        f"the leader did not confirm the drill within {ACCEPT_SECONDS:.0f} s, so nothing was cut off. "
+        "Check `quorate cluster status`"
+    )
+
+
+def remove_record(vantage: Vantage, drill: Drill) -> None:
+    """Remove the record unless another drill has replaced it."""
+    engine = vantage.engine()
+    spec, stored = engine.inspect_swarm()[2], None
+    with suppress(Unknown):
+        stored = Drill.from_json(spec.drill or "")
+    if stored and stored.id == drill.id:
+        engine.update_swarm(spec.with_drill(None))

@@ -1,0 +1,160 @@
+"""The steps of a drill. The record is written before any node is armed, and outlasts the cut."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from quorate.contract.drills import RECOVERY_SECONDS, Drill
+from quorate.errors import QuorateError, Unknown
+from quorate.operations.cluster.access.find_nodes import RunningNode, running_nodes
+from quorate.operations.cluster.drill import record
+from quorate.operations.cluster.drill.cut import LEAD_SECONDS, ZoneCut
+from quorate.operations.cluster.drill.measure import Measurement, Sample
+from quorate.operations.cluster.drill.prediction import Prediction, predict
+from quorate.operations.cluster.drill.refusals import DrillCode, require_safe
+from quorate.operations.cluster.drill.survey import read_survey
+from quorate.operations.cluster.drill.traffic import Traffic
+from quorate.operations.cluster.drill.vantage import POLL_TIMEOUT_SECONDS, Vantage
+from quorate.operations.cluster.follow import RequestFailed
+from quorate.operations.cluster.pools.group_states import group_states
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
+from quorate.swarm.rules.drill_result import DrillResult
+from quorate.timestamps import format_timestamp
+
+PREPARE_SECONDS = 120.0  # the record's lifetime until the cut is scheduled
+POLL_SECONDS = 1.0
+_CLOSE_SECONDS = 2.0  # The sessions to the zone end this long before the cut.
+
+
+@dataclass
+class DrillRun:
+    """One drill that the operator has confirmed. `report` receives progress lines."""
+
+    table: RequestTable
+    vantage: Vantage
+    confirmed: Prediction
+    seconds: float
+    urls: Sequence[str]
+    via: Sequence[str]
+    report: Callable[[str], None]
+    end: float | None = None
+    """The Unix time at which the cut ends, or None while no node can be cut off."""
+
+    def run(self) -> tuple[DrillResult, Measurement]:
+        """Raises a QuorateError only before the cut. Afterwards, problems are part of the result."""
+        nodes = self._nodes()
+        drill = Drill(secrets.token_hex(8), self.confirmed.zone, 0.0, self.table.caller())
+        with ZoneCut(self.table.session, nodes) as cut:
+            self.report(f"logging in to {', '.join(node.name for node in nodes)}")
+            _require_none(cut.connect() or cut.check(self.seconds), "Nothing was cut off")
+            try:
+                measurement = self._prepare(drill)
+                began = self._arm(cut, drill)
+            except BaseException:
+                self._cancel(cut, drill)
+                raise
+        with Traffic(self.urls, self.via, LEAD_SECONDS + self.seconds + 2 * RECOVERY_SECONDS) as traffic:
+            time.sleep(max(0.0, began - time.monotonic()))
+            self.report(f"zone {drill.zone} is cut off until {format_timestamp(self.end)}")
+            self._measure(measurement, began)
+            if traffic.has_stopped:
+                self.report(f"the requests stopped early: {traffic.last_error or 'their process exited'}")
+        outcomes = [(sent.sent_at - began, bool(sent.problem)) for sent in traffic.outcomes]
+        result = measurement.result(outcomes, self._instances(measurement))
+        if measurement.recovered_at is not None:
+            self._clean_up(nodes, drill)
+        return result, measurement
+
+    def _nodes(self) -> list[RunningNode]:
+        nodes = [node for node in running_nodes(self.table) if node.instance in self.confirmed.instances]
+        if len(nodes) != len(self.confirmed.instances):
+            raise _changed()
+        return nodes
+
+    def _prepare(self, drill: Drill) -> Measurement:
+        """Pause the steward, and check the cluster again, because the confirmation may have taken long."""
+        now = self.vantage.now()
+        record.write_record(self.vantage, replace(drill, until=now + PREPARE_SECONDS), now)
+        self.report("waiting for the leader to pause replacements and pool scaling")
+        record.await_leader(self.table, drill)
+        survey = read_survey(self.table, self.vantage, drill.zone)
+        require_safe(survey, drill.id)
+        prediction = predict(survey)
+        if prediction.adds_risk_to(self.confirmed):
+            raise _changed()
+        return Measurement(survey, prediction, self.seconds, self.report)
+
+    def _arm(self, cut: ZoneCut, drill: Drill) -> float:
+        """Schedule the cut, and return its start on the monotonic clock shortly before then."""
+        now, began = self.vantage.now(), time.monotonic() + LEAD_SECONDS
+        start = now + LEAD_SECONDS
+        record.write_record(self.vantage, replace(drill, until=start + self.seconds + RECOVERY_SECONDS), now)
+        self.end = start + self.seconds
+        if problems := cut.arm(start, self.seconds):
+            cut.disarm()
+            late = f"Some nodes may be cut off until {format_timestamp(self.end)}"
+            _require_none(problems, late if cut.may_be_armed else "Nothing was cut off")
+        self.report(f"the cut starts at {format_timestamp(start)}. Until then, Ctrl-C cancels it")
+        time.sleep(max(0.0, began - _CLOSE_SECONDS - time.monotonic()))
+        return began
+
+    def _cancel(self, cut: ZoneCut, drill: Drill) -> None:
+        """Undo the preparation. The record stays if any node could still be cut off."""
+        if cut.may_be_armed:
+            cut.disarm()
+        if not cut.may_be_armed:
+            self.end = None
+            with suppress(QuorateError):
+                record.remove_record(self.vantage, drill)
+
+    def _measure(self, measurement: Measurement, began: float) -> None:
+        ids, announced = [service.id for service in measurement.prediction.services], False
+        for _ in polls(POLL_SECONDS, self.seconds + RECOVERY_SECONDS):
+            # The engine fails while there is no leader.
+            with suppress(QuorateError):
+                engine = self.vantage.engine(POLL_TIMEOUT_SECONDS)
+                nodes = engine.nodes()
+                services = engine.services() if ids else []
+                tasks = engine.tasks(services=ids, wanted="running") if ids else []
+                if not announced and time.monotonic() - began >= self.seconds:
+                    announced = True
+                    self.report("the cut has ended")
+                measurement.add(Sample(time.monotonic() - began, nodes, services, tasks))
+            if measurement.recovered_at is not None:
+                return
+
+    def _instances(self, measurement: Measurement) -> list[str]:
+        """Return the instances in the cluster's groups. If AWS does not list them, assume no change."""
+        groups = measurement.survey.groups
+        try:
+            groups = group_states(self.table.cluster, self.table.session)
+        except Unknown as error:
+            self.report(f"cannot check whether an instance was lost: {error}")
+        return [instance for group in groups for instance in group.ids]
+
+    def _clean_up(self, nodes: Sequence[RunningNode], drill: Drill) -> None:
+        # The rules go first: without the record, another drill could arm these nodes.
+        with suppress(QuorateError), ZoneCut(self.table.session, nodes) as cut:
+            for problem in [*cut.connect(), *cut.disarm()]:
+                self.report(f"the expired rules stay on a node, where they have no effect: {problem}")
+        try:
+            record.remove_record(self.vantage, drill)
+        except QuorateError as error:
+            self.report(f"the steward resumes within {RECOVERY_SECONDS} s, when the record expires: {error}")
+
+
+def _require_none(problems: Sequence[str], outcome: str) -> None:
+    if problems:
+        raise RequestFailed(f"cannot cut off every node: {'; '.join(problems)}. {outcome}", DrillCode.NOT_CUT)
+
+
+def _changed() -> RequestFailed:
+    return RequestFailed(
+        "the zone's nodes or tasks have changed since the prediction, so nothing was cut off. Try again",
+        DrillCode.CHANGED,
+    )

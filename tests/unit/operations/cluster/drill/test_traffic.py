@@ -1,0 +1,66 @@
+"""A drill's requests, against a server on loopback, and the command's arguments."""
+
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
+
+import pytest
+
+from quorate.cli.cluster import drill
+from quorate.errors import UsageError
+from quorate.operations.cluster.drill.traffic import Traffic, choose_urls
+from quorate.operations.cluster.follow import RequestFailed
+
+from .surveys import PLAN
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response_only(int(self.path[1:4]))
+        self.end_headers()
+
+
+@pytest.fixture(scope="module")
+def server():
+    with HTTPServer(("127.0.0.1", 0), Handler) as started:
+        Thread(target=started.serve_forever, args=(0.05,)).start()
+        yield f"127.0.0.1:{started.server_port}"
+        started.shutdown()
+
+
+def test_drill_traffic_counts_error_statuses_as_failed_and_redirects_as_served(server):
+    urls = [f"http://{server}/302", f"http://{server}/503", f"tcp://{server}"]
+    with Traffic(urls, [], 0.5) as traffic:
+        traffic.wait(30)
+    found = sorted((outcome.url, outcome.problem) for outcome in traffic.outcomes)
+    assert found == sorted(2 * [*zip(urls, ("", "status 503", ""), strict=True)])
+
+
+def test_a_drill_is_refused_without_showing_the_query_of_a_url_that_already_fails(server):
+    with pytest.raises(RequestFailed, match="already fails: status 404") as refusal:
+        choose_urls(None, PLAN, [f"http://{server}/404?token=secret"], [])
+    assert "secret" not in str(refusal.value)
+
+
+@pytest.mark.parametrize("via", [["/absent"], ["false"]])
+def test_a_drill_is_refused_if_the_via_command_sends_nothing(server, via):
+    with pytest.raises(RequestFailed, match="Check --via"):
+        choose_urls(None, PLAN, [f"tcp://{server}"], via)
+
+
+@pytest.mark.parametrize(
+    "option",
+    [
+        "--duration=11m",
+        "--duration=0",
+        "--url=shop",
+        "--url=tcp://shop",
+        "--url=http://shop:x",
+        "--url=http://[",
+        "--url=http://me:secret@shop",
+        "--via=ssh '",
+    ],
+)
+def test_an_invalid_drill_option_is_a_usage_error(option):
+    with pytest.raises(UsageError, match=option.partition("=")[0]) as error:
+        drill.parser().parse_args(["--zone", "a", option])
+    assert "secret" not in str(error.value)
