@@ -38,7 +38,8 @@ class EventKind(StrEnum):
 class Event:
     """Something that happened to `subject` at the Unix time `at`.
 
-    Programs compare `action` and the reason code `reason`; `message` may change.
+    Programs compare `action` and the reason code `reason`; `message` may change. `node` is the hostname of a
+    subject that is a node. Older agents do not record it.
     """
 
     id: str
@@ -48,6 +49,7 @@ class Event:
     subject: str
     reason: str
     message: str
+    node: str = ""
 
 
 def write_history(events: Sequence[Event]) -> str:
