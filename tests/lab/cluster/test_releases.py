@@ -61,8 +61,8 @@ def quickly(deployer, monkeypatch):
     connection = SimpleNamespace(docker_host=deployer.user.shared.manager())
     with closing(LeaderCalls(lambda: nullcontext(connection), print)) as leader:
 
-        def deploy(file):
-            job = StackDeploy(leader, "shop", ComposeFiles([file], None), False, Deadline(120), print)
+        def deploy(file, say=print):
+            job = StackDeploy(leader, "shop", ComposeFiles([file], None), False, Deadline(120), say)
             job.run(lambda _: None)
             return job.outcome
 
@@ -96,10 +96,11 @@ def tasks(deployer, name):
 
 
 def runs(deployer):
-    """Return the version and state of each run of the migration."""
+    """Return the version and state of each run of the migration, but not of tasks that lacked a network."""
     return [
         f"{task['Spec']['ContainerSpec']['Env'][0][8:]} {task['Status']['State']}"
         for task in tasks(deployer, "migrate")
+        if "network" not in task["Status"].get("Err", "")
     ]
 
 
@@ -132,13 +133,13 @@ def test_a_migration_runs_after_its_database_is_healthy_and_before_its_dependent
 def test_a_failed_migration_holds_its_dependents_and_runs_again_but_not_in_a_rollback(deployer, mode):
     run(deployer, release(deployer, "1", mode=mode, old=deployer.service("1")))
     before = deployer.tasks()
-    broken = release(deployer, "2", "seq 30; echo no such table >&2; exit 3", mode)
+    broken = release(deployer, "2", "echo no such table >&2; seq 30; exit 3", mode)
 
     for attempt in (1, 2):
         failed = run(deployer, broken, "--prune", code=1)
         assert actions(failed) == {"migrate": "update", "web": "update", "old": "remove"}
         assert (failed["not_updated"], failed["way_back"]) == (["shop_web"], None)
-        assert len(lines := failed["logs"]["shop_migrate"]) == 20 and "no such table" in lines
+        assert sorted(failed["logs"]["shop_migrate"]) == [*map(str, range(11, 31)), "no such table"]
         assert (runs(deployer), deployer.tasks()) == (["1 complete", *["2 failed"] * attempt], before)
 
     fixed = run(deployer, release(deployer, "3", mode=mode), "--prune")
@@ -187,7 +188,7 @@ def fail_after(patch, count, error):
 
 
 def test_a_deployment_that_is_interrupted_after_any_write_runs_its_migration_once(deployer, quickly):
-    quickly(release(deployer, "0"))
+    assert not quickly(release(deployer, "0")).not_updated
     for step in range(1, 5):  # The migration, its dependent, the revision and its mark of success.
         file = release(deployer, str(step))
         with pytest.MonkeyPatch.context() as patch, pytest.raises(KeyboardInterrupt):
@@ -204,6 +205,23 @@ def test_a_lost_response_does_not_restart_a_migration_job(deployer, quickly, mon
     fail_after(monkeypatch, 1, Unknown("the connection was lost"))
     quickly(file)
     assert runs(deployer) == ["1 complete"] * 2
+
+
+def test_a_migration_starts_although_its_node_still_has_an_earlier_network(deployer, quickly):
+    docker, worker = deployer.user.shared.docker, deployer.user.shared.engines("worker")[0]
+    eventually(lambda: "shop_default" not in docker(worker, "network", "ls"))
+    docker(worker, "network", "create", "--subnet=192.0.2.0/24", "--internal", "shop_default")
+
+    def say(subject, message):
+        print(subject, message)
+        if message.endswith("trying again"):
+            docker(worker, "network", "rm", "shop_default", check=False)
+
+    try:
+        assert not quickly(release(deployer, "1"), say).not_updated
+    finally:
+        docker(worker, "network", "rm", "shop_default", check=False)
+    assert (len(tasks(deployer, "migrate")), runs(deployer)) == (2, ["1 complete"])
 
 
 def test_a_migration_from_ecr_waits_for_the_stewards_credentials(deployer):

@@ -19,7 +19,8 @@ from quorate.cli.command import (
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.deploy_stack import ComposeFiles, DeployOutcome, StackDeploy
+    from quorate.operations.deploy.deploy_stack import DeployOutcome, StackDeploy
+    from quorate.operations.deploy.planner import ComposeFiles
     from quorate.operations.deploy.preview import DeployPreview
     from quorate.operations.deploy.revisions import Revision
 
@@ -132,6 +133,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     volume_facts=lambda: read_volume_facts(table),
                     read_secret=AwsSecrets(table.session).read,
                     role_names=lambda: read_role_names(table),
+                    read_report=table.report,
                 ),
                 arguments,
                 ProbeOutput(table).describe,
@@ -153,7 +155,7 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     # Report a mistake in `depends_on` before connecting.
     read_dependencies(arguments.stack, [read_document(name) for name in arguments.files], variables)
 
-    from quorate.operations.deploy.deploy_stack import ComposeFiles
+    from quorate.operations.deploy.planner import ComposeFiles
     from quorate.operations.deploy.stack_file import read_stack_file
 
     files = ComposeFiles(

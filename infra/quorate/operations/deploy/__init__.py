@@ -1,6 +1,7 @@
 """Deploy Compose files as a Docker stack, wait for convergence, and store revisions for rollback.
 
 deploy_stack.py      the deployment steps
+planner.py           turn files or a revision into checked specs
 compose.py           run `docker stack config` and `docker stack deploy`
 compose_document.py  parse a Compose file into YAML nodes
 compose_edits.py     edit current Compose files for the Docker CLI

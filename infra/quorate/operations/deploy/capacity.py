@@ -15,6 +15,7 @@ from quorate.placement.offers import Offer, takes
 from quorate.placement.purchase import plan_purchase
 from quorate.placement.scheduler import loads_of
 from quorate.placement.simulation import Simulation
+from quorate.swarm.state.job_runs import schedule_of, task_count
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
 
@@ -94,8 +95,9 @@ def _jobs(after: Occupancy, specs: Mapping[str, Raw]) -> Iterator[PlacementOutco
     loads = list(loads_of(after, set()).values())
     for service in after.services:
         spec = specs.get(service.name, {})
-        if SwarmService("", 0, spec).is_job:
-            wanted = spec["Mode"].get("ReplicatedJob", {}).get("TotalCompletions", 1)
+        if (job := SwarmService("", 0, spec)).is_job:
+            completions = spec["Mode"].get("ReplicatedJob", {}).get("TotalCompletions", 1)
+            wanted = task_count(job) if schedule_of(job) else completions
             if not any(takes(load, service) for load in loads):
                 yield PlacementOutcome(service.name, wanted, 0, _reasons(loads, service))
 

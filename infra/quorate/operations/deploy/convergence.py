@@ -150,7 +150,9 @@ class Convergence:
         self.add(names, written)
 
     def add(self, names: Collection[str], written: StackState) -> None:
-        """Also track these services, given a snapshot taken after their update."""
+        """Track these services from now on, given a snapshot taken after their update."""
+        ids = {service.id for service in written.services if service.name in names}
+        self._failed = {key: task for key, task in self._failed.items() if task.service not in ids}
         self._names = sorted({*self._names, *names})
         self._templates |= {
             name: container_settings(spec.get("TaskTemplate"))

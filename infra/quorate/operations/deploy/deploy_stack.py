@@ -5,76 +5,48 @@ Every step is idempotent, so a deployment can resume after an interruption or a 
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import TypeVar
 
+from quorate.contract.reports import Report
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.capacity import Offers
-from quorate.operations.deploy.compose_document import ComposeDocument, read_document
-from quorate.operations.deploy.content_names import unused_versions, with_content_names
+from quorate.operations.deploy.content_names import unused_versions
 from quorate.operations.deploy.convergence import ServiceProgress, has_converged
-from quorate.operations.deploy.convert import convert
-from quorate.operations.deploy.dependencies import Dependencies, migrations_of, read_dependencies
+from quorate.operations.deploy.dependencies import migrations_of
 from quorate.operations.deploy.deploy_lock import DeployLock
-from quorate.operations.deploy.durable_zones import StackVolumes, VolumeFacts, has_named_volumes, plan_volumes
-from quorate.operations.deploy.ignored_keys import ignored_key_warnings, is_repeated
-from quorate.operations.deploy.jobs import plan_jobs
+from quorate.operations.deploy.durable_zones import VolumeFacts
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.migrations import plan_migrations, running_migrations
-from quorate.operations.deploy.pinning import Pinning, plan_pins
-from quorate.operations.deploy.prepare import Prepared, prepare
+from quorate.operations.deploy.migrations import running_migrations
+from quorate.operations.deploy.pinning import Pinning
+from quorate.operations.deploy.planner import ComposeFiles, Planner, fingerprints_of, has_versions
+from quorate.operations.deploy.prepare import Prepared
 from quorate.operations.deploy.preview import (
     DeployPreview,
-    change_by_spec,
-    file_changes,
 )
-from quorate.operations.deploy.replica_counts import present_counts
 from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
 from quorate.operations.deploy.rollout import Rollout
-from quorate.operations.deploy.rollout_order import moving_services, order_problems
+from quorate.operations.deploy.rollout_order import moving_services
 from quorate.operations.deploy.secret_sources import (
     SecretSource,
     read_without_aws,
-    sourced_secrets,
-    with_secret_values,
 )
-from quorate.operations.deploy.service_roles import RoleNames, with_role_variables
-from quorate.operations.deploy.stack_file import FileService, Fingerprints
-from quorate.operations.deploy.stack_specs import FILE_KINDS, Objects, StackSpecs
-from quorate.placement import Occupancy
-from quorate.placement.offers import Offer
+from quorate.operations.deploy.service_roles import RoleNames
+from quorate.operations.deploy.stack_file import Fingerprints
+from quorate.operations.deploy.stack_specs import FILE_KINDS, StackSpecs
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.services import Raw
-from quorate.swarm.state.stacks import StackState, as_written
+from quorate.swarm.state.stacks import StackState
 
 T = TypeVar("T")
 
 POLLS = Backoff(first=0.25, most=1.5, factor=1.01)
 REGISTRATION_SECONDS = 30.0
 """How long nodes may be unknown to a new leader before it marks them as down."""
-
-
-@dataclass(frozen=True)
-class ComposeFiles:
-    """The files to deploy. `services` is None if the Docker CLI cannot print them.
-
-    `version` is the Compose format version. `counts` overrides replica counts by service. `warnings` are
-    about the env files.
-    """
-
-    names: Sequence[str]
-    services: Mapping[str, FileService] | None
-    with_registry_auth: bool = False
-    version: str = ""
-    counts: Mapping[str, int] = field(default_factory=dict)
-    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
-    content_names: bool = False
-    warnings: Sequence[str] = ()
 
 
 @dataclass
@@ -114,6 +86,7 @@ class StackDeploy:
     volume_facts: Callable[[], VolumeFacts] = VolumeFacts
     read_secret: Callable[[SecretSource], bytes] = read_without_aws
     role_names: RoleNames = lambda: None
+    read_report: Callable[[], Report | None] = lambda: None
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -137,14 +110,21 @@ class StackDeploy:
                 self.leader.ask_once(lock.release)
 
     @cached_property
-    def _documents(self) -> list[ComposeDocument]:
-        names = self.source.names if isinstance(self.source, ComposeFiles) else ()
-        return [read_document(name) for name in names]
-
-    @cached_property
-    def _dependencies(self) -> Dependencies:
-        variables = self.source.variables if isinstance(self.source, ComposeFiles) else {}
-        return read_dependencies(self.stack, self._documents, variables)
+    def _planner(self) -> Planner:
+        return Planner(
+            self._ask,
+            self.say,
+            self._continue,
+            self.stack,
+            self.source if isinstance(self.source, ComposeFiles) else None,
+            self.prune,
+            self.pools,
+            self.pinning,
+            self.volume_facts,
+            self.read_secret,
+            self.role_names,
+            self.read_report,
+        )
 
     def _ask(self, call: Callable[[StackEngine], T]) -> T:
         def renewed(engine: StackEngine) -> T:
@@ -184,7 +164,7 @@ class StackDeploy:
             snapshots[:] = [self._look()]
             if names := moving_services(snapshots[0]):
                 return f"the steward to finish moving tasks of {', '.join(names)}"
-            if names := running_migrations(migrations_of(self._dependencies), snapshots[0]):
+            if names := running_migrations(migrations_of(self._planner.dependencies), snapshots[0]):
                 abort = f"quorate cluster docker -- service rm {' '.join(names)}"
                 return f"an earlier run of {', '.join(names)} to finish (to abort it: `{abort}`)"
             return None
@@ -208,103 +188,12 @@ class StackDeploy:
         )
 
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
-        specs, existing = self._read_specs(source)
-        # A rollback neither writes nor prunes the revision's migrations.
-        untouched = source.migrations if isinstance(source, Revision) else frozenset[str]()
-        current = {name: spec for name, spec in before.specs.items() if name not in untouched}
-        labels = {name: spec.get("Labels") or {} for name, spec in specs.services.items()}
-        counts = present_counts(labels, current, time.time())
-        for name, count in sorted(counts.items()):
-            self.say(name, f"keeping the autoscaled replica count of {count}")
-        rollback = isinstance(source, Revision)
-        jobs = self._ask(
-            partial(plan_jobs, specs=specs.with_counts(counts), before=before, rollback=rollback)
-        )
-        migrations = plan_migrations(
-            jobs.specs, migrations_of(self._dependencies), before, existing["network"]
-        )
-        specs = migrations.specs
-        if isinstance(source, Revision):
-            changes = [
-                change_by_spec(spec, current.get(name)) for name, spec in sorted(specs.services.items())
-            ]
-        else:
-            last = next(reversed(self._ask(partial(read_revisions, stack=self.stack))), None)
-            changes = file_changes(specs.services, _fingerprints(source), current, last)
-            changes = [migrations.describe(change) for change in changes]
         for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
-        volumes = self._plan_volumes(specs, before)
-        specs = replace(specs, services=volumes.constrain(specs.services))
-        pins = None
-        if self.pinning is not None:
-            plan = partial(plan_pins, pinning=self.pinning, before=before, networks=existing["network"])
-            pins = self._ask(partial(plan, specs=specs.services))
-        check = partial(
-            prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins, volumes=volumes
-        )
-        check = partial(check, role_names=self.role_names)
-        prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
-        found = prepared.preview
-        warnings = [] if isinstance(source, Revision) else [*source.warnings]
-        warnings += ignored_key_warnings(self.stack, self._documents, ordered=bool(self._dependencies))
-        self.outcome.preview = replace(
-            found,
-            warnings=(*warnings, *found.warnings, *jobs.notes),
-            problems=(*found.problems, *migrations.problems, *order_problems(prepared, self._dependencies)),
-            migrations={
-                name: "skip" if name in untouched | migrations.completed else "run"
-                for name in sorted({*untouched, *migrations_of(self._dependencies)})
-            },
-            dependencies={name: sorted(own) for name, own in sorted(self._dependencies.items()) if own},
-        )
-        return replace(prepared, preview=self.outcome.preview, removed=(*prepared.removed, *jobs.recreated))
-
-    def _read_specs(self, source: ComposeFiles | Revision) -> tuple[StackSpecs, Objects]:
-        """Return the specs to deploy, and the swarm's objects of the kinds that they use."""
-        if isinstance(source, Revision):
-            specs = StackSpecs(
-                {name: spec for name, spec in source.specs.items() if name not in source.migrations}
-            )
-        else:
-            specs = with_secret_values(self._convert(source), self.read_secret)
-        # An older client stores pins in its revisions.
-        specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
-        existing: Objects = {
-            kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
-            for kind in specs.objects
-        }
-        if isinstance(source, ComposeFiles) and _has_versions(source, specs):
-            rename = partial(with_content_names, existing=existing, only_sourced=not source.content_names)
-            specs = self._ask(partial(rename, specs=specs))
-        return specs, existing
-
-    def _plan_volumes(self, specs: StackSpecs, before: StackState) -> StackVolumes:
-        if not has_named_volumes(specs.services):
-            return StackVolumes()
-        rollback = not isinstance(self.source, ComposeFiles)
-        plan = partial(plan_volumes, facts=self.volume_facts(), prune=self.prune, rollback=rollback)
-        return self._ask(partial(plan, specs=specs.services, before=before))
-
-    def _convert(self, files: ComposeFiles) -> StackSpecs:
-        options = ["--with-registry-auth"] * files.with_registry_auth
-        run = partial(
-            convert, stack=self.stack, files=files.names, options=options, variables=files.variables
-        )
-        specs = self._ask(lambda engine: run(engine, meanwhile=partial(self._continue, engine)))
-        inspected = not any(document.error for document in self._documents)
-        for warning in specs.warnings:
-            if not (inspected and is_repeated(warning)):
-                self.say(self.stack, warning)
-        return with_role_variables(specs.with_counts(files.counts))
-
-    def _offers(self, now: Occupancy) -> Sequence[Offer]:
-        try:
-            return self.pools(now) if self.pools else ()
-        except QuorateError as error:
-            self.say("warning", f"the growth of autoscaled pools is not counted: {error}")
-            return ()
+        prepared = self._planner.prepare(source, before)
+        self.outcome.preview = prepared.preview
+        return prepared
 
     def _record_before(self, before: StackState) -> None:
         """Store the current specs and select the rollback revision, before changing anything."""
@@ -324,7 +213,7 @@ class StackDeploy:
             self.say,
             stack=self.stack,
             prepared=prepared,
-            dependencies=self._dependencies,
+            dependencies=self._planner.dependencies,
             before=before,
             rollback=isinstance(source, Revision),
         )
@@ -343,7 +232,7 @@ class StackDeploy:
             self.outcome.logs = rollout.migration_logs(self.leader.docker_host)
             return
         record(converged=True)
-        if self.prune and isinstance(source, ComposeFiles) and _has_versions(source, prepared.specs):
+        if self.prune and isinstance(source, ComposeFiles) and has_versions(source, prepared.specs):
             self._ask(partial(self._prune_versions, specs=prepared.specs))
 
     def _follow(self, rollout: Rollout) -> None:
@@ -380,7 +269,7 @@ class StackDeploy:
             service.name for service in rollout.state.services if service.update.startswith("rollback")
         }
         fingerprints = {
-            name: known for name, known in _fingerprints(source).items() if name in written - taken_back
+            name: known for name, known in fingerprints_of(source).items() if name in written - taken_back
         }
         migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
         return partial(self._record_after, rollout.state.specs, fingerprints, migrations)
@@ -402,14 +291,3 @@ class StackDeploy:
             former = None
         self.outcome.former = former
         self.outcome.added = former is not None and bool(set(specs) - set(former.specs))
-
-
-def _has_versions(files: ComposeFiles, specs: StackSpecs) -> bool:
-    """Return whether any config or secret is named by its content. Those from AWS always are."""
-    return files.content_names or bool(sourced_secrets(specs))
-
-
-def _fingerprints(source: ComposeFiles | Revision) -> Mapping[str, Fingerprints]:
-    if isinstance(source, Revision):
-        return source.fingerprints
-    return {name: file_service.fingerprints for name, file_service in (source.services or {}).items()}

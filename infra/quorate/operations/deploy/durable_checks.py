@@ -12,6 +12,7 @@ from quorate.operations.deploy.stack_specs import Problem
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.durable_mounts import DurableMount, durable_mounts, other_volume_mounts, volume_names
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.job_runs import task_count
 from quorate.swarm.state.pins import starts_first
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -34,7 +35,7 @@ def spec_problems(service: SwarmService) -> Iterator[Problem]:
     names = [mount.volume_name(name, 1) for mount in mounts]
     repeated = next((volume for volume in names if names.count(volume) > 1), None)
     job = (service.spec.get("Mode") or {}).get("ReplicatedJob")
-    concurrent = min(job.get("MaxConcurrent", 1), job.get("TotalCompletions", 1)) if job else 1
+    concurrent = min(job.get("MaxConcurrent", 1), task_count(service)) if job else 1
     rules = (
         (service.is_global, "global", "it is global. Set `mode: replicated`"),
         (

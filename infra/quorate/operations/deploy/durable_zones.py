@@ -95,7 +95,8 @@ def plan_volumes(
         return StackVolumes(
             problems=[Problem("volumes-disabled", s.name, text.format(s.name)) for s in durable]
         )
-    known = KnownData(facts.registry, facts.inventories, engine.services(), before.tasks)
+    services = [service for service in engine.services() if not service.run_of]  # a job stands for its runs
+    known = KnownData(facts.registry, facts.inventories, services, before.tasks)
     gone = {*specs, *(ids if prune else ())}
     result = StackVolumes()
     result.problems += (problem for service in durable for problem in spec_problems(service))

@@ -12,6 +12,7 @@ from quorate.swarm.state.job_reservations import (
     holds_reservations,
     without_reservations,
 )
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
 
@@ -35,7 +36,9 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     jobs = [
         job for name, spec in sorted(specs.services.items()) if (job := SwarmService(name, 0, spec)).is_job
     ]
-    notes = [_DUPLICATES] if jobs and engine.count_job_orchestrators() > 1 else []
+    # The runs of a scheduled job are not in job mode, so neither defect applies to them.
+    unscheduled = [job.name for job in jobs if not schedule_of(job)]
+    notes = [_DUPLICATES] if unscheduled and engine.count_job_orchestrators() > 1 else []
     if not jobs or not counts_finished_jobs(engine.nodes()):
         return JobPlan(specs, notes=tuple(notes))
     services, recreated = dict(specs.services), []
@@ -44,7 +47,7 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
         live = existing.get(job.name)
         if rollback and live and by_path(live.spec) == by_path(job.spec):
             continue  # Dropping the reservations of an unchanged job would run it again.
-        if has_reservations(job.template):
+        if has_reservations(job.template) and job.name in unscheduled:
             services[job.name] = without_reservations(job.spec)
             notes.append(
                 f"{job.name} is deployed without its reservations: this Docker Engine counts them after a "

@@ -8,14 +8,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_SCHEDULE
 from quorate.operations.deploy.preview import ServiceChange, replaces_tasks
-from quorate.operations.deploy.stack_specs import Problem, StackSpecs
+from quorate.operations.deploy.stack_specs import Problem, StackSpecs, with_force_update
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
-
-_LABEL_SCHEDULE = "quorate.job.schedule"
 
 
 @dataclass(frozen=True)
@@ -60,8 +59,7 @@ def plan_migrations(
         if unchanged:
             repeated.add(name)
         # Swarm replaces a task only if its template changes, and the old task must not count as the result.
-        template = {**wanted.template, "ForceUpdate": live.template.get("ForceUpdate", 0) + 1}
-        services[name] = {**wanted.spec, "TaskTemplate": template}
+        services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
     return MigrationPlan(
         replace(specs, services=services), frozenset(completed), frozenset(repeated), problems
     )
@@ -91,8 +89,13 @@ def _run_once(spec: Raw) -> Raw:
     }
     if SwarmService("", 0, spec).is_job:
         return spec
-    # Swarm counts even a successful exit as a failed update, and its rollback would run the old migration.
-    return {**spec, "UpdateConfig": {**(spec.get("UpdateConfig") or {}), "FailureAction": "continue"}}
+    return {
+        **spec,
+        # A drain then waits for it, as it does for a job.
+        "Labels": {LABEL_DRAIN_RULE: "hold", **(spec.get("Labels") or {})},
+        # Swarm counts even a successful exit as a failed update, and a rollback would run the old migration.
+        "UpdateConfig": {**(spec.get("UpdateConfig") or {}), "FailureAction": "continue"},
+    }
 
 
 def _problems(service: SwarmService) -> Iterator[Problem]:
@@ -103,10 +106,10 @@ def _problems(service: SwarmService) -> Iterator[Problem]:
             "`restart`, or set `deploy.restart_policy.condition` to none or on-failure"
         )
         yield Problem("migration-restarts", name, message)
-    if _LABEL_SCHEDULE in service.labels:
+    if LABEL_JOB_SCHEDULE in service.labels:
         message = (
             f"other services wait for {name} to complete, but a scheduled job does not run at deployment. "
-            f"Remove its label {_LABEL_SCHEDULE}, or the dependency"
+            f"Remove its label {LABEL_JOB_SCHEDULE}, or the dependency"
         )
         yield Problem("migration-scheduled", name, message)
 

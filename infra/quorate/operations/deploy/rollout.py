@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
 import time
+from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from quorate.errors import QuorateError
+from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, progress_text
 from quorate.operations.deploy.dependencies import Dependencies, migrations_of
@@ -16,12 +20,19 @@ from quorate.operations.deploy.preview import replaces_tasks
 from quorate.operations.deploy.replica_counts import present_counts
 from quorate.operations.deploy.rollout_order import RolloutOrder, moving_services
 from quorate.operations.deploy.secret_sources import mask_secrets
+from quorate.operations.deploy.stack_specs import with_force_update
 from quorate.operations.deploy.write import with_ids, write_objects, write_service
 from quorate.swarm.docker.stack_client import StackEngine
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw
 from quorate.swarm.state.stacks import StackState
 
 _LOG_LINES = 20
+_LOG_WINDOW = 1000
+_STALE_NETWORK = re.compile(
+    r"^invalid config for network |^(starting container failed: .*)?network \S+ not found"
+)
+"""Errors of a task that never started, because its node still had an earlier network of the same name."""
+_START_RETRIES = 3
 _Write = Callable[[StackEngine], list[str]]
 
 
@@ -53,6 +64,8 @@ class Rollout:
         self._convergence = Convergence((), before, before, awaiting_nodes, migrations_of(dependencies))
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
+        self._retries: Counter[str] = Counter()
+        self._retry_at: dict[str, float] = {}
 
     @property
     def waiting(self) -> Sequence[str]:
@@ -87,7 +100,7 @@ class Rollout:
     def poll(self) -> bool:
         """Report changes in progress. Return whether a service is still converging."""
         self._look()
-        self.services = self._convergence.look(self.state, time.monotonic())
+        self.services = [*map(self._retry_start, self._convergence.look(self.state, time.monotonic()))]
         for progress in self.services:
             completed = (
                 progress.state == "converged" and progress.service in self._prepared.preview.migrations
@@ -108,14 +121,14 @@ class Rollout:
             tasks = [task for task in self.state.tasks if task.service in ids]
             failed = [task for task in tasks if progress.task and task.id == progress.task.id]
             try:
-                found = last_lines(docker_host, failed or [task for task in tasks if task.alive], _LOG_LINES)
+                found = last_lines(docker_host, failed or [task for task in tasks if task.alive], _LOG_WINDOW)
             except QuorateError as error:
                 self._say(name, f"cannot read its log: {error}")
                 continue
             if found.unread and not found.lines:
                 self._say(name, "cannot read its log from its node")
             else:
-                logs[name] = mask_secrets((line.text for line in found.lines), self._prepared.specs)
+                logs[name] = mask_secrets(_last_of_each_stream(found.lines), self._prepared.specs)
         return logs
 
     def _look(self) -> None:
@@ -133,6 +146,19 @@ class Rollout:
             self._ask(partial(StackEngine.remove_service, service_id=service_id))
         return batch
 
+    def _retry_start(self, progress: ServiceProgress) -> ServiceProgress:
+        """Start a migration again if a stale network stopped it. Swarm does that only for other services."""
+        name, now = progress.service, time.monotonic()
+        stale = progress.state == "failed" and progress.task and _STALE_NETWORK.search(progress.task.error)
+        alone = self._prepared.preview.migrations.get(name) == "run" and progress.wanted == 1
+        if not (stale and alone and self._retries[name] < _START_RETRIES):
+            return progress
+        if now >= self._retry_at.setdefault(name, now + DEFAULT_RESTART_DELAY_SECONDS):
+            del self._retry_at[name]
+            self._retries[name] += 1
+            self._write([name])
+        return replace(progress, state="converging", reason="trying again")
+
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
         # The autoscaler may have changed a count while a migration was running.
@@ -140,6 +166,10 @@ class Rollout:
         specs = prepared.specs.with_counts(present_counts(labels, self.state.specs, time.time()))
         for name in batch:
             spec, migration = with_ids(specs.services[name], self._ids), prepared.preview.migrations.get(name)
+            if self._retries[name]:
+                spec = with_force_update(
+                    spec, spec["TaskTemplate"].get("ForceUpdate", 0) + self._retries[name]
+                )
             write: _Write = partial(
                 write_service,
                 spec=spec,
@@ -147,12 +177,23 @@ class Rollout:
                 skip_unchanged=self._rollback,
                 keeps_tasks=name not in prepared.replaced,
             )
-            self._order.waiting.remove(name)
+            self._order.waiting = [other for other in self._order.waiting if other != name]
             if migration != "skip":
                 for warning in self._ask(_without_restart(write, spec) if migration else write):
                     self._say(name, warning)
         self._look()
         self._convergence.add(batch, self.state)
+
+
+def _last_of_each_stream(lines: Sequence[LogLine]) -> list[str]:
+    """Keep an error visible when buffered standard output is flushed after it."""
+    remaining = Counter(line.stream for line in lines)
+    kept = []
+    for line in lines:
+        if remaining[line.stream] <= _LOG_LINES:
+            kept.append(line.text)
+        remaining[line.stream] -= 1
+    return kept
 
 
 def _without_restart(write: _Write, spec: Raw) -> _Write:

@@ -59,6 +59,11 @@ def with_container(spec: Raw, settings: Raw) -> Raw:
     return {**spec, "TaskTemplate": template}
 
 
+def with_force_update(spec: Raw, counter: int) -> Raw:
+    """Return a service spec with this counter. Swarm replaces all tasks when it changes."""
+    return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "ForceUpdate": counter}}
+
+
 def referenced(spec: Raw, kind: str) -> list[str]:
     """Return the names of a service's networks, configs or secrets. A stored spec has network IDs."""
     if kind == "network":

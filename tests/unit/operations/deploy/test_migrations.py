@@ -19,6 +19,9 @@ MIGRATE = service("migrate", RestartPolicy=ONCE)
 JOB = {**MIGRATE, "Spec": {**MIGRATE["Spec"], "Mode": {"ReplicatedJob": {}}}}
 
 
+MIGRATE["Spec"]["Labels"] = {"quorate.drain": "hold"}
+
+
 def stack(services, *tasks):
     return read_stack(services, tasks, NODES)
 
