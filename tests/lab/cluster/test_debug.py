@@ -173,7 +173,7 @@ def test_exec_on_a_terminal_passes_its_size_and_ctrl_c(cluster):
     streams = dict.fromkeys(("stdin", "stdout", "stderr"), theirs)
     with (
         subprocess.Popen(argv, env=cluster.user.environment, **streams) as process,
-        open(ours, "rb") as screen,
+        os.fdopen(ours, "rb") as screen,
     ):
         os.close(theirs)
         try:
