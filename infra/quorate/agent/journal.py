@@ -19,6 +19,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from quorate.contract.events import MAX_TEXT_LENGTH, Event, EventKind
+from quorate.contract.hostnames import with_hostnames
 from quorate.timestamps import format_timestamp
 
 _PARENT = logging.getLogger("quorate.agent")
@@ -44,12 +45,16 @@ class Journal:
     _last: dict[str, str] = field(default_factory=dict)
     on_line: Callable[[tuple[float, str]], None] | None = None
     on_event: Callable[[Event], None] | None = None
+    hostnames: dict[str, str] = field(default_factory=dict)
+    """By instance ID and node ID, the names that events use for nodes."""
 
     def event(self, kind: EventKind, action: str, subject: str, reason: str, message: str) -> None:
         """Add an entry to the history that `quorate cluster events` shows."""
         if self.on_event:
-            subject, message = (redact(text)[:MAX_TEXT_LENGTH] for text in (subject, message))
-            self.on_event(Event(os.urandom(6).hex(), time.time(), kind, action, subject, reason, message))
+            texts = (subject, with_hostnames(message, self.hostnames), self.hostnames.get(subject, ""))
+            subject, message, node = (redact(text)[:MAX_TEXT_LENGTH] for text in texts)
+            event_id = os.urandom(6).hex()
+            self.on_event(Event(event_id, time.time(), kind, action, subject, reason, message, node))
 
     def info(self, text: str, /, *, once: str | None = None, **fields: object) -> None:
         """Log normal progress."""

@@ -7,6 +7,7 @@ import json
 from collections.abc import Sequence
 
 from quorate.cli.command import Parser
+from quorate.plurals import counted
 from quorate_lab.cli.options import add_config, lab_parser, overrides
 from quorate_lab.lab import Lab
 
@@ -17,6 +18,7 @@ To deploy a compose file, use `quorate cluster deploy`."""
 EXAMPLES = """\
 quorate lab deploy --check
 quorate lab deploy --config managers=3 --config acceptExposure=true"""
+_LONGEST_OUTPUT = 1000
 
 
 def parser() -> Parser:
@@ -31,6 +33,9 @@ def parser() -> Parser:
     )
     command.add_argument("--refresh", action="store_true", help="Refresh the state from the cloud first")
     command.add_argument("--destroy", action="store_true", help="Delete all of the program's resources")
+    command.add_argument(
+        "--outputs", action="store_true", help="Also print long outputs, such as IAM policies"
+    )
     return command
 
 
@@ -54,7 +59,10 @@ def deploy(lab: Lab, arguments: argparse.Namespace) -> int:
                 steps.note(f"drift detected: {change.type} {change.name}: {change.action}")
         outputs = lab.deploy(config, steps)
     for name, value in outputs.items():
-        print(f"{name}: {value if isinstance(value, str) else json.dumps(value)}")
+        text = value if isinstance(value, str) else json.dumps(value)
+        if len(text) > _LONGEST_OUTPUT and not getattr(arguments, "outputs", False):
+            text = f"({len(text):,} characters; show them with --outputs)"
+        print(f"{name}: {text}")
     return 0
 
 
@@ -68,5 +76,5 @@ def preview(lab: Lab, config: dict[str, str]) -> int:
     for change in changes:
         properties = f" ({', '.join(change.properties)})" if change.properties else ""
         print(f"{change.action:<9}{change.type}  {change.name}{properties}")
-    print(f"{len(changes)} changes; none were applied" if changes else "no changes")
+    print(f"{counted(len(changes), 'change')} planned; none were applied" if changes else "no changes")
     return 0

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field
 from quorate.agent.journal import Journal
 from quorate.agent.steward.state import actions
 from quorate.contract.events import EventKind
-from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT, LABEL_UNNEEDED
+from quorate.contract.hostnames import hostname_of
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_SLOT, LABEL_UNNEEDED
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.contract.requests import REPLACE, ROLL_MANAGERS, StewardAnswer
 from quorate.swarm.state.snapshot import Node, Requests, Snapshot
@@ -45,6 +46,7 @@ EXPLANATIONS: dict[str, str] = {
     "scale-in": "the pool no longer needs the node",
     "drain-ended": "the node is no longer being drained",
 }
+_DEPARTED_NAMES = 2000
 
 
 @dataclass
@@ -56,11 +58,25 @@ class ActionEvents:
     def record(self, snapshot: Snapshot, applied: Sequence[actions.Action]) -> None:
         """Queue the events of one decision. Never raises."""
         try:
+            self._learn_hostnames(snapshot)
             self._record_sizes(snapshot)
             for action in applied:
                 self._record_action(snapshot, action)
         except Exception as error:  # noqa: BLE001 - the history must not stop the steward
             self.journal.warning(f"cannot describe an event: {error!r}", once="describe event")
+
+    def _learn_hostnames(self, snapshot: Snapshot) -> None:
+        """Keep the names of departed nodes for a while: the last events about one follow its removal."""
+        current = {
+            instance.id: hostname_of(instance.address)
+            for zone in snapshot.zones.values()
+            for instance in zone.values()
+            if instance.address
+        }
+        named = (node for node in snapshot.nodes if node.hostname)
+        current |= {key: node.hostname for node in named for key in (node.id, node.instance) if key}
+        departed = [item for item in self.journal.hostnames.items() if item[0] not in current]
+        self.journal.hostnames = dict(departed[-_DEPARTED_NAMES:]) | current
 
     def _record_sizes(self, snapshot: Snapshot) -> None:
         # `cluster scale`, Pulumi and the console resize groups without the steward.
@@ -81,12 +97,13 @@ class ActionEvents:
         elif isinstance(action, actions.Label) and action.availability and LABEL_INSTANCE in action.labels:
             if not any(node.instance for node in snapshot.named(action.node)):
                 instance = action.labels[LABEL_INSTANCE]
-                self.journal.event(EventKind.MEMBERSHIP, "join", instance, "launched", f"node {action.node}")
+                place = action.labels.get(LABEL_SLOT) or f"pool {action.labels.get(LABEL_POOL, '')}".strip()
+                self.journal.event(EventKind.MEMBERSHIP, "join", instance, "launched", f"joined {place}")
         elif type(action) in RECORDED:
             subject = vars(action).get("node") or vars(action)["instance"]
             node = next(iter(snapshot.named(subject)), Node(subject, ""))
             code = vars(action).get("code") or _implied_reason(snapshot, action, node)
-            name = node.labels.get(LABEL_SLOT) or node.hostname
+            name = node.labels.get(LABEL_SLOT)
             message = (f"{name}: " if name else "") + EXPLANATIONS.get(code, code.replace("-", " "))
             self.journal.event(*RECORDED[type(action)], node.instance or subject, code, message)
 

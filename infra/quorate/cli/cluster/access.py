@@ -11,6 +11,7 @@ from quorate.cli.command import (
     Parser,
     on_interrupt,
 )
+from quorate.contract.hostnames import NODE_ID
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.access.find_nodes import RunningNode
@@ -53,8 +54,10 @@ def find_node(table: RequestTable, name: str) -> RunningNode:
     """Resolve a NODE argument to exactly one running node."""
     from quorate.operations.cluster.access.find_nodes import LEADER, named_node, running_nodes
     from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.cluster.node_names import NodeNames
 
     if name != LEADER:
+        name = NodeNames(table).instance_of(name) if NODE_ID.fullmatch(name) else name
         return named_node(name, running_nodes(table))
     with leader_engine(table) as tunnel:
         return tunnel.running_node

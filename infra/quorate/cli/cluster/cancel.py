@@ -35,6 +35,7 @@ def run(argv: Sequence[str]) -> int:
 
 def cancel(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.follow import open_request
+    from quorate.operations.cluster.node_names import NodeNames
 
     table = common.open_table(arguments)
     request = open_request(table)
@@ -44,5 +45,6 @@ def cancel(arguments: argparse.Namespace) -> int:
     elif arguments.json:
         print(json.dumps({"schema": 1, "check": True, "request": asdict(request)}))
     else:
-        print(printable(f"would cancel {request.subject}, requested by {request.by} at {request.at}"))
+        subject = NodeNames(table)(request.subject)
+        print(printable(f"would cancel {subject}, requested by {request.by} at {request.at}"))
     return EXIT_SUCCESS

@@ -78,5 +78,5 @@ def _fields(event: Event) -> dict[str, object]:
 
 
 def _line(event: Event) -> str:
-    subject = f"{event.kind:<11}  {event.action:<12}  {event.subject}"
+    subject = f"{event.kind:<11}  {event.action:<12}  {event.node or event.subject}"
     return f"{format_timestamp(event.at)}  {subject}  [{event.reason}] {event.message}"

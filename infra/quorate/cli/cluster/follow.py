@@ -43,17 +43,20 @@ def follow(arguments: argparse.Namespace) -> int:
 def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> int:
     """Print a request's events and its outcome, and return the exit code."""
     from quorate.operations.cluster import follow as requests
+    from quorate.operations.cluster.node_names import NodeNames
 
-    with on_interrupt(common.REQUEST_CONTINUES):
+    names = NodeNames(table)
+    names.look_up(request.subject)  # The request may terminate its nodes.
+    with on_interrupt(common.REQUEST_CONTINUES), names.in_errors():
         response = requests.follow(
-            table, request, lambda event: output.print_event(event.about, event.text, event.at)
+            table, request, lambda event: output.print_event(names(event.about), names(event.text), event.at)
         )
     if as_json:
         document = json.loads(response.to_json())
         print(json.dumps({**document, "kind": request.kind, "named": request.nodes or request.services}))
     if not requests.succeeded(response):
-        complain(common.PROGRAM, f"{request.subject}: {response.state}: {response.reason}")
+        complain(common.PROGRAM, names(requests.describe_outcome(request, response)))
         return EXIT_FAILURE
     if not as_json:
-        print(printable(f"{request.subject}: done"))
+        print(printable(names(requests.describe_outcome(request, response))))
     return EXIT_SUCCESS

@@ -63,6 +63,7 @@ def ingress(
     from quorate.operations.cluster.follow import forecast, now
     from quorate.operations.cluster.ingress.compare import find_gaps
     from quorate.operations.cluster.ingress.load_balancers import read_balancers
+    from quorate.operations.cluster.node_names import NodeNames
 
     table = find_table(arguments)
     response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
@@ -70,13 +71,14 @@ def ingress(
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
     swarm, aws = response.ingress, read_balancers(table.session, response.ingress.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
+    names = NodeNames(table)
     if arguments.json:
         print(json.dumps(_document(table.cluster, swarm, aws, gaps)))
     else:
-        print(*map(printable, _lines(swarm, aws, gaps)), sep="\n")
+        print(*(printable(names(line)) for line in _lines(swarm, aws, gaps)), sep="\n")
     if gaps:
         more = f" (and {len(gaps) - 1} more)" if gaps[1:] else ""
-        complain(common.PROGRAM, f"{gaps[0].about}: {gaps[0].text}{more}")
+        complain(common.PROGRAM, names(f"{gaps[0].about}: {gaps[0].text}{more}"))
     return EXIT_FAILURE if gaps else EXIT_SUCCESS
 
 

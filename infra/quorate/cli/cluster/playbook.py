@@ -93,7 +93,7 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
         message = resume_hint or str(interrupt) or common.REQUEST_CONTINUES
         raise KeyboardInterrupt("Nothing was changed" if arguments.check else message) from None
     document = result and (result.get("forecast") or result.get("answer"))
-    code = _print_result(result, document, as_json=arguments.json) if result and document else EXIT_SUCCESS
+    code = _print_result(result, document, arguments) if result and document else EXIT_SUCCESS
     if error is not None and code == EXIT_SUCCESS:
         raise error
     return code
@@ -119,7 +119,7 @@ def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) ->
             "Nothing was changed" if arguments.check else common.REQUEST_CONTINUES
         ) from None
     if document := result.get("forecast") or result.get("answer"):
-        return _print_result(result, document, as_json=arguments.json)
+        return _print_result(result, document, arguments)
     complain(common.PROGRAM, result["msg"])
     return int(result["exit_code"])
 
@@ -136,14 +136,16 @@ def _prompt_for_mfa(region: str | None) -> None:
         prompt_for_mfa(region)
 
 
-def _print_result(result: Mapping[str, Any], document: Mapping[str, Any], *, as_json: bool) -> int:
+def _print_result(
+    result: Mapping[str, Any], document: Mapping[str, Any], arguments: argparse.Namespace
+) -> int:
     from quorate.cli.cluster.render.forecast import shown
     from quorate.contract.forecasts import DrainForecast
 
     code: int = result["exit_code"]
-    if as_json:
+    if arguments.json:
         print(json.dumps({"schema": 1, **document}))
-    else:
+    elif arguments.check or code == EXIT_SUCCESS:  # A forecast would bury the reasons for a refusal.
         outcome = result["msg"].split("\n") if code == EXIT_SUCCESS else []
         forecast = shown(DrainForecast.from_json(json.dumps(document))) if "forecast" in result else []
         for line in (*outcome, *forecast):

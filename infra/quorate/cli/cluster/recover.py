@@ -47,19 +47,24 @@ def run(argv: Sequence[str]) -> int:
 
 def recover(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.follow import RequestFailed
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.recover.choose import RecoverCode, RecoverFailed
     from quorate.operations.cluster.recover.recovery import Recovery
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
-    recovery = Recovery(table, partial(output.print_event, table.cluster), arguments.delete_volumes)
+    names = NodeNames(table, keep_ids=True)
+    recovery = Recovery(
+        table, partial(names.wrap(output.print_event), table.cluster), arguments.delete_volumes
+    )
     document = {"schema": 1, "cluster": table.cluster, "check": arguments.check}
     try:
         plan = recovery.plan(Deadline(arguments.timeout))
         deleted = recovery.check_volumes(plan)
+        settings = table.plan()
+        lines = _describe(plan, runs_tasks=settings is None or settings.managers_schedulable)
         print(
-            _describe(plan),
-            *map(printable, deleted),
+            *(printable(names(line)) for line in (*lines, *deleted)),
             sep="\n",
             file=sys.stderr if arguments.json else sys.stdout,
             flush=True,
@@ -69,6 +74,7 @@ def recover(arguments: argparse.Namespace) -> int:
                 raise RecoverFailed(RecoverCode.NOT_CONFIRMED, "nothing was changed. Pass --yes to confirm")
             recovery.run(plan, Deadline(arguments.timeout))
     except (RecoverFailed, RequestFailed) as error:
+        error.args = (names(str(error)),)
         if arguments.json:
             print(json.dumps({**document, "code": error.code, "message": str(error)}))
         raise
@@ -79,17 +85,16 @@ def recover(arguments: argparse.Namespace) -> int:
     return EXIT_SUCCESS
 
 
-def _describe(plan: RecoveryPlan) -> str:
+def _describe(plan: RecoveryPlan, *, runs_tasks: bool) -> list[str]:
     if plan.resumed:
-        return f"A recovery from {plan.survivor} has already begun."
+        return [f"A recovery from {plan.survivor} has already begun."]
     lines = [f"Keep {plan.survivor}, the running manager with the newest state."]
     if plan.terminate:
         lines.append(f"Terminate {', '.join(plan.terminate)}, deleting their disks and local volumes.")
-    lines.append(
-        "Restart Docker on the survivor. Its tasks stop, and can move away from their local volumes."
-    )
-    lines.append("Changes that the survivor has not received are lost, and other tasks may restart.")
-    return "\n".join(lines)
+    tasks = " Its tasks stop, and can move away from their local volumes." if runs_tasks else ""
+    lines.append(f"Restart Docker on the survivor.{tasks}")
+    lines.append("Changes that the survivor has not received are lost, and tasks on other nodes may restart.")
+    return lines
 
 
 def _confirmed(cluster: str) -> bool:

@@ -17,7 +17,9 @@ from quorate.durations import format_duration
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.restore.check import RestorePreview
+    from quorate.operations.cluster.restore.client import RestoreClient
 
 DESCRIPTION = """\
 Restore a backup after all managers are lost. Surviving workers keep their
@@ -45,7 +47,7 @@ def parser() -> Parser:
     parser.add_argument(
         "--give-up",
         action="append",
-        metavar="INSTANCE",
+        metavar="NODE",
         help="Do not wait for this worker, whose tasks may then run twice. Can be repeated",
     )
     common.add_timeout(parser, "How long to wait. The restore continues after a timeout")
@@ -58,29 +60,37 @@ def run(argv: Sequence[str]) -> int:
 
 def restore(arguments: argparse.Namespace) -> int:
     from quorate.contract.restore import RestoreFailed
+    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.operations.cluster.restore.client import RestoreClient
 
+    client = RestoreClient(*common.target(arguments))
+    names = NodeNames(client, keep_ids=True)
     document: dict[str, Any] = {"schema": 1, "check": arguments.check, "code": ""}
     try:
-        summary = _restore(arguments, document)
+        with names.in_errors():
+            summary = _restore(client, names, arguments, document)
     except RestoreFailed as error:
         if arguments.json:
             print(json.dumps({**document, "state": "failed", "code": error.code, "reason": str(error)}))
         raise
-    print(json.dumps(document) if arguments.json else "\n".join(map(printable, summary)))
+    print(json.dumps(document) if arguments.json else "\n".join(printable(names(line)) for line in summary))
     return EXIT_SUCCESS
 
 
-def _restore(arguments: argparse.Namespace, document: dict[str, Any]) -> list[str]:
+def _restore(
+    client: RestoreClient, names: NodeNames, arguments: argparse.Namespace, document: dict[str, Any]
+) -> list[str]:
     """Run the command, adding its results to `document`. Return the same results as lines of text."""
     from quorate.operations.cluster.restore import run as restores
     from quorate.operations.cluster.restore.check import RestoreOptions, check_restore
-    from quorate.operations.cluster.restore.client import RestoreClient
     from quorate.swarm.retry import Deadline
 
-    client = RestoreClient(*common.target(arguments))
     source = (arguments.source or "").removeprefix("s3://").rstrip("/")
     options = RestoreOptions(
-        arguments.backup, source, tuple(arguments.give_up or ()), arguments.source_is_down
+        arguments.backup,
+        source,
+        tuple(map(names.instance_of, arguments.give_up or ())),
+        arguments.source_is_down,
     )
     document["cluster"] = client.cluster
     if (request := restores.find_active(client, options)) is None:
@@ -89,7 +99,7 @@ def _restore(arguments: argparse.Namespace, document: dict[str, Any]) -> list[st
         lines = _preview_lines(preview, options.give_up)
         if arguments.check:
             return lines
-        print(*map(printable, lines), sep="\n", file=sys.stderr)
+        print(*(printable(names(line)) for line in lines), sep="\n", file=sys.stderr)
         if not arguments.yes:
             _confirm(client.cluster)
         request = restores.submit(client, replace(options, backup=preview.manifest.id))
@@ -99,7 +109,7 @@ def _restore(arguments: argparse.Namespace, document: dict[str, Any]) -> list[st
     with on_interrupt(f"The restore is still in progress. {restores.RESUME}"):
         restores.give_up_workers(client, request, options.give_up)
         done = restores.RestoreFollower(
-            client, request, Deadline(arguments.timeout), output.print_event
+            client, request, Deadline(arguments.timeout), names.wrap(output.print_event)
         ).run()
     document.update(state="done", cluster_id=done.cluster_id, warnings=done.warnings, manager=done.owner)
     warnings = [f"warning: {warning}" for warning in done.warnings]

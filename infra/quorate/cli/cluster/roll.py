@@ -54,8 +54,7 @@ def parser() -> Parser:
         nargs="+",
         default=(),
         metavar="ZONE|NODE",
-        help="Replace only these zones, instance IDs or hostnames. Each node is terminated before its "
-        "replacement is launched",
+        help="Replace only these zones or nodes. Each node is terminated before its replacement is launched",
     )
     add_replacement_options(parser)
     return parser

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import cached_property
 
 from quorate.contract.events import EVENTS_PREFIX, Event, EventKind, read_history
 from quorate.contract.pool_rolls import abandonment_event, is_abandoned
 from quorate.errors import Unknown
+from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 
@@ -33,7 +36,19 @@ class EventHistory(RequestTable):
         except Unknown as error:
             warn(f"cannot check for an abandoned roll: {error}")
         recent = {event.id: event for event in found if event.at >= since}
-        return sorted(recent.values(), key=lambda event: event.at)
+        # Only the leader's steward knows hostnames, so name the nodes in the events of other agents here.
+        names = self._node_names
+        names.hostnames |= {event.subject: event.node for event in found if event.node}
+        names.look_up(" ".join(f"{event.subject} {event.message}" for event in recent.values()))
+        named = (
+            replace(event, message=names(event.message), node=names.hostnames.get(event.subject, ""))
+            for event in recent.values()
+        )
+        return sorted(named, key=lambda event: event.at)
+
+    @cached_property
+    def _node_names(self) -> NodeNames:
+        return NodeNames(self, ask_ec2=False)
 
     def follow(self, since: float, warn: Callable[[str], None]) -> Iterator[Event]:
         """Yield each event once, even if it is stored late. Only a failure of the first read is raised."""

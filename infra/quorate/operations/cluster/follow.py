@@ -11,6 +11,7 @@ from quorate.contract.requests import DONE, ProgressEvent, Request, StewardAnswe
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
+from quorate.swarm.rules.refusals import list_obstacles
 from quorate.timestamps import format_timestamp
 
 ACCEPT_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
@@ -124,6 +125,12 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
 
 def succeeded(answer: StewardAnswer) -> bool:
     return answer.state == DONE
+
+
+def describe_outcome(request: Request, answer: StewardAnswer) -> str:
+    """Return how a request ended, with a line for each obstacle if there are several."""
+    outcome = f"{request.subject}: {answer.state}"
+    return outcome if succeeded(answer) else list_obstacles(outcome, answer.reason)
 
 
 def now() -> str:

@@ -5,15 +5,18 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.hostnames import NODE_ID
 from quorate.contract.requests import DONE, REPLACE, ROLL, ROLL_MANAGERS, Request, StewardAnswer
-from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, QuorateError, UsageError
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, QuorateError, Unknown, UsageError
 from quorate.operations.cluster.find_cluster import find_cluster, find_region
 from quorate.operations.cluster.follow import (
     RequestFailed,
+    describe_outcome,
     find_open,
     follow,
     forecast,
@@ -24,14 +27,24 @@ from quorate.operations.cluster.follow import (
 from quorate.operations.cluster.managers import older_leader
 from quorate.operations.cluster.managers.roll import explained, find_node, in_progress, prepare
 from quorate.operations.cluster.managers.slots import SlotGroup, current_report, outdated_managers
+from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.group_states import group_states
 from quorate.operations.cluster.pools.hold import holding, require_hold
 from quorate.operations.cluster.pools.ingress_addresses import require_addresses
-from quorate.operations.cluster.pools.roll import Pace, outdated, plan_roll, require_named, roll_pool
+from quorate.operations.cluster.pools.roll import (
+    Pace,
+    outdated,
+    outdated_by_pool,
+    plan_roll,
+    require_named,
+    roll_pool,
+)
 from quorate.operations.cluster.pools.scale import forecast_scale_in, require_size, scale_pool
 from quorate.operations.cluster.pools.time_window import read_time_window
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.plurals import counted
+from quorate.swarm.rules.refusals import list_obstacles
 
 
 @dataclass(frozen=True)
@@ -93,11 +106,32 @@ def run_task(
         hours = read_time_window(window) if window else None
         pace = Pace(surge, bake_seconds, most, resume, hours, tuple(only))
         table = RequestTable(find_cluster(cluster), find_region(region))
-        return run_operation(table, Operation(request, check, pool, size, hold_seconds, pace), say)
+        names = NodeNames(table)
+        with names.in_errors():
+            operation = Operation(request, check, pool, size, hold_seconds, _by_instance(pace, names))
+            return _named(run_operation(table, operation, lambda line: say(names(line))), names)
     except QuorateError as error:
         return _result(
             error.exit_code, str(error), code=error.code if isinstance(error, RequestFailed) else ""
         )
+
+
+def _by_instance(pace: Pace, names: NodeNames) -> Pace:
+    """Convert the node IDs and addresses in `only`, which a pool's group does not know."""
+    only = (
+        names.instance_of(name) if NODE_ID.fullmatch(name) or name.replace(".", "").isdigit() else name
+        for name in pace.only
+    )
+    return replace(pace, only=tuple(only))
+
+
+def _named(result: dict[str, Any], names: NodeNames) -> dict[str, Any]:
+    """Name nodes by hostname in the texts of a result. Its other fields keep their IDs for scripts."""
+    if document := result.get("forecast"):
+        document["notes"] = [names(note) for note in document["notes"]]
+        for service in document["services"]:
+            service["reason"] = names(service["reason"])
+    return result | {"msg": names(result["msg"])}
 
 
 def run_operation(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
@@ -136,18 +170,36 @@ def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], 
         run_operation(table, replace(step, check=True), report) for step in steps[: 1 if partial else None]
     ]
     if operation.check or any(result["failed"] for result in checks):
-        return _merge_checks(checks, ["Each pool will be checked before its roll"] if partial else [])
+        merged = _merge_checks(checks, ["Each pool will be checked before its roll"] if partial else [])
+        if refused := [result["forecast"]["refused"] for result in checks if result["failed"]]:
+            heading = "the upgrade would be refused" if operation.check else "the upgrade was refused"
+            merged["msg"] = list_obstacles(heading, *refused)
+        return merged
     results = []
     for step in steps:
         results.append(run_operation(table, step, report))
         if results[-1]["failed"]:
             break
     responses = [result["answer"] for result in results]
+    lines = [result["msg"] for result in results]
+    if not results[-1]["failed"] and not operation.pace.most:
+        with suppress(Unknown):
+            lines.append(_describe_outdated(table))
     return results[-1] | {
         "changed": any(result["changed"] for result in results),
-        "msg": "\n".join(result["msg"] for result in results),
+        "msg": "\n".join(lines),
         "answer": {"code": results[-1]["code"], "managers": responses[0], "pools": responses[1:]},
     }
+
+
+def _describe_outdated(table: RequestTable) -> str:
+    """Check the result of an upgrade, during which another image may have been published."""
+    groups = group_states(table.cluster, table.session)
+    count = len(outdated_managers(table, groups))
+    count += sum(map(len, outdated_by_pool(table.cluster, table.session, groups).values()))
+    if count:
+        return f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
+    return "All nodes run the current image and launch template"
 
 
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
@@ -233,9 +285,8 @@ def _change_pool(table: RequestTable, operation: Operation, report: Callable[[st
         else:
             done = roll_pool(table, pool, pace, request, progress)
     changed = done.size_before != done.size or bool(done.came or done.went or operation.hold_seconds)
-    return _result(
-        EXIT_SUCCESS, f"pool {pool.pool} has {done.size} nodes", changed=changed, answer=asdict(done)
-    )
+    text = f"pool {pool.pool} has {counted(done.size, 'node')}"
+    return _result(EXIT_SUCCESS, text, changed=changed, answer=asdict(done))
 
 
 def _forecast(table: RequestTable, request: Request) -> dict[str, Any]:
@@ -245,7 +296,7 @@ def _forecast(table: RequestTable, request: Request) -> dict[str, Any]:
 def _forecast_result(request: Request, found: DrainForecast) -> dict[str, Any]:
     document = json.loads(found.to_json())
     if found.refused:
-        refusal = f"the {request.command} would be refused: {found.refused}"
+        refusal = list_obstacles(f"the {request.command} would be refused", found.refused)
         return _result(EXIT_FAILURE, refusal, code=found.code, forecast=document)
     text = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
     if request.kind in {REPLACE, ROLL_MANAGERS}:
@@ -267,29 +318,26 @@ def _execute(table: RequestTable, request: Request, report: Callable[[str], None
 def _answer_result(request: Request, response: StewardAnswer) -> dict[str, Any]:
     named = request.nodes or request.services
     document = {**json.loads(response.to_json()), "kind": request.kind, "named": named}
-    code, outcome = EXIT_SUCCESS, response.state
-    if not succeeded(response):
-        code, outcome = EXIT_FAILURE, f"{response.state}: {response.reason}"
-    return _result(
-        code, f"{request.subject}: {outcome}", changed=response.changed, code=response.code, answer=document
-    )
+    code = EXIT_SUCCESS if succeeded(response) else EXIT_FAILURE
+    text = describe_outcome(request, response)
+    return _result(code, text, changed=response.changed, code=response.code, answer=document)
 
 
 def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
     found = require_size(pool, size)
-    change = f"pool {pool.pool} would scale from {found.desired} to {size} nodes"
+    change = f"pool {pool.pool} would scale from {found.desired} to {counted(size, 'node')}"
     if size > len(found.staying):
         require_addresses(table.report(), pool.pool, size - len(found.staying))
     if size >= len(found.staying):
         same = found.desired == size == len(found.staying)
-        text = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change
+        text = f"pool {pool.pool} has {counted(size, 'node')}: nothing would change" if same else change
         return _result(EXIT_SUCCESS, text, changed=not same, forecast=json.loads(DrainForecast("").to_json()))
     would = forecast_scale_in(table, pool, found, size, request)
     document = json.loads(would.to_json())
     if would.refused:
         return _result(
             EXIT_FAILURE,
-            f"the scaling would be refused: {would.refused}",
+            list_obstacles("the scaling would be refused", would.refused),
             code=would.code,
             forecast=document,
         )
@@ -302,7 +350,10 @@ def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace:
     document = json.loads(plan.to_json())
     if plan.refused:
         return _result(
-            EXIT_FAILURE, f"the roll would be refused: {plan.refused}", code=plan.code, forecast=document
+            EXIT_FAILURE,
+            list_obstacles("the roll would be refused", plan.refused),
+            code=plan.code,
+            forecast=document,
         )
     candidates = pool.instances() if pace.instances else outdated(pool, pace.only)
     behind = [instance for instance in candidates if instance.id in plan.chosen]
@@ -312,12 +363,12 @@ def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace:
     else:
         wanted = pool.next_launch()
         now_as = [
-            f"{instance.id} ({instance.launch.image}, template {instance.launch.template})"
+            f"{instance.host} ({instance.id}, {instance.launch.image}, template {instance.launch.template})"
             for instance in behind
         ]
         text = (
-            f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. New nodes use "
-            f"{wanted.image} and template {wanted.template}"
+            f"{counted(len(behind), 'node')} of pool {pool.pool} would be replaced: {', '.join(now_as)}. "
+            f"New nodes use {wanted.image} and template {wanted.template}"
         )
     return _result(EXIT_SUCCESS, text, changed=bool(behind), forecast=document)
 

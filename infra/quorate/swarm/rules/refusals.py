@@ -10,6 +10,17 @@ from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.state.services import Leaving
 
+_SEPARATOR = ". Also "
+"""Joins obstacles in a response. Every release writes it, and commands show a line for each obstacle."""
+
+
+class Obstacle(RequestRefused):
+    """A refusal that reads as two sentences: the obstacle, and a remedy that removes it."""
+
+    def __init__(self, code: ReasonCode, subject: str, reason: str, next_step: str) -> None:
+        super().__init__(code, subject, "", reason, next_step)
+        self.args = (f"{subject} {reason}. {next_step}",)
+
 
 def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
     """List the services with the given outcome and their reasons, or return an empty string."""
@@ -18,25 +29,36 @@ def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
 
 
 def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:
-    """Yield a refusal for services that would stop without the operator's consent."""
-    if not request.force and (nowhere := named(services, Leaving.NOWHERE)):
-        next_step = "Add capacity, or use --force to stop them"
-        yield RequestRefused(
-            ReasonCode.NO_CAPACITY, "services", "they cannot be rescheduled", nowhere, next_step
-        )
-    if not request.interrupt and (interrupted := named(services, Leaving.INTERRUPTED)):
-        effect, next_step = "they would be interrupted", "Retry with --interrupt"
-        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, interrupted, next_step)
-    if not request.interrupt and (pinned := named(services, Leaving.PINNED)):
-        effect, next_step = "they would stop while their node is drained", "Retry with --interrupt"
-        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, pinned, next_step)
+    """Yield a refusal for each service that would stop without the operator's consent."""
+    for entry in services:
+        if entry.fate == Leaving.NOWHERE and not request.force:
+            next_step = "Add a node that can run it, or pass --force to stop it"
+            yield Obstacle(ReasonCode.NO_CAPACITY, entry.service, f"would stop: {entry.reason}", next_step)
+    effects: dict[str, str] = {
+        Leaving.INTERRUPTED: "would be interrupted",
+        Leaving.PINNED: "would stop while its node is drained",
+    }
+    for entry in services:
+        if entry.fate in effects and not request.interrupt:
+            reason = f"{effects[entry.fate]}, because {entry.reason}"
+            yield Obstacle(
+                ReasonCode.NEEDS_INTERRUPT, entry.service, reason, "Pass --interrupt to allow that"
+            )
 
 
 def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:
     """Return the first reason code and all messages, so that one retry can address every refusal."""
     # A client retries while replicas are unhealthy, so any other code takes precedence.
     ordered = sorted(refusals, key=lambda refusal: _code(refusal) is ReasonCode.REPLICAS_UNHEALTHY)
-    return _code(ordered[0]) if ordered else "", ". Also ".join(dict.fromkeys(map(str, ordered)))
+    return _code(ordered[0]) if ordered else "", _SEPARATOR.join(dict.fromkeys(map(str, ordered)))
+
+
+def list_obstacles(heading: str, *summaries: str) -> str:
+    """Format results of `summarize` after a heading, with a line for each obstacle if there are several."""
+    obstacles = list(dict.fromkeys(text for summary in summaries for text in summary.split(_SEPARATOR)))
+    if len(obstacles) == 1:
+        return f"{heading}: {obstacles[0]}"
+    return "\n  - ".join([f"{heading}:", *obstacles])
 
 
 def _code(refusal: Refused) -> ReasonCode:

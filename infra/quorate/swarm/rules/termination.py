@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+import shlex
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from quorate.contract.forecasts import DrainForecast
-from quorate.contract.inventory import LocalMount
+from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
-from quorate.contract.requests import ReasonCode, RequestRefused
+from quorate.contract.requests import ReasonCode
 from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.errors import Refused
+from quorate.swarm.rules.refusals import Obstacle
 
 
 class Outcome(StrEnum):
@@ -46,6 +49,7 @@ class Assessment:
     `name` identifies it in messages, and `reason` completes a sentence that begins with that name. `data`
     lists everything that termination would destroy, with or without consent. `note` says where the inventory
     came from if the node did not just report it. Unless `complete`, the node may hold further data.
+    `group` is the Auto Scaling group of a protected instance.
     """
 
     instance: str
@@ -56,6 +60,7 @@ class Assessment:
     replicated: tuple[LocalMount, ...] = ()
     note: str = ""
     complete: bool = True
+    group: str = ""
 
     @property
     def allowed(self) -> bool:
@@ -94,9 +99,11 @@ CODES = {
 
 
 def termination_refusals(
-    verdicts: Sequence[Assessment], candidates: Iterable[Assessment] = ()
+    verdicts: Sequence[Assessment],
+    candidates: Iterable[Assessment] = (),
+    delete_volumes: Collection[str] | None = None,
 ) -> Iterator[Refused]:
-    """Yield one refusal for each outcome that forbids a termination, with every node and volume.
+    """Yield a refusal for each obstacle on each node. `delete_volumes` is the consent that was given.
 
     If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
     """
@@ -104,10 +111,53 @@ def termination_refusals(
         verdicts = list(
             dict.fromkeys([*verdicts, *(assessment for assessment in candidates if assessment.refused)])
         )
-    for outcome, code in CODES.items():
-        if found := [assessment for assessment in verdicts if assessment.outcome is outcome]:
-            listed = "; ".join(map(str, found))
-            yield RequestRefused(code, "nodes", f"{len(found)} cannot be terminated", listed, found[0].remedy)
+    # --delete-volumes takes names or none, so one node with unlisted data decides the remedy for all.
+    lists_all = all(assessment.complete for assessment in verdicts if assessment.refused)
+    holders = Counter(mount.name for assessment in verdicts for mount in assessment.data)
+    obstacles = []
+    for assessment in verdicts:
+        outcome, name = assessment.outcome, assessment.name
+        note = f" ({assessment.note})" if assessment.note else ""
+        kept = [mount for mount in assessment.data if mount.name not in (delete_volumes or ())]
+        has_consent = delete_volumes is not None and not (delete_volumes and kept)
+        if outcome is Outcome.PROTECTED:
+            obstacles.append(
+                Obstacle(CODES[outcome], name, "is protected from scale-in", _unprotect(assessment))
+            )
+        if outcome is Outcome.DATA or (outcome is Outcome.PROTECTED and kept and not has_consent):
+            reason = assessment.reason if outcome is Outcome.DATA else f"holds {', '.join(map(str, kept))}"
+            remedy = _data_remedy(kept, holders, lists_all)
+            obstacles.append(Obstacle(ReasonCode.HOLDS_DATA, name, reason + note, remedy))
+        elif outcome is Outcome.UNKNOWN:
+            remedy = "Repair its quorate-sampler, or pass --delete-volumes without names to delete its data"
+            obstacles.append(Obstacle(CODES[outcome], name, assessment.reason + note, remedy))
+        elif outcome is Outcome.WAIT:
+            obstacles.append(Obstacle(CODES[outcome], name, assessment.reason + note, assessment.remedy))
+    # The first code is the one that scripts see.
+    present = [code for outcome, code in CODES.items() if any(other.outcome is outcome for other in verdicts)]
+    order = [*present, ReasonCode.HOLDS_DATA]
+    yield from sorted(obstacles, key=lambda obstacle: order.index(obstacle.code))
+
+
+def _unprotect(assessment: Assessment) -> str:
+    group = f"--auto-scaling-group-name {assessment.group or 'GROUP'}"
+    return (
+        f"Run `aws autoscaling set-instance-protection {group} --instance-ids {assessment.instance} "
+        "--no-protected-from-scale-in`"
+    )
+
+
+def _data_remedy(mounts: Sequence[LocalMount], holders: Counter[str], lists_all: bool) -> str:
+    """Offer an import only if it applies: a durable volume replaces one named volume of one task."""
+    names = shlex.join(mount.name for mount in mounts) if lists_all and mounts else "without names"
+    delete = f"pass --delete-volumes {names}"
+    if not (lists_all and mounts) or not all(
+        mount.kind is MountKind.VOLUME and len(mount.services) <= 1 and holders[mount.name] == 1
+        for mount in mounts
+    ):
+        return f"Copy any data that you need, then {delete}"
+    imports = " and ".join(f"`{IMPORT_COMMAND} {shlex.quote(mount.name)}`" for mount in mounts)
+    return f"To keep the data, run {imports} (needs `durableVolumes`). To delete it, {delete}"
 
 
 def with_assessments(forecast: DrainForecast, verdicts: Sequence[Assessment]) -> DrainForecast:

@@ -82,7 +82,7 @@ class TerminationChecker:
         )
         if host is not None and host.listed.protected:
             reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
-            return replace(assessment, outcome=Outcome.PROTECTED, reason=reason)
+            return replace(assessment, outcome=Outcome.PROTECTED, reason=reason, group=host.group.name)
         if (ec2 := self._view.instances.get(instance)) and ec2.ended:
             return Assessment(instance, name)
         if delete_volumes is None or delete_volumes:

@@ -15,6 +15,7 @@ from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes
 from quorate.placement.addresses import MAX_NEEDED_TO_MOVE
 from quorate.placement.filters import suits
+from quorate.plurals import counted
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, Workload, fate_on_drain
@@ -156,5 +157,12 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
 def _refusals(outcome: PlacementOutcome) -> str:
     """Describe how many tasks cannot be scheduled, and why."""
     commonest = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MAX_NODES]
-    reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in commonest) or "no node is left"
-    return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"
+    reasons = (
+        ", ".join(f"{reason} ({counted(nodes, 'node')})" for reason, nodes in commonest) or "no node is left"
+    )
+    tasks = (
+        "its task"
+        if outcome.wanted == 1
+        else f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks"
+    )
+    return f"{tasks} cannot be rescheduled: {reasons}"

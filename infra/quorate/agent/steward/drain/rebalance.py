@@ -15,6 +15,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
 from quorate.placement import Occupancy, Rebalancer
+from quorate.plurals import counted
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import (
     HALTED,
@@ -149,5 +150,5 @@ def _reason_to_wait(workload: Workload, service: SwarmService) -> str:
     if service.touched or service.update in UPDATING or in_flight(tasks):
         return "an update is in progress"
     if len(tasks) != service.replicas or running != service.replicas:
-        return f"{running} of {service.replicas} tasks are running"
+        return f"{running} of {counted(service.replicas or 0, 'task')} running"
     return ""

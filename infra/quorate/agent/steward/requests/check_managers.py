@@ -13,6 +13,7 @@ from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.engines import AGENT_FIRST, is_older
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.hostnames import hostname_of
 from quorate.contract.requests import REPLACE, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
@@ -34,7 +35,11 @@ def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainFo
     nodes = [node for host in targets for node in view.nodes_of(host) if not node.down]
     # The successor is schedulable before its predecessor is drained, so there is always a spare node.
     forecast, service_refusals = forecast_roll(view, replace(request, count=1), nodes, draft)
-    refusals = [*_engine_refusals(view, request), *termination_refusals(assessments), *service_refusals]
+    refusals = [
+        *_engine_refusals(view, request),
+        *termination_refusals(assessments, (), request.delete_volumes),
+        *service_refusals,
+    ]
     if problem := why_degraded(view, request, targets[0]):
         next_step = "Wait until `quorate cluster status` reports healthy managers"
         refusals.append(
@@ -105,6 +110,14 @@ def _exposure(view: ClusterView, nodes: Sequence[Node]) -> Iterator[str]:
 def _resolve(view: ClusterView, request: Request, name: str) -> Assignment:
     if name in view.assignment_of:
         return view.assignment_of[name]
+    # An instance that has not joined, or whose node was removed, still has a hostname.
+    at_address = [
+        host
+        for host in view.assignments
+        if host.address and name in {host.address, hostname_of(host.address)}
+    ]
+    if len(at_address) == 1:
+        return at_address[0]
     (node,) = resolve_nodes(view, replace(request, nodes=(name,)))
     if (found := view.assignment_of.get(node.instance or "")) is None:
         raise Refused("node", f"{name!r:.80}", "no group of this cluster lists it", "Terminate it in EC2")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -36,7 +37,7 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     except Refused as shortage:
         blocked = [assessment for assessment in by_instance.values() if assessment.refused]
         unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
-        code, refused = summarize([*termination_refusals(unavoidable), shortage])
+        code, refused = summarize([*termination_refusals(unavoidable, (), check.delete_volumes), shortage])
         return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
     assessments, nodes = (
         [by_instance[instance] for instance in chosen],
@@ -55,7 +56,9 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
             "Upgrade it",
         )
     refusals += _replica_refusals(view, check, forecast, assessments, nodes)
-    code, refused = summarize([*termination_refusals(assessments, by_instance.values()), *refusals])
+    code, refused = summarize(
+        [*termination_refusals(assessments, by_instance.values(), check.delete_volumes), *refusals]
+    )
     # Each drain waits for its own replicated services, but not for the global ones on a new node.
     global_services = [
         service for service in snapshot.workload.services if service.replicas is None and not service.is_job
@@ -144,7 +147,9 @@ def _replica_refusals(
         }
     for mount in sorted({mount for assessment in assessments for mount in assessment.replicated}):
         if homeless & set(mount.services) and mount.name not in (check.delete_volumes or ()):
-            next_step = "Provide another node for its service, or name it in --delete-volumes"
+            next_step = (
+                f"Add a node that can run its service, or pass --delete-volumes {shlex.quote(mount.name)}"
+            )
             yield RequestRefused(
                 ReasonCode.HOLDS_DATA,
                 str(mount),

@@ -9,6 +9,7 @@ from quorate.contract.labels import LABEL_POOL
 from quorate.contract.requests import Request
 from quorate.errors import Refused
 from quorate.placement import choose_nodes
+from quorate.plurals import counted
 from quorate.swarm.rules.termination import Assessment, Outcome
 from quorate.swarm.state.services import Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node, Snapshot
@@ -61,7 +62,8 @@ def choose_instances(
     if choice.shortage is not None:
         services, zone = ", ".join(choice.shortage.services), choice.shortage.zone
         limit = (
-            f"only {len(chosen) + len(choice.nodes)} of the requested {request.count} nodes can be removed"
+            f"only {len(chosen) + len(choice.nodes)} of the requested "
+            f"{counted(request.count, 'node')} can be removed"
         )
         if zone:
             reason = f"with one more removed, losing {zone} would leave tasks of {services} unschedulable"

@@ -58,7 +58,10 @@ def forecast_roll(
     if paused := ", ".join(
         service.name for service in workload.services if service.name in blocked and service.update in HALTED
     ):
-        reason, next_step = "a failed update is paused, so their tasks cannot move", "Fix it or roll it back"
+        reason, next_step = (
+            "a failed update is paused, so their tasks cannot move",
+            "Deploy a working version, or run `quorate cluster docker -- service rollback NAME`",
+        )
         refusals.append(RequestRefused(ReasonCode.UPDATE_PAUSED, "services", paused, reason, next_step))
     notes = [
         f"{node.hostname_or_id} has labels that its replacement will not get: {', '.join(lost)}. "

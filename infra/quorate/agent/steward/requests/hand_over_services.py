@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request, StewardAnswer
+from quorate.plurals import counted
 from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.service_state import Phase, service_state
@@ -73,5 +74,5 @@ def _after_drain(
         if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
             return Handover(refusal, True, counts)
         if served < wanted:
-            short.append(f"{service.name}: {served} of {wanted} tasks are running")
+            short.append(f"{service.name}: {served} of {counted(wanted, 'task')} running")
     return Handover("; ".join(short), counts=counts)

@@ -169,7 +169,9 @@ class ManagerRoll:
             old.id, delete_volumes=self.request.delete_volumes
         )
         if assessment.refused:
-            return self._stop(response, *summarize(termination_refusals([assessment])))
+            return self._stop(
+                response, *summarize(termination_refusals([assessment], (), self.request.delete_volumes))
+            )
         return None if assessment.allowed else self._wait(response, old.id, assessment.reason)
 
     def _await_successor(self, response: StewardAnswer) -> StewardAnswer:
@@ -184,7 +186,9 @@ class ManagerRoll:
             return self._await_promotion(response, staying)
         if kept := kept_managers(view, self.draft).get(roll.current):
             if kept.outcome in {Outcome.DATA, Outcome.PROTECTED}:
-                return self._stop(response, *summarize(termination_refusals([kept])))
+                return self._stop(
+                    response, *summarize(termination_refusals([kept], (), self.request.delete_volumes))
+                )
             return self._wait(response, roll.current, kept.reason, CODES[kept.outcome])
         if text := self._unfinished(roll, successor.instance if successor else None):
             return self._wait(response, roll.current, text)

@@ -51,6 +51,7 @@ from quorate.contract.requests import (
 )
 from quorate.errors import Refused
 from quorate.placement import Occupancy
+from quorate.plurals import counted
 from quorate.swarm.rules.refusals import service_refusals, summarize
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Leaving, SwarmService, fate_on_drain
@@ -271,7 +272,7 @@ def _below_count(view: ClusterView, response: StewardAnswer, moves: Moves, draft
         with draft.isolated(f"service {service.name}") as attempt:
             wanted = min(response.counts[service.id], service.replicas or 0)
             if (running := served_slots(service, moves.tasks_of(service))) < wanted:
-                short[service.name] = f"{running} of {wanted} tasks are running"
+                short[service.name] = f"{running} of {counted(wanted, 'task')} running"
         if attempt.failed:
             short[service.name] = "its task count is unknown"
     return short

@@ -30,7 +30,9 @@ def resolve_nodes(view: ClusterView, request: Request) -> list[Node]:
 
 
 def _resolve_node(view: ClusterView, name: str) -> Node:
-    found = view.snapshot.named(name)
+    found = view.snapshot.named(name) or [
+        node for node in view.snapshot.nodes if name and node.address == name
+    ]
     if not found:
         known = ", ".join(sorted(node.hostname_or_id for node in view.snapshot.nodes))
         raise Refused("node", f"{name!r:.80}", "no such node", f"Available nodes: {known}")

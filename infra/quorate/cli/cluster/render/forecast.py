@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from quorate.plurals import counted
+
 if TYPE_CHECKING:
     from quorate.contract.forecasts import DrainForecast
 
@@ -21,12 +23,12 @@ FATES = {
 def shown(forecast: DrainForecast) -> list[str]:
     """Return one line per service, followed by the notes and the effects of a zone outage."""
     lines = [
-        f"{entry.service}: {entry.tasks} task{'s' * (entry.tasks != 1)} {FATES.get(entry.fate, entry.fate)}"
+        f"{entry.service}: {counted(entry.tasks, 'task')} {FATES.get(entry.fate, entry.fate)}"
         + (f": {entry.reason}" if entry.reason else "")
         for entry in forecast.services
     ]
     if forecast.left_out:
-        lines.append(f"and {forecast.left_out} more services")
+        lines.append(f"and {counted(forecast.left_out, 'more service')}")
     lines += forecast.notes
     lines += [
         f"After the drain, an outage of {zone} would leave tasks of {', '.join(names)} unschedulable"

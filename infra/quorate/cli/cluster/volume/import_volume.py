@@ -37,7 +37,9 @@ def parser() -> Parser:
     parser = new_parser("import", import_volume, DESCRIPTION, EXAMPLES)
     add_name(parser)
     parser.add_argument(
-        "--node", type=identifier, help="Hostname or instance ID, if the volume exists on several nodes"
+        "--node",
+        type=identifier,
+        help="Hostname, instance ID or node ID, if the volume exists on several nodes",
     )
     parser.add_argument(
         "--size",

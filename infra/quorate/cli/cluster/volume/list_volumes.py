@@ -40,18 +40,20 @@ def run(argv: Sequence[str]) -> int:
 
 
 def list_volumes(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.volumes import listing
 
     client = open_client(arguments)
-    found = listing.list_volumes(client)
+    found, names = listing.list_volumes(client), NodeNames(client.table, ask_ec2=False)
     if arguments.json:
         print(json.dumps({"schema": 1, "cluster": client.table.cluster, **asdict(found)}))
     elif found.volumes:
-        print(*output.table([COLUMNS, *map(_row, found.volumes)]), *_advice(found.volumes), sep="\n")
+        rows = [[names(cell) for cell in _row(volume)] for volume in found.volumes]
+        print(*output.table([COLUMNS, *rows]), *map(names, _advice(found.volumes)), sep="\n")
     elif not found.unknown:
         print(f"{client.table.cluster} has no durable volumes and no local data")
     for problem in found.unknown:
-        complain(PROGRAM, problem)
+        complain(PROGRAM, names(problem))
     return EXIT_UNKNOWN if found.unknown else EXIT_SUCCESS
 
 

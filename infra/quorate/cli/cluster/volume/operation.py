@@ -83,8 +83,12 @@ class VolumeCommand:
     unchanged = "nothing to do"
 
     def __init__(self, arguments: argparse.Namespace) -> None:
+        from quorate.operations.cluster.node_names import NodeNames
+
         self.arguments = arguments
         self.client = open_client(arguments)
+        self._names = NodeNames(self.client.table)
+        self.client.report = self._names.wrap(self.client.report)
 
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
         """Complete the leader's preview, without changing anything."""
@@ -106,6 +110,10 @@ class VolumeCommand:
         return f"{operation.request.name} is now {place}"
 
     def run(self, wanted: VolumeRequest) -> int:
+        with self._names.in_errors():
+            return self._run(wanted)
+
+    def _run(self, wanted: VolumeRequest) -> int:
         client = self.client
         client.require_enabled()
         if request := client.interrupted(wanted):
@@ -131,7 +139,7 @@ class VolumeCommand:
     def _confirm(self, preview: VolumeOperation) -> None:
         if self.arguments.yes:
             return
-        _print_lines(_preview_lines(preview, "will"), file=sys.stderr)
+        self._print_lines(_preview_lines(preview, "will"), file=sys.stderr)
         if sys.stdin and sys.stdin.isatty():
             print(
                 f"Continue in cluster {self.client.table.cluster}? [y/N] ",
@@ -162,11 +170,14 @@ class VolumeCommand:
             }
             print(json.dumps(document))
         elif operation.effects and not summary:
-            _print_lines(_preview_lines(operation, "would"))
+            self._print_lines(_preview_lines(operation, "would"))
         else:
             headline = summary or f"{request.subject}: {self.unchanged}"
-            _print_lines([headline, *(f"note: {note}" for note in operation.notes)])
+            self._print_lines([headline, *(f"note: {note}" for note in operation.notes)])
         return EXIT_SUCCESS
+
+    def _print_lines(self, lines: Iterable[str], **settings: Any) -> None:
+        print(*(printable(self._names(line)) for line in lines), sep="\n", **settings)
 
 
 def _preview_lines(preview: VolumeOperation, subcommand: str) -> list[str]:
@@ -176,7 +187,3 @@ def _preview_lines(preview: VolumeOperation, subcommand: str) -> list[str]:
         *effects,
         *(f"note: {note}" for note in preview.notes),
     ]
-
-
-def _print_lines(lines: Iterable[str], **settings: Any) -> None:
-    print(*map(printable, lines), sep="\n", **settings)

@@ -10,6 +10,7 @@ from difflib import get_close_matches
 from typing import Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.hostnames import hostname_of
 from quorate.errors import Unknown, UsageError
 from quorate.operations.aws_errors import describe_clusters, describe_setup_error, translate_aws_errors
 from quorate.operations.aws_session import CALLS
@@ -109,7 +110,7 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
         raise UsageError(
             f"node {word!r:.80} not found: no running instance has this hostname, ID, address or "
             f"slot{near}. Nodes in a disrupted zone are omitted. List the nodes with "
-            "`quorate cluster docker -- node ls`"
+            "`quorate cluster nodes`"
         )
     return found[0]
 
@@ -117,6 +118,4 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
 def _read(raw: Mapping[str, Any]) -> RunningNode:
     address = str(raw.get("PrivateIpAddress", ""))
     tags = {tag["Key"]: tag["Value"] for tag in raw.get("Tags", ())}
-    # The image derives the hostname from the IP address, regardless of the EC2 DNS name.
-    name = f"ip-{address.replace('.', '-')}"
-    return RunningNode(raw["InstanceId"], name, address, tags.get(f"{TAG_PREFIX}slot", ""))
+    return RunningNode(raw["InstanceId"], hostname_of(address), address, tags.get(f"{TAG_PREFIX}slot", ""))

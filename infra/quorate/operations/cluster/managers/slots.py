@@ -19,6 +19,7 @@ from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.group_states import IN_SERVICE, GroupState, group_states
 from quorate.operations.cluster.pools.roll import outdated
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.plurals import counted
 
 RELEASED = {"Terminating:Proceed", "Terminated"}
 
@@ -65,7 +66,7 @@ def manager_problems(table: RequestTable, report: Report) -> str:
     """Describe why the managers are not healthy and settled, or return an empty string."""
     problems = [f"{manager.name} is unreachable" for manager in report.managers if not manager.reachable]
     if len(report.managers) != (planned := sum(report.planned.values())):
-        problems.append(f"the swarm has {len(report.managers)} managers instead of {planned}")
+        problems.append(f"the swarm has {counted(len(report.managers), 'manager')} instead of {planned}")
     for group in group_states(table.cluster, table.session):
         slot, _ = table.names.slot_or_pool(group.name)
         leaving = sum(

@@ -11,6 +11,7 @@ from boto3.session import Session
 
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_AUTOSCALE, ClusterNames
+from quorate.contract.hostnames import hostname_of
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
@@ -214,7 +215,7 @@ def _read_instance(
     zone = raw["Placement"]["AvailabilityZone"]
     return PoolInstance(
         raw["InstanceId"],
-        raw.get("PrivateDnsName", "").partition(".")[0],
+        hostname_of(raw["PrivateIpAddress"]) if raw.get("PrivateIpAddress") else "",
         zone,
         raw["LaunchTime"],
         Launch(raw["ImageId"], str(template.get("Version")), template.get("LaunchTemplateId", "")),

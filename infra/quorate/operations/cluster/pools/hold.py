@@ -13,6 +13,7 @@ from quorate.operations.cluster.follow import Say
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.scale import require_size
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.plurals import counted
 
 
 def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
@@ -22,9 +23,9 @@ def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
     if autoscaled and seconds is None:
         key = "max" if size < found.desired else "min"
         raise Failed(
-            f"pool {pool.pool} autoscales between {found.smallest} and {found.largest} nodes. Pass --hold "
-            f"1h to keep {size} nodes for an hour, or set the pool's `{key}` to {size} in the stack's "
-            "configuration and run `pulumi up`"
+            f"pool {pool.pool} autoscales between {found.smallest} and {counted(found.largest, 'node')}. "
+            f"Pass --hold 1h to keep {counted(size, 'node')} for an hour, or set the pool's `{key}` "
+            f"to {size} in the stack's configuration and run `pulumi up`"
         )
     if not autoscaled and seconds is not None:
         raise Failed(f"pool {pool.pool} does not use autoscaling, so there is nothing to pause. Omit --hold")

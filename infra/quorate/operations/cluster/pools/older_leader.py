@@ -70,7 +70,7 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
         )
     assessments = [by_instance[instance] for instance in found.chosen]
     refusals = [
-        *termination_refusals(assessments, by_instance.values()),
+        *termination_refusals(assessments, by_instance.values(), check.delete_volumes),
         *_unsupported(check, swarm, found, assessments),
     ]
     code, refused = summarize([*refusals, *service_refusals(check, found.services)])

@@ -50,6 +50,8 @@ from quorate.operations.cluster.pools.time_window import TimeWindow
 from quorate.operations.cluster.pools.volume_room import make_room_for_volumes
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
+from quorate.plurals import counted
+from quorate.swarm.rules.refusals import list_obstacles
 
 
 @dataclass(frozen=True)
@@ -93,7 +95,7 @@ def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
     for token in only:
         if not _named(pool, [token]):
             available = ", ".join(
-                f"{instance.id} ({instance.host}, {instance.zone})" for instance in pool.instances()
+                f"{instance.host} ({instance.id}, {instance.zone})" for instance in pool.instances()
             )
             raise UsageError(
                 f"--only {token!r:.80}: no node of pool {pool.pool} has this ID, hostname or zone. Available "
@@ -203,7 +205,7 @@ class _Roll:
         except Failed as error:
             self.say(self.pool.pool, f"stopping the roll: {error}")
             self._heartbeat.require_held()
-            message = f"{error}. {self._roll_back()}"
+            message = ("\n" if "\n" in str(error) else ". ").join([str(error), self._roll_back()])
             self.table.end_roll(self.record)
             if isinstance(error, NotReady):
                 back = f"quorate image roll-back --cluster {self.pool.cluster}"
@@ -260,7 +262,8 @@ class _Roll:
             self.went += leaving
         if not self.pace.instances and (remaining := len(outdated(pool, self.pace.only))):
             self.say(
-                pool.pool, f"{remaining} nodes are still to be replaced: run the command again to continue"
+                pool.pool,
+                f"{counted(remaining, 'node')} still to be replaced: run the command again to continue",
             )
         self._heartbeat.require_held()
         if pool.size().desired > size:
@@ -370,7 +373,7 @@ def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
 
 def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
     if plan.refused:
-        raise RequestFailed(f"pool {pool.pool} cannot be rolled: {plan.refused}", plan.code)
+        raise RequestFailed(list_obstacles(f"pool {pool.pool} cannot be rolled", plan.refused), plan.code)
 
 
 def _renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:

@@ -32,6 +32,8 @@ from quorate.operations.cluster.pools.termination import (
 )
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
+from quorate.plurals import counted
+from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.state.pool_size import PoolSize
 
 POLL_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
@@ -64,8 +66,8 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
     if not found.smallest <= size <= found.largest:
         key, limit = ("max", found.largest) if size > found.largest else ("min", found.smallest)
         raise Failed(
-            f"pool {pool.pool} cannot have {size} nodes: its {key} is {limit}. Change the pool's `{key}` in "
-            "the stack's configuration, run `pulumi up`, and try again"
+            f"pool {pool.pool} cannot have {counted(size, 'node')}: its {key} is {limit}. Change the "
+            f"pool's `{key}` in the stack's configuration, run `pulumi up`, and try again"
         )
     return found
 
@@ -141,7 +143,7 @@ def scale_out(
         cancel_launches(table, pool, request, floor=size)
     elif before.desired < size:
         resize(pool, before, size)
-        say(pool.pool, f"scaling from {before.desired} to {size} nodes")
+        say(pool.pool, f"scaling from {before.desired} to {counted(size, 'node')}")
     shown: set[str] = set()
     seen: set[str] = set()
     ended: dict[str, str] = {}
@@ -149,7 +151,7 @@ def scale_out(
     for elapsed in polls(0, request.seconds):  # `_wait_for_change` sets the pace.
         found, states = pool.size(), reported_nodes(table, pool)
         if found.desired != size:
-            raise Resized(f"another client has resized pool {pool.pool} to {found.desired} nodes")
+            raise Resized(f"another client has resized pool {pool.pool} to {counted(found.desired, 'node')}")
         new = found.staying - old
         arrived = {instance for instance in new if states.get(instance)}
         for instance in sorted(arrived - shown):
@@ -178,7 +180,9 @@ def scale_out(
     reasons += _undo_scale_out(table, pool, request, late, may_hold_data)
     left = len(pool.size().staying)
     spent = min(elapsed, request.seconds)
-    raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
+    raise NotReady(
+        f"pool {pool.pool} has {left} of {counted(size, 'node')} after {spent:.0f} s: {'; '.join(reasons)}"
+    )
 
 
 def _stranded(
@@ -244,8 +248,9 @@ def forecast_scale_in(
     free = found.unprotected
     if len(free) < count:
         raise RequestFailed(
-            f"pool {pool.pool}: only {len(free)} of the required {count} nodes can be terminated; the "
-            "others are protected from scale-in. See `aws autoscaling set-instance-protection`",
+            f"pool {pool.pool}: only {len(free)} of the required {counted(count, 'node')} can be "
+            "terminated; the others are protected from scale-in. See "
+            "`aws autoscaling set-instance-protection`",
             ReasonCode.PROTECTED,
         )
     return forecast_termination(table, pool, free, count, request)
@@ -287,7 +292,7 @@ def scale_in(
         plan = _plan_scale_in(table, pool, size, request)
     if plan is None:
         return Scaling(pool.pool, before.desired, size)
-    say(pool.pool, f"scaling from {len(before.staying)} to {size} nodes")
+    say(pool.pool, f"scaling from {len(before.staying)} to {counted(size, 'node')}")
     for note in plan.notes:
         say(pool.pool, note)
     drain_and_terminate(
@@ -302,7 +307,9 @@ def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
     Raises Failed if the steward refused the scale-in.
     """
     if foreseen.refused:
-        raise RequestFailed(f"pool {pool.pool} cannot be scaled in: {foreseen.refused}", foreseen.code)
+        raise RequestFailed(
+            list_obstacles(f"pool {pool.pool} cannot be scaled in", foreseen.refused), foreseen.code
+        )
     return foreseen.chosen
 
 

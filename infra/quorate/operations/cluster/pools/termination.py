@@ -15,6 +15,7 @@ from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.older_leader import check_for_older_leader
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
+from quorate.swarm.rules.refusals import list_obstacles
 
 RETRY_SECONDS = 2.0  # between two checks while a service is not healthy
 
@@ -52,9 +53,12 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
         and (check := request_termination_check(table, pool, request, sorted(found.unprotected))).refused
     ):
         raise RequestFailed(
-            f"the desired size of pool {pool.pool} stays at {found.desired}, because cancelling a launch can "
-            "make AWS terminate any unprotected node. Protect the following nodes with `aws autoscaling "
-            f"set-instance-protection`, then run `quorate cluster scale` again. Affected {check.refused}",
+            list_obstacles(
+                f"the desired size of pool {pool.pool} stays at {found.desired}, because cancelling a launch "
+                "can make AWS terminate any unprotected node. Protect the following nodes with `aws "
+                "autoscaling set-instance-protection`, then run `quorate cluster scale` again",
+                check.refused,
+            ),
             check.code,
         )
     clearance = Clearance(found.unprotected)
@@ -127,7 +131,7 @@ def run_on_nodes(table: RequestTable, request: Request, kind: str, nodes: Iterab
         step = replace(request, id=secrets.token_hex(8), kind=kind, nodes=names, at=now())
         response = follow(table, submit(table, step)[0], lambda event: say(event.about, event.text))
         if not succeeded(response):
-            raise RequestFailed(f"{kind} {response.state}: {response.reason}", response.code)
+            raise RequestFailed(list_obstacles(f"{kind} {response.state}", response.reason), response.code)
 
 
 def await_services(
@@ -161,7 +165,7 @@ def _await_clearance(
         if terminating and found.code == ReasonCode.REPLICAS_UNHEALTHY:
             waits.append(found.refused)
         elif terminating and found.refused:
-            raise RequestFailed(found.refused, found.code)
+            raise RequestFailed(list_obstacles("the termination was refused", found.refused), found.code)
         if not waits:
             return found
         if (reason := "; ".join(waits)) != shown:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from quorate.contract.hostnames import hostname_of
 from quorate.contract.recovery import RESUME_SECONDS, RecoverRequest, SurvivorPhase, SurvivorReport
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Failed
@@ -229,4 +230,4 @@ def _choose_survivor(outage: Outage) -> str:
 
 def _hostname(instance: Instance) -> str:
     """Return the name that the image derives from a node's address, and that reports use."""
-    return f"ip-{instance.address}".replace(".", "-")
+    return hostname_of(str(instance.address))

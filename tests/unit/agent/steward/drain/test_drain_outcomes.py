@@ -81,7 +81,7 @@ def test_a_drain_fails_if_a_service_that_it_had_to_stop_does_not_start_again():
     add_service(cluster).hangs = True
     cluster.ask("drain", "w1", interrupt=True, seconds=20)
     answer = run_to_end(cluster)
-    assert answer.state == "failed" and "db: 0 of 1 tasks are running; task db.1" in answer.reason
+    assert answer.state == "failed" and "db: 0 of 1 task running; task db.1" in answer.reason
 
 
 def test_a_service_that_was_already_down_does_not_fail_a_drain():
