@@ -1,4 +1,4 @@
-"""Compares `quorate cluster docker` with the same steps scripted directly (bare_login.py)."""
+"""Compares `quorate cluster docker` and `logs` with the same steps scripted directly (bare_login.py)."""
 
 from __future__ import annotations
 
@@ -10,20 +10,23 @@ import time
 from functools import partial
 from pathlib import Path
 
-from lab_swarm import CLUSTER, until
+from lab_swarm import CLUSTER, LabSwarm, until
 from pairs import Figure, paired
 from quorate_lab.lab import Lab
 
 HERE = Path(__file__).resolve().parent
 OURS = (str(HERE.parent / "scripts/cluster"), "docker", "--cluster", CLUSTER, "--", "node", "ls")
 BARE = (sys.executable, str(HERE / "bare_login.py"), CLUSTER)
+OUR_LOGS = (str(HERE.parent / "scripts/cluster"), "logs", "--cluster", CLUSTER, "web")
+BARE_LOGS = (*BARE, "service", "logs", "--timestamps", "--tail=1000", "web")
+REPLICAS, LINES = 6, 150
 
 
-def figures() -> list[Figure]:
+def figures(runs: int = 10) -> list[Figure]:
     with tempfile.TemporaryDirectory(prefix="qa-") as folder:
         lab = Lab(folder)
         try:
-            lab.up({"quorate:managers": "3", "quorate:workers": "[]"})
+            lab.up({"quorate:managers": "3", "quorate:managersSchedulable": "true", "quorate:workers": "[]"})
             environment = {**os.environ, **lab.environment()}
             # The baseline script needs the leader's first report.
             until(
@@ -31,9 +34,22 @@ def figures() -> list[Figure]:
             )
             name = "`quorate cluster docker -- node ls` / the same calls with boto3, ssh and docker"
             ours, bare = (partial(_seconds, argv, environment) for argv in (OURS, BARE))
-            return [paired(name, 1.3, ours, bare, 10)]
+            return [paired(name, 1.3, ours, bare, runs), _logs(lab, environment, runs)]
         finally:
             lab.down()
+
+
+def _logs(lab: Lab, environment: dict[str, str], runs: int) -> Figure:
+    create = ("service", "create", "--detach", "--name=web", f"--replicas={REPLICAS}", lab.image())
+    LabSwarm(lab).docker(*create, "sh", "-c", f"busybox seq {LINES}; sleep 9999")
+
+    def count_lines(argv: tuple[str, ...]) -> int:
+        return subprocess.run(argv, env=environment, capture_output=True, check=False).stdout.count(b"\n")
+
+    until(lambda: count_lines(BARE_LOGS) == count_lines(OUR_LOGS) == REPLICAS * LINES)
+    name = f"`quorate cluster logs`, {REPLICAS} tasks / `docker service logs` with boto3 and ssh"
+    ours, bare = (partial(_seconds, argv, environment) for argv in (OUR_LOGS, BARE_LOGS))
+    return paired(name, 1.3, ours, bare, runs)
 
 
 def _seconds(argv: tuple[str, ...], environment: dict[str, str]) -> float:

@@ -46,7 +46,11 @@ class Installation:
 
     def run(self, *argv, env=None, cwd=None, **options):
         """Run a command in a new user's environment, plus the variables in `env`."""
-        variables = {
+        return run(*argv, env=self.environment | (env or {}), cwd=cwd or self.home, **options)
+
+    @property
+    def environment(self):
+        return {
             "PATH": f"{self.commands}:{SYSTEM_PATH}",
             "HOME": str(self.home),
             "LANG": "C.UTF-8",
@@ -54,7 +58,6 @@ class Installation:
             "AWS_ENDPOINT_URL": "http://127.0.0.1:1",
             "AWS_EC2_METADATA_DISABLED": "true",
         }
-        return run(*argv, env=variables | (env or {}), cwd=cwd or self.home, **options)
 
     def snapshot(self):
         """Return every directory, and every file with its mode and time. Python's bytecode is excluded."""

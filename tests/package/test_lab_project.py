@@ -1,6 +1,8 @@
 """Follow the local tutorial on real engines, with an installed Quorate."""
 
 import json
+import shlex
+import subprocess
 
 from quorate_lab.hosts import sweep
 from quorate_lab.hosts.names import Names
@@ -17,7 +19,7 @@ def test_the_aws_tutorials_deploy_commands_are_also_in_the_local_tutorial():
 
 def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_path):
     _init, _cd, doctor, up = commands("local", "Create the cluster")
-    push, deploy, list_tasks = commands("local", "Deploy a service")
+    push, deploy, forward, curl = commands("local", "Deploy a service")
     status, drain, undrain, zone_down, lab_status, zone_up = commands("local", "Drain a node and lose a zone")
     (down,) = commands("local", "Remove the cluster")
     with lab_project(installed, tmp_path) as project:
@@ -31,7 +33,14 @@ def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_
 
         project.run(push)
         project.run(deploy)
-        assert "hello_web.3" in project.run(list_tasks)
+        with subprocess.Popen(
+            shlex.split(forward), env=installed.environment, cwd=project.root, stdout=subprocess.PIPE
+        ) as forwarding:
+            try:
+                assert forwarding.stdout.readline().startswith(b"Forwarding 127.0.0.1:8080 ")
+                assert eventually(lambda: project.run(curl)).startswith("hello from ")
+            finally:
+                forwarding.terminate()
         before = nodes_of_running_tasks(project)
         assert len(before) == 3
 

@@ -168,12 +168,12 @@ class ServiceLogs:
         return sorted([*reversed(added), *lines], key=attrgetter("at_ns"))
 
     def _warn_of_unread(self, found: ServiceTasks, unread: list[ServiceTask]) -> None:
-        by_place: dict[str, list[str]] = {}
+        by_place: dict[tuple[str, str], list[str]] = {}
         for task in unread:
             node = found.nodes.get(task.node)
             state = "did not respond" if found.on_ready_node(task) else "is down"
-            place = f"{node.name}, which {state}" if node else "removed nodes"
-            by_place.setdefault(place, []).append(self._sources[task.id].name)
-        for place, names in sorted(by_place.items()):
+            place = f"{node.name}, which {state}" if node else "a removed node"
+            by_place.setdefault((place, task.node), []).append(self._sources[task.id].name)
+        for (place, _), names in sorted(by_place.items()):
             tasks = names[0] if len(names) == 1 else f"{len(names)} tasks"
             self.warn(f"cannot read the output of {tasks} on {place}")

@@ -88,3 +88,16 @@ def test_an_outage_of_the_local_engine_is_not_recorded_as_a_lost_quorum(journal)
     for number, leads in enumerate([False, *[None] * 9, False]):
         events.observe(leads, 10 * number)
     assert recorded(journal) == ["lose-leader i-1 engine-unavailable", "follow i-1 engine-restored"]
+
+
+def test_events_name_a_node_by_hostname_even_after_its_removal(journal):
+    node = Node("7ojdwjxhb4o63ykf8sh13fsqp", "10.0.0.1", name="i-0123456789abcdef0", hostname="ip-10-0-0-1")
+    events, requests = ActionEvents(journal), Requests(Request("r1", "drain", (node.id,)))
+    events.record(
+        replace(SNAPSHOT, nodes=(node,), requests=requests), [actions.WriteAnswer(StewardAnswer("r1"))]
+    )
+    events.record(SNAPSHOT, [actions.CompleteHook("web", node.name, code="terminating")])
+
+    requested, terminated = (call.args[0] for call in journal.on_event.mock_calls)
+    assert requested.message.startswith("drain of ip-10-0-0-1,")
+    assert (terminated.subject, terminated.node) == (node.name, "ip-10-0-0-1")

@@ -1,0 +1,155 @@
+"""Reading logs from an engine that misbehaves. tests/lab/cluster/test_debug.py uses real engines."""
+
+import io
+import json
+import socketserver
+import struct
+import tempfile
+import threading
+from contextlib import closing, contextmanager, nullcontext
+from http.server import BaseHTTPRequestHandler
+from types import SimpleNamespace
+from urllib.parse import urlsplit
+
+import pytest
+
+from quorate.errors import Unknown, UsageError
+from quorate.operations.cluster.logs import service_logs, task_logs
+from quorate.operations.cluster.logs.lines import IncompleteStream, LogLine, parse_stream
+
+EPOCH_NS = 1_798_761_600 * 10**9  # 2027-01-01
+
+
+def message(second, task, text):
+    return f"2027-01-01T00:00:{second:02d}.000000500Z com.docker.swarm.task.id={task} ".encode() + text
+
+
+def frame(stream, payload):
+    return struct.pack(">BxxxI", stream, len(payload)) + payload
+
+
+def test_a_split_line_is_joined_although_another_task_writes_in_between():
+    start = b"x" * 16383 + "é".encode()[:1]
+    stream = [message(1, "a", start), message(2, "b", b"\xff\n"), message(1, "a", "é\n".encode()[1:])]
+    lines = parse_stream(io.BytesIO(b"".join(frame(1, part) for part in stream)))
+    assert [(line.task, line.text) for line in lines] == [("b", "\ufffd"), ("a", "x" * 16383 + "é")]
+
+
+@pytest.mark.parametrize(
+    "ending",
+    [frame(3, b"Error grabbing logs: node x is not available\n"), frame(1, b"cut off")[:-1], b"\1\0"],
+)
+def test_a_log_stream_that_ends_badly_is_not_taken_for_complete(ending):
+    lines = parse_stream(io.BytesIO(frame(2, message(1, "a", b"kept\n")) + ending))
+    assert next(lines) == LogLine(EPOCH_NS + 10**9 + 500, "a", "kept", "stderr")
+    with pytest.raises(IncompleteStream):
+        next(lines)
+
+
+@contextmanager
+def engine(responses, hanging):
+    """Serve `responses` by path. Like Swarm's, the stream of a path in `hanging` never ends."""
+    ended = threading.Event()
+
+    class Handler(BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+
+        def do_GET(self):
+            path = urlsplit(self.path).path
+            body = responses[path] if path.endswith("/logs") else json.dumps(responses[path]).encode()
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
+            self.wfile.write(b"%x\r\n%s\r\n" % (len(body), body) if body else b"")
+            if path in hanging:
+                ended.wait()
+                self.close_connection = True
+            else:
+                self.wfile.write(b"0\r\n\r\n")
+
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        socketserver.ThreadingUnixStreamServer(f"{folder}/engine", Handler) as server,
+    ):
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        try:
+            yield f"unix://{folder}/engine"
+        finally:
+            ended.set()
+            server.shutdown()
+
+
+@pytest.fixture
+def read(monkeypatch):
+    """Read service web, whose task a is on a healthy node. Task b's node does not respond."""
+    monkeypatch.setattr(service_logs, "_SERVICE_SILENCE_SECONDS", 0.01)
+    monkeypatch.setattr(task_logs, "SILENCE_SECONDS", 1.0)
+
+    def read(state, *, name="web", tail=None, shipped=None):
+        def task(name, slot):
+            status = {"State": "running"}
+            return {"ID": name, "NodeID": name, "Slot": slot, "Status": status, "DesiredState": "running"}
+
+        def node(name, state):
+            return {
+                "ID": name,
+                "Spec": {},
+                "Description": {"Hostname": f"ip-{name}"},
+                "Status": {"State": state},
+            }
+
+        output = frame(1, message(3, "a", b"a3\n")) + frame(1, message(5, "a", b"a5\n"))
+        responses = {
+            "/info": {
+                "SystemTime": "2027-01-01T00:01:00Z",
+                "LoggingDriver": "awslogs" if shipped else "local",
+            },
+            "/services": [{"ID": "db12345", "Spec": {"Name": "web"}}],
+            "/tasks": [task("a", 1), task("b", 2)],
+            "/nodes": [node("a", "ready"), *([node("b", state)] if state else [])],
+            "/services/db12345/logs": output,
+            "/tasks/a/logs": output,
+            "/tasks/b/logs": b"",
+        }
+        warnings = []
+        with engine(responses, {"/services/db12345/logs", "/tasks/b/logs"}) as address:
+            tunnel = nullcontext(SimpleNamespace(docker_host=address))
+            monkeypatch.setattr(service_logs, "leader_engine", lambda _: tunnel)
+            monkeypatch.setattr(service_logs, "shipped_lines", shipped)
+            with closing(service_logs.ServiceLogs(None, name, warnings.append)) as logs:
+                return [line.text for line in logs.read(None, tail)], warnings
+
+    return read
+
+
+@pytest.mark.parametrize(
+    ("state", "place"),
+    [("ready", "ip-b, which did not respond"), ("down", "ip-b, which is down"), (None, "a removed node")],
+)
+def test_logs_returns_the_other_tasks_lines_and_names_a_lost_node(read, state, place):
+    assert read(state) == (["a3", "a5"], [f"cannot read the output of web.2.b on {place}"])
+
+
+def shipped(_table, _service, since_ns, _until_ns, _patience):
+    for second, task in ((5, "a"), (4, "b"), (3, "a"), (2, "old"), (1, "a")):
+        if (at_ns := EPOCH_NS + second * 10**9) >= since_ns:
+            yield LogLine(at_ns, task, f"{task}{second}"), 1
+
+
+@pytest.mark.parametrize(
+    ("tail", "texts"), [(None, ["a1", "old2", "a3", "b4", "a5"]), (2, ["b4", "a5"]), (0, [])]
+)
+def test_logs_adds_only_the_shipped_lines_that_the_nodes_lack(read, tail, texts):
+    assert read("down", tail=tail, shipped=shipped)[0] == texts
+
+
+def test_logs_shows_the_nodes_lines_if_cloudwatch_fails(read):
+    def denied(*_):
+        raise Unknown("AccessDeniedException")
+
+    texts, warnings = read("down", shipped=denied)
+    assert texts == ["a3", "a5"] and "AccessDeniedException" in warnings[0]
+
+
+@pytest.mark.parametrize(("name", "hint"), [("db", "not found. List"), ("wbe", "did you mean 'web'")])
+def test_a_service_is_not_selected_by_a_prefix_of_its_id(read, name, hint):
+    with pytest.raises(UsageError, match=hint):
+        read("down", name=name)
