@@ -187,7 +187,7 @@ def test_quorum_recovery_waits_for_a_manager_that_has_not_reported_its_raft_log_
 
     printed = capsys.readouterr()
     assert json.loads(printed.out)["survivor"] == cluster.ids[3]
-    assert f"waiting for {cluster.ids[3]} to report" in printed.err
+    assert f"waiting for {cluster.names[3]} ({cluster.ids[3]}) to report" in printed.err
 
 
 def test_quorum_recovery_does_not_terminate_a_manager_that_never_reports_its_log(cluster):

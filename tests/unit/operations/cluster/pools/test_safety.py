@@ -77,7 +77,7 @@ def test_a_node_removal_refused_for_lack_of_capacity_also_lists_the_volumes_at_r
     add_service(world, 4, Placement={"MaxReplicas": 2})
     world.store("i-w1", "pgdata")
     world.store("i-w2", "pgdata")
-    with pytest.raises(Failed, match=r"holds volume pgdata.*would be unschedulable"):
+    with pytest.raises(Failed, match=r"holds volume pgdata.*\n.*would be unschedulable"):
         world.scale(1)
 
 
@@ -127,7 +127,7 @@ def test_a_roll_dry_run_names_every_obstacle_and_the_suggested_retry_works(world
     world.store("i-w3", "pgdata")
     refused = world.check_roll().refused
     assert "--interrupt" in refused and "--delete-volumes" in refused
-    with raises_code("holds-data", "db, because it has one replica"):
+    with raises_code("holds-data", "db would be interrupted, because it has one replica"):
         world.roll()
     assert_untouched(world)
     world.roll(interrupt=True, delete_volumes=())
