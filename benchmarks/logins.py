@@ -18,7 +18,7 @@ HERE = Path(__file__).resolve().parent
 OURS = (str(HERE.parent / "scripts/cluster"), "docker", "--cluster", CLUSTER, "--", "node", "ls")
 BARE = (sys.executable, str(HERE / "bare_login.py"), CLUSTER)
 OUR_LOGS = (str(HERE.parent / "scripts/cluster"), "logs", "--cluster", CLUSTER, "web")
-BARE_LOGS = (*BARE, "service", "logs", "--timestamps", "--tail=1000", "web")
+BARE_LOGS = (sys.executable, str(HERE / "bare_logs.py"), CLUSTER, "web")
 REPLICAS, LINES = 6, 150
 
 

@@ -150,6 +150,41 @@ def test_the_output_poller_returns_each_line_of_a_job_once(cluster):
     assert refused.returncode == 1 and b"no running task" in refused.stderr
 
 
+def test_logs_follows_the_runs_of_a_job_and_keeps_those_that_were_removed(cluster):
+    job = ("--mode=replicated-job", "--restart-condition=none")
+    create(cluster, "nightly", *job, cluster.image, "echo", "deployed")
+    create(cluster, "nightly2", *job, cluster.image, "echo", "unrelated")
+    with background(cluster, "logs", "nightly", "--follow") as follow:
+        assert follow.stdout.readline().endswith("  deployed\n")
+        options = ("--label=quorate.job.name=nightly", "--restart-condition=none")
+        create(cluster, "nightly-run-1", *options, cluster.image, "sh", "-c", "sleep 3; echo ran")
+        _, origin, text = follow.stdout.readline().split()
+        assert origin.startswith("nightly-run-1.1.") and text == "ran"
+
+    eventually(lambda: shipped(cluster.aws("logs"), "containers", "nightly-run-1."), pause=1)
+    cluster.docker(cluster.manager(), "service", "rm", "nightly-run-1")
+    assert output(cluster, "logs", "nightly", "--raw") == b"deployed\nran\n"
+
+
+def test_commands_accept_a_node_id_and_name_the_node_by_hostname(cluster):
+    (task,) = start(cluster, "store", "true", "--mount=source=rows,target=/data")
+    node, hostname = task["NodeID"], hostnames(cluster)[task["NodeID"]]
+    assert eventually(lambda: output(cluster, "shell", node, "--", "hostname")).decode() == f"{hostname}\n"
+
+    refused = run(cluster, "replace", node).stderr.decode()
+    obstacles = [line for line in refused.splitlines() if line.startswith("  - ")]
+    print(refused)
+    assert obstacles[0].startswith(f"  - {hostname} ") and obstacles[0].endswith("--delete-volumes rows")
+    assert any(line.startswith("  - store would be interrupted") for line in obstacles)
+    output(cluster, "replace", hostname, "--check", "--interrupt", "--force", "--delete-volumes", "rows")
+
+    assert output(cluster, "undrain", node).decode() == f"undrain of {hostname}: done\n"
+    eventually(lambda: f"undrain of {hostname}," in output(cluster, "events").decode(), pause=2)
+    events = output(cluster, "events").decode()
+    print(events)
+    assert not [name for name in (*hostnames(cluster), " i-") if name in events]
+
+
 def test_exec_passes_input_arguments_both_outputs_and_the_exit_code(cluster):
     tasks = start(cluster, "shell", "true", "--env=SLOT={{.Task.Slot}}", *ON_EVERY_NODE, count=3)
     data = random.Random(1).randbytes(3_000_000) + b"\n~.\r\n\x10\x11\x04"

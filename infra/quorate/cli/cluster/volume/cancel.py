@@ -30,7 +30,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def cancel(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.node_names import NodeNames
+
     client = open_client(arguments)
+    names = NodeNames(client.table)
+    client.report = names.wrap(client.report)
     client.require_enabled()
     request, state = client.open_request(), None
     notes: tuple[str, ...] = ()
@@ -46,5 +50,7 @@ def cancel(arguments: argparse.Namespace) -> int:
         print("no volume operation is running")
     else:
         headline = f"{request.subject}: {state}" if state else f"would cancel {request.subject}"
-        print(*map(printable, (headline, *(f"note: {note}" for note in notes))), sep="\n")
+        print(
+            *(printable(names(line)) for line in (headline, *(f"note: {note}" for note in notes))), sep="\n"
+        )
     return EXIT_SUCCESS

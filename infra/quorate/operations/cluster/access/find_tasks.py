@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from difflib import get_close_matches
 
-from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_JOB_NAME, LABEL_SLOT
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.cluster.access.engine_api import EngineApi
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
@@ -32,6 +32,7 @@ class ServiceTasks:
 
     `nodes`: the swarm's nodes by ID. `ready`: the IDs of those that are up.
     `containers`: each task's container ID, which is empty until the container exists.
+    `runs`: by ID, the names of the services in which a job's runs take place. Their tasks count as the job's.
     """
 
     service: SwarmService
@@ -39,12 +40,13 @@ class ServiceTasks:
     nodes: Mapping[str, RunningNode]
     ready: frozenset[str]
     containers: Mapping[str, str]
+    runs: Mapping[str, str] = field(default_factory=dict)
 
     def on_ready_node(self, task: ServiceTask) -> bool:
         return task.node in self.ready
 
     def name(self, task: ServiceTask) -> str:
-        return task_name(self.service.name, task.slot, task.id)
+        return task_name(self.runs.get(task.service, self.service.name), task.slot, task.id)
 
     def describe(self, task: ServiceTask) -> str:
         return f"{self.name(task)} on {self.nodes[task.node].name}"
@@ -71,14 +73,20 @@ def task_name(service: str, slot: int, task_id: str) -> str:
 def find_service(api: EngineApi, name: str) -> ServiceTasks:
     """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
     service = _named_service(api, name)
-    raws = api.get("/tasks", service=[service.id])
+    raws, runs = api.get("/tasks", service=[service.id]), {}
+    if service.is_job:
+        label = [f"{LABEL_JOB_NAME}={service.name}"]
+        runs = {raw["ID"]: raw["Spec"]["Name"] for raw in api.get("/services", label=label)}
+        raws += [
+            raw for raw in api.get("/tasks", label=label) if raw["ServiceID"] in runs.keys() - {service.id}
+        ]
     containers = {
         raw["ID"]: (raw["Status"].get("ContainerStatus") or {}).get("ContainerID", "") for raw in raws
     }
     members = api.get("/nodes")
     nodes = {raw["ID"]: _read_node(raw) for raw in members}
     ready = frozenset(raw["ID"] for raw in members if raw["Status"]["State"] == "ready")
-    return ServiceTasks(service, tuple(map(read_task, raws)), nodes, ready, containers)
+    return ServiceTasks(service, tuple(map(read_task, raws)), nodes, ready, containers, runs)
 
 
 def _read_node(raw: Raw) -> RunningNode:
@@ -123,7 +131,7 @@ def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> lis
     chosen = [
         other
         for other in running
-        if (task is None or _is_named(other, name, task))
+        if (task is None or _is_named(other, task))
         and (node is None or node in {other.node, *found.nodes[other.node].names})
     ]
     if not chosen:
@@ -138,9 +146,9 @@ def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> lis
     return chosen
 
 
-def _is_named(task: ServiceTask, service: str, word: str) -> bool:
+def _is_named(task: ServiceTask, word: str) -> bool:
     """Match a slot number, a full or displayed task ID, or a task name that ends with either."""
-    word = word.partition("@")[0].removeprefix(f"{service}.").rpartition(".")[2]
+    word = word.partition("@")[0].rpartition(".")[2]
     return (task.slot > 0 and word == str(task.slot)) or (len(word) >= _SHORT_ID and task.id.startswith(word))
 
 

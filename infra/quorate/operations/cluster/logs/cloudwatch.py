@@ -11,38 +11,41 @@ from quorate.contract.cluster_names import CONTAINER_LOGS
 from quorate.errors import Unknown
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.access.find_tasks import task_name
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.request_table import RequestTable
 
 MILLISECOND_NS = 10**6
 _EARLIEST_MS = 1_704_067_200_000
 """2024-01-01. AWS rejects a backward search that starts earlier."""
-_STREAM = re.compile(r"[^.]+\.(?:(?P<slot>\d{1,9})|\w+)\.(?P<task>\w+)")
+_STREAM = re.compile(r"(?P<service>[^.]+)\.(?:(?P<slot>\d{1,9})|\w+)\.(?P<task>\w+)")
 """SERVICE.SLOT.TASK, where a global service has a node ID instead of a slot."""
 
 
 def shipped_lines(
-    table: RequestTable, service: str, since_ns: int, until_ns: int, patience: float
-) -> Iterator[tuple[LogLine, int]]:
-    """Yield each line with its task's slot, newest first.
+    table: RequestTable, service: str, since_ns: int, until_ns: int, patience: float, *, with_runs: bool
+) -> Iterator[tuple[LogLine, str]]:
+    """Yield each line with its task's name, newest first. `with_runs` includes the runs of a job.
 
     Raises Unknown if AWS fails or the search takes over `patience` seconds; it can return many empty pages.
     """
     group, deadline = table.names.log_group(CONTAINER_LOGS), time.monotonic() + patience
+    own = re.compile(rf"{re.escape(service)}(-run-\d+)?")
     with translate_aws_errors(f"logs FilterLogEvents in {group}"):
         logs: Any = table.session.client("logs", config=CALLS)
         pages = logs.get_paginator("filter_log_events").paginate(
             logGroupName=group,
-            logStreamNamePrefix=f"{service}.",
+            logStreamNamePrefix=service if with_runs else f"{service}.",
             startTime=max(since_ns // MILLISECOND_NS, _EARLIEST_MS),
             endTime=until_ns // MILLISECOND_NS,
             startFromHead=False,
         )
         for page in pages:
             for event in page["events"]:
-                if stream := _STREAM.fullmatch(event["logStreamName"]):
+                stream = _STREAM.fullmatch(event["logStreamName"])
+                if stream and own.fullmatch(stream["service"]):
                     line = LogLine(event["timestamp"] * MILLISECOND_NS, stream["task"], event["message"])
-                    yield line, int(stream["slot"] or 0)
+                    yield line, task_name(stream["service"], int(stream["slot"] or 0), line.task)
             if page.get("nextToken") and time.monotonic() > deadline:
                 raise Unknown(
                     f"the search of {group} was stopped after {patience:g} s. "

@@ -20,7 +20,13 @@ from quorate.operations.cluster.access.find_tasks import (
 from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.logs.cloudwatch import MILLISECOND_NS, shipped_lines
 from quorate.operations.cluster.logs.lines import NANOSECONDS, IncompleteStream, LogLine, SeenLines, last
-from quorate.operations.cluster.logs.task_logs import TaskLogs, has_started, read_tasks, stream_lines
+from quorate.operations.cluster.logs.task_logs import (
+    OutputPoller,
+    TaskLogs,
+    has_started,
+    read_tasks,
+    stream_lines,
+)
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.swarm.state.services import ServiceTask, unix_time
@@ -28,7 +34,7 @@ from quorate.swarm.state.services import ServiceTask, unix_time
 _SERVICE_SILENCE_SECONDS = 4.0
 """Giving up early loses nothing, because the tasks are then read separately."""
 _SEARCH_SECONDS = 20.0
-_RECONNECT_SECONDS = 2.0
+_POLL_SECONDS = 2.0
 _REPLAY_NS = 120 * NANOSECONDS
 """How far back to read after a lost connection. Some nodes may have been disconnected before it was lost."""
 _SERVICE_NAME = re.compile(r"[a-zA-Z0-9][\w-]{0,62}", re.ASCII)
@@ -56,6 +62,7 @@ class ServiceLogs:
     _sources: dict[str, LineSource] = field(default_factory=dict)
     _seen: SeenLines = field(default_factory=SeenLines)
     _started_ns: int = 0
+    _docker_host: str = ""
     _api: EngineApi = field(init=False)
     _found: ServiceTasks | None = None
 
@@ -89,13 +96,11 @@ class ServiceLogs:
 
     def follow(self) -> Iterator[LogLine]:
         """Yield the lines written since `read`, including those of new tasks, across leader changes."""
-        for _ in polls(_RECONNECT_SECONDS):
+        for _ in polls(_POLL_SECONDS):
             if self._found is None:
                 return
-            since_ns = max(self._started_ns, self._seen.newest_ns() - _REPLAY_NS)
-            lines = stream_lines(self._api, f"/services/{self._found.service.id}", None, since_ns, None)
             with suppress(Unknown):
-                yield from self._seen.unseen(lines)
+                yield from self._poll_job() if self._found.service.is_job else self._stream(self._found)
             self.warn("the log stream was interrupted; reconnecting")
             self._connect()
             with suppress(Unknown):
@@ -112,10 +117,23 @@ class ServiceLogs:
                 self._sources[task_id] = LineSource(name, node["Description"].get("Hostname", ""))
         return self._sources[task_id]
 
+    def _stream(self, found: ServiceTasks) -> Iterator[LogLine]:
+        since_ns = max(self._started_ns, self._seen.newest_ns() - _REPLAY_NS)
+        return self._seen.unseen(
+            stream_lines(self._api, f"/services/{found.service.id}", None, since_ns, None)
+        )
+
+    def _poll_job(self) -> Iterator[LogLine]:
+        """Each run of a job is a new service, which no stream would include."""
+        poller = OutputPoller(self._seen, self._started_ns)
+        for _ in polls(_POLL_SECONDS):
+            found = self._find()
+            yield from poller.poll(self._docker_host, filter(found.on_ready_node, found.tasks)).lines
+
     def _connect(self) -> None:
         self._connection.close()
-        tunnel = self._connection.enter_context(leader_engine(self.table))
-        self._api = self._connection.enter_context(closing(EngineApi(tunnel.docker_host)))
+        self._docker_host = self._connection.enter_context(leader_engine(self.table)).docker_host
+        self._api = self._connection.enter_context(closing(EngineApi(self._docker_host)))
 
     def _find(self) -> ServiceTasks:
         self._found = found = find_service(self._api, self.service)
@@ -128,8 +146,8 @@ class ServiceLogs:
 
     def _read_nodes(self, found: ServiceTasks, since_ns: int, tail: int | None) -> TaskLogs:
         lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
-        # One stream is faster, but it would wait for lost nodes and omit tasks that are not healthy yet.
-        if not lost and not any(task.state == "starting" for task in found.tasks):
+        # One stream is faster, but waits for lost nodes, and omits runs and tasks that are not healthy yet.
+        if not lost and not found.runs and not any(task.state == "starting" for task in found.tasks):
             with suppress(Silent, IncompleteStream, NotFound):
                 path = f"/services/{found.service.id}"
                 lines = stream_lines(self._api, path, tail, since_ns, _SERVICE_SILENCE_SECONDS)
@@ -156,10 +174,13 @@ class ServiceLogs:
         oldest = {line.task: line.at_ns - line.at_ns % MILLISECOND_NS for line in reversed(lines)}
         newest = {line.task: line.at_ns for line in lines}
         added: list[LogLine] = []
+        with_runs = self._found is None or self._found.service.is_job
         try:
-            for line, slot in shipped_lines(self.table, self.service, since_ns, self._started_ns, patience):
+            for line, name in shipped_lines(
+                self.table, self.service, since_ns, self._started_ns, patience, with_runs=with_runs
+            ):
                 if not oldest.get(line.task, math.inf) <= line.at_ns <= newest[line.task]:
-                    self._sources.setdefault(line.task, LineSource(task_name(self.service, slot, line.task)))
+                    self._sources.setdefault(line.task, LineSource(name))
                     added.append(line)
                     if len(added) == tail:
                         break

@@ -55,17 +55,20 @@ class OutputPoller:
     connection, so it can continue through a new leader.
     """
 
-    def __init__(self) -> None:
-        self._seen = SeenLines()
+    def __init__(self, seen: SeenLines | None = None, since_ns: int = 0) -> None:
+        self._seen, self._since_ns = seen or SeenLines(), since_ns
         self._complete: set[str] = set()
 
     def poll(self, docker_host: str, tasks: Iterable[ServiceTask]) -> TaskLogs:
         """Return the new lines. Raises Unknown if the engine fails; polling again loses nothing."""
         wanted = [task for task in tasks if task.id not in self._complete and has_started(task)]
         with closing(EngineApi(docker_host)) as api:
-            logs = read_tasks(api, wanted, since_ns=lambda task: self._seen.newest_ns(task.id) - _OVERLAP_NS)
+            logs = read_tasks(api, wanted, since_ns=self._resume_ns)
         self._complete |= {task.id for task in wanted if not task.alive and task not in logs.unread}
         return TaskLogs(list(self._seen.unseen(logs.lines)), logs.unread)
+
+    def _resume_ns(self, task: ServiceTask) -> int:
+        return max(self._since_ns, self._seen.newest_ns(task.id) - _OVERLAP_NS)
 
 
 def has_started(task: ServiceTask) -> bool:

@@ -128,10 +128,10 @@ def test_logs_returns_the_other_tasks_lines_and_names_a_lost_node(read, state, p
     assert read(state) == (["a3", "a5"], [f"cannot read the output of web.2.b on {place}"])
 
 
-def shipped(_table, _service, since_ns, _until_ns, _patience):
+def shipped(_table, _service, since_ns, *_, **__):
     for second, task in ((5, "a"), (4, "b"), (3, "a"), (2, "old"), (1, "a")):
         if (at_ns := EPOCH_NS + second * 10**9) >= since_ns:
-            yield LogLine(at_ns, task, f"{task}{second}"), 1
+            yield LogLine(at_ns, task, f"{task}{second}"), task
 
 
 @pytest.mark.parametrize(
@@ -142,7 +142,7 @@ def test_logs_adds_only_the_shipped_lines_that_the_nodes_lack(read, tail, texts)
 
 
 def test_logs_shows_the_nodes_lines_if_cloudwatch_fails(read):
-    def denied(*_):
+    def denied(*_, **__):
         raise Unknown("AccessDeniedException")
 
     texts, warnings = read("down", shipped=denied)
