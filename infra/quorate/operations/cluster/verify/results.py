@@ -1,0 +1,125 @@
+"""The checks of `quorate cluster verify` and their results."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
+from quorate.operations.doctor.check import Status
+
+NETWORK_CHECKS = (
+    "overlay",
+    "encryption",
+    "mtu",
+    "virtual-ip",
+    "mesh",
+    "dns",
+    "egress",
+    "isolation",
+    "service-role",
+)
+NODE_CHECKS = ("probes", *NETWORK_CHECKS, "registry", "logs", "efs", "volume")
+"""The checks that need a login to the nodes. Each of them implies `probes`."""
+CHECKS = ("cluster", *NODE_CHECKS, "ingress", "metrics", "backup")
+CLEANUP = "cleanup"
+
+_DENIALS = frozenset({"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"})
+_SHOWN_PROBLEMS = 3
+
+
+@dataclass(frozen=True)
+class NodeProblem:
+    """A failure on a node, or on the path from it to `peer`. `error` is an errno name or a fixed code."""
+
+    node: str
+    error: str
+    detail: str = ""
+    peer: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.node}{f' to {self.peer}' if self.peer else ''}: {self.detail or self.error}"
+
+
+@dataclass(frozen=True)
+class CheckResult:
+    """The outcome of a check. `code` is a fixed reason code, and is empty for a pass."""
+
+    name: str
+    status: Status
+    message: str
+    code: str = ""
+    fix: str = ""
+    problems: tuple[NodeProblem, ...] = ()
+    aws_error: str = ""
+    seconds: float = 0.0
+
+
+def select_checks(only: Iterable[str], skip: Iterable[str]) -> frozenset[str]:
+    """Return the checks of `only`, or all, without `skip`. Skipping `probes` skips all that need it."""
+    left_out = set(skip)
+    checks = frozenset(only or CHECKS) - left_out.union(NODE_CHECKS if "probes" in left_out else ())
+    return checks if checks.isdisjoint(NODE_CHECKS) else checks | {"probes"}
+
+
+def passed(name: str, message: str) -> CheckResult:
+    return CheckResult(name, Status.OK, message)
+
+
+def skipped(name: str, code: str, reason: str) -> CheckResult:
+    return CheckResult(name, Status.SKIPPED, reason, code)
+
+
+def failed(name: str, code: str, message: str, fix: str, problems: Sequence[NodeProblem] = ()) -> CheckResult:
+    """Return a failure whose message ends with the first of `problems`."""
+    if problems:
+        more = len(problems) - _SHOWN_PROBLEMS
+        shown = [*map(str, problems[:_SHOWN_PROBLEMS]), *([f"and {more} more"] if more > 0 else [])]
+        message = f"{message} ({'; '.join(shown)})"
+    return CheckResult(name, Status.FAILED, message, code, fix, tuple(problems))
+
+
+def run_check(name: str, check: Callable[[], CheckResult]) -> CheckResult:
+    """Time a check, and convert its error to a result."""
+    began = time.monotonic()
+    try:
+        result = check()
+    except QuorateError as error:
+        result = result_of_error(name, error)
+    return replace(result, seconds=round(time.monotonic() - began, 1))
+
+
+def result_of_error(name: str, error: QuorateError) -> CheckResult:
+    """Convert an error. A call that the operator may not make says nothing about the cluster."""
+    aws_error = _aws_error(error)
+    if is_denied(error):
+        fix = "Run `pulumi up`, and attach the current operatorPolicy output to your IAM identity"
+        return CheckResult(name, Status.UNKNOWN, str(error), "denied", fix, aws_error=aws_error)
+    fix = "Check `quorate cluster status`, then run the command again"
+    status, code = (Status.UNKNOWN, "no-response") if isinstance(error, Unknown) else (Status.FAILED, "error")
+    return CheckResult(name, status, str(error), code, fix, aws_error=aws_error)
+
+
+def is_denied(error: BaseException) -> bool:
+    return _aws_error(error) in _DENIALS
+
+
+def exit_code(results: Iterable[CheckResult]) -> int:
+    found = {result.status for result in results}
+    if Status.FAILED in found:
+        return EXIT_FAILURE
+    return EXIT_UNKNOWN if Status.UNKNOWN in found else EXIT_SUCCESS
+
+
+def plural(count: int, noun: str) -> str:
+    return f"{count} {noun}{'' if count == 1 else 's'}"
+
+
+def _aws_error(error: BaseException | None) -> str:
+    """Return the code of the botocore error that caused this one, if any."""
+    while error is not None:
+        if isinstance(response := getattr(error, "response", None), dict):
+            return str(response.get("Error", {}).get("Code", ""))
+        error = error.__cause__
+    return ""

@@ -1,0 +1,90 @@
+"""Create a durable volume, read a file that an earlier task wrote to it, and delete it again."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from quorate.contract.verification import SCRATCH_VOLUME
+from quorate.contract.volume_options import DRIVER, NO_SNAPSHOTS, VolumeOptions
+from quorate.contract.volume_requests import DELETE, VolumeRequest
+from quorate.errors import Failed, Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.probe_nodes import SwarmNode
+from quorate.operations.cluster.verify.probes import ProbeRun
+from quorate.operations.cluster.verify.results import CheckResult, NodeProblem, failed, passed, skipped
+from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+from quorate.operations.cluster.volumes.ownership import delete_retired
+from quorate.operations.waiting import polls
+from quorate.swarm.cloud.ebs import error_code
+
+_RELEASE_SECONDS = 30.0  # until the leader has noticed that the probe's service is gone
+
+
+def volume_client(table: RequestTable, seconds: float) -> VolumeClient:
+    return VolumeClient(table, OperatorEbs(table.session), lambda _subject, _message: None, seconds)
+
+
+def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]) -> CheckResult:
+    """Move the volume to a second node if one of these is in the same zone."""
+    if not (nodes := [node for node in nodes if node.has_volume_plugin]):
+        fix = "Run `quorate cluster upgrade`"
+        return failed("volume", "no-plugin", f"no probed node has the {DRIVER} plugin", fix)
+    if request := client.open_request():
+        return skipped("volume", "busy", f"`{request.subject}` is running")
+    pairs = [(first, second) for first in nodes for second in nodes if first.zone == second.zone]
+    writer, reader = max(pairs, key=lambda pair: pair[0] != pair[1])
+    driver = {"Name": DRIVER, "Options": VolumeOptions(1, snapshots=NO_SNAPSHOTS).to_driver_opts()}
+    mount = {"Type": "volume", "Source": SCRATCH_VOLUME, "Target": "/data"}
+    mounts = [{**mount, "VolumeOptions": {"NoCopy": True, "DriverConfig": driver}}]
+    for action, node in (("write", writer), ("read", reader)):
+        container = {"Args": [action, "/data", run.id]}
+        service = run.create_service(f"{run.name}-{action}", node, container, mounts=mounts)
+        if isinstance(problem := run.wait_for_task(service, node, "complete"), NodeProblem):
+            report = client.table.report()
+            reasons = [
+                each.waiting for each in (report.volumes if report else ()) if each.name == SCRATCH_VOLUME
+            ]
+            message = ": ".join(filter(None, [f"a task cannot {action} a durable volume", *reasons]))
+            fix = "Check `quorate cluster events`, and the managers' permissions for EBS and KMS"
+            return failed("volume", f"cannot-{action}", message, fix, [problem])
+        run.leader.remove_service(service)
+    return passed("volume", f"a second task read a file from a new volume in {writer.zone}")
+
+
+def delete_scratch_volume(client: VolumeClient) -> None:
+    """Delete the volume as `volume delete` does, and then its final snapshot. Safe to repeat."""
+    snapshots = set()
+    if client.registry().named(SCRATCH_VOLUME) and (request := _request_deletion(client)):
+        operation = client.follow(request)
+        delete_retired(client, operation.request)
+        client.acknowledge(request)
+        snapshots.add(operation.snapshot)  # EC2's list may lag.
+    snapshots |= {
+        each.id for each in client.ebs.snapshots(client.table.cluster) if each.name == SCRATCH_VOLUME
+    }
+    for snapshot in filter(None, snapshots):
+        try:
+            with translate_aws_errors(f"ec2 DeleteSnapshot of {snapshot}"):
+                ec2: Any = client.table.session.client("ec2", config=CALLS)
+                ec2.delete_snapshot(SnapshotId=snapshot)
+        except Unknown as error:
+            if error_code(error) != "InvalidSnapshot.NotFound":
+                raise
+
+
+def _request_deletion(client: VolumeClient) -> VolumeRequest | None:
+    wanted = VolumeRequest("", DELETE, SCRATCH_VOLUME)
+    for _ in polls(1.0, _RELEASE_SECONDS):
+        try:
+            if request := client.interrupted(wanted):
+                return request
+            preview = client.preview(wanted)
+            return client.submit(replace(preview.request, check=False)) if preview.effects else None
+        except Failed as error:
+            refusal = error
+    raise refusal
