@@ -10,10 +10,10 @@ import socket
 import threading
 from collections.abc import Callable
 from contextlib import suppress
+from typing import Any
 
 from quorate.errors import Failed
 from quorate_lab.hosts import sshd
-from quorate_lab.hosts.host import Host
 
 CHUNK = 65536
 LONGEST_TOKEN = 200
@@ -31,7 +31,7 @@ class SessionChannels:
     def __init__(
         self,
         redeem: Callable[[str], tuple[str, int] | None],
-        reachable: Callable[[str], Host | None],
+        reachable: Callable[[str], object],
         say: Callable[[str], None],
     ) -> None:
         self._redeem = redeem
@@ -63,17 +63,20 @@ class SessionChannels:
             if session is None or (host := self._reachable(session[0])) is None:
                 return
             try:
-                with self._starting:
-                    sshd.ensure_sshd(host)
-                node = sshd.connect(host, session[1])
+                node = self._connect(host, session[1])
             except (Failed, OSError) as error:
-                self._log(f"{host.spec.name}: cannot open a session: {error}")
+                self._log(f"{session[0]}: cannot open a session: {error}")
                 return
             with node, suppress(OSError):
                 self._relay(plugin, node, session[0])
             while self._reachable(session[0]) is None and plugin.recv(CHUNK):
                 pass
             plugin.shutdown(socket.SHUT_RDWR)
+
+    def _connect(self, host: Any, port: int) -> socket.socket:
+        with self._starting:
+            sshd.ensure_sshd(host)
+        return sshd.connect(host, port)
 
     def _relay(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
         """Copy a Session Manager session's data both ways, until one side closes or the host is lost."""

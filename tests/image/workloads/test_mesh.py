@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
+from pathlib import Path
 
 import pytest
 
@@ -15,6 +16,7 @@ from ...lab import engine_api
 from ...lab.docker_cli import docker
 from ...lab.example_stacks import deploy_stack
 from .vm_cluster import SELDOM_CHECKED, Task, VmCluster, VmNode, vm_cluster, wait
+from .vm_verify import verify_vms
 
 MESH, HOST = 80, 81
 ESP = "ip 50"
@@ -99,6 +101,20 @@ def test_a_virtual_ip_balances_requests_over_an_encrypted_overlay(
 
     # Half of the responses came from the other node, and each has 256 bytes.
     assert (local.vm.traffic.flows() - before)[Flow(remote.address, ESP)] > 3 * 256
+
+
+def test_cluster_verify_passes_with_the_mesh_virtual_ips_and_encryption(
+    cluster: VmCluster, tmp_path: Path
+) -> None:
+    """It leaves out the checks that depend on the VMs' slow clocks, or on a registry."""
+    networks = {network["Name"] for network in engine_api.ask(cluster.engine, "/networks")}
+    checks = ("overlay", "encryption", "mtu", "virtual-ip", "mesh", "dns", "egress", "isolation")
+
+    results = verify_vms(cluster, tmp_path, *checks)
+
+    assert results == dict.fromkeys(("probes", *checks, "cleanup"), "ok")
+    assert [service["Spec"]["Name"] for service in engine_api.ask(cluster.engine, "/services")] == ["web_web"]
+    assert {network["Name"] for network in engine_api.ask(cluster.engine, "/networks")} <= networks
 
 
 def test_the_mesh_fails_at_most_one_request_when_a_tasks_node_shuts_down(
