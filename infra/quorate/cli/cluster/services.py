@@ -92,8 +92,8 @@ def _port(port: ServicePort) -> str:
 
 def _single_zone(table: RequestTable, rows: Sequence[ServiceRow]) -> Iterator[str]:
     """Name the services whose replicas are all in one zone, which the table does not show."""
-    replicated = {row.name for row in rows if row.desired > 1}
+    replicated = {row.name for row in rows if row.ready > 1}
     with suppress(Unknown):
         report = table.report() if replicated else None
         if report and (names := [name for name in report.fragile.one_zone if name in replicated]):
-            yield f"A zone outage would stop all tasks of {some(names)}. See `quorate cluster rebalance`"
+            yield f"A zone outage would stop all tasks of {some(names)}."
