@@ -157,6 +157,8 @@ class Report(Record):
     volumes: tuple[ReportedVolume, ...] = ()
     services: ReportedServices | None = None
     """None from an older leader, and if the services could not be read."""
+    runs_jobs: bool = False
+    """Whether the leader starts scheduled and requested runs of jobs."""
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"

@@ -12,6 +12,7 @@ from quorate.contract.reports import ReportedWarning
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_reservations import counts_finished_jobs, has_reservations, holds_reservations
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Node
 
@@ -48,10 +49,12 @@ class JobWarnings:
         jobs = [service for service in self.engine.services() if service.is_job]
         affected = jobs and counts_finished_jobs(nodes)
         self.warnings = tuple(self._reservation_warnings(jobs)) if affected else ()
-        if jobs and self.clock() >= self._dump_at:
+        # Swarm never starts the tasks of a scheduled job.
+        unscheduled = any(not schedule_of(job) for job in jobs)
+        if unscheduled and self.clock() >= self._dump_at:
             self._orchestrators = count_job_orchestrators(self.docker_host)
             self._dump_at = self.clock() + _DUMP_SECONDS
-        if jobs and self._orchestrators > 1:
+        if unscheduled and self._orchestrators > 1:
             self.warnings += tuple(_duplicate_warning(node) for node in nodes if node.leader)
         self._check_at = self.clock() + _CHECK_SECONDS
 
@@ -59,7 +62,7 @@ class JobWarnings:
         tasks = self.engine.tasks(services=[job.id for job in jobs])
         holding = {task.service for task in tasks if holds_reservations(task)}
         for job in jobs:
-            if job.id in holding or has_reservations(job.template):
+            if job.id in holding or (has_reservations(job.template) and not schedule_of(job)):
                 yield ReportedWarning(
                     "job-reservations",
                     job.name,

@@ -141,9 +141,7 @@ class Reporter:
         self.services_below_count, self._fragile = None, FragileServices()
         self.crash_looping_services, self._services, self._loads = None, None, {}
         demand = snapshot.demand or self.leadership.engine.demand()
-        runs = {service.id for service in demand.services if service.run_of}
-        lasting = tuple(service for service in demand.occupancy.services if service.id not in runs)
-        self._fragile = find_fragile(replace(demand.occupancy, services=lasting), snapshot.utc)
+        self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         states = self._watch.states(self.leadership.engine, demand, snapshot.utc)
         self._service_warnings = (*service_warnings(demand, states), *role_warnings(demand, snapshot.plan))
         self.services_below_count = sum(warning.code == BELOW_COUNT for warning in self._service_warnings)
@@ -206,6 +204,7 @@ def compose(
         ingress=_ingress(snapshot),
         volumes=snapshot.reported_volumes or (),
         note_codes=shortened_texts(note.code for note in decision.notes),
+        runs_jobs=True,
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 
 from quorate.contract.reports import ReportedServices, shortened_texts
 from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.service_state import Phase, ServiceState
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -18,7 +19,8 @@ def summarize_services(demand: Demand, states: Mapping[str, ServiceState]) -> Re
         state = states.get(service.id)
         phase = state.phase if state else Phase.RUNNING if demand.running.get(service.id) else Phase.IDLE
         phases[phase] += 1
-        if phase is Phase.FAILED and service.is_job:
+        # The scheduler has its own warnings.
+        if phase is Phase.FAILED and service.is_job and not schedule_of(service):
             failed_jobs.append(service.name)
     stacks = {stack for service in demand.services if (stack := service.labels.get(LABEL_STACK))}
     return ReportedServices(
