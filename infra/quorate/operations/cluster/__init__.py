@@ -1,6 +1,7 @@
 """Operate a running cluster using only AWS credentials.
 
 access/            shell and Docker access through Session Manager
+drill/             cut off a zone and measure the effect
 ingress/           compare load balancers with published ports
 pools/             scale and roll worker pools
 find_cluster.py    select the cluster and region

@@ -99,7 +99,7 @@ class DrillRun:
             cut.disarm()
             late = f"Some nodes may be cut off until {format_timestamp(self.end)}"
             _require_none(problems, late if cut.may_be_armed else "Nothing was cut off")
-        self.report(f"the cut starts at {format_timestamp(start)}. Until then, Ctrl-C cancels it")
+        self.report(f"the cut starts at {format_timestamp(start)}. To cancel it, press Ctrl-C now")
         time.sleep(max(0.0, began - _CLOSE_SECONDS - time.monotonic()))
         return began
 
