@@ -2,9 +2,11 @@
 
 import json
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
+from quorate.agent.steward.reporting import job_warnings
 from quorate.agent.steward.reporting.service_warnings import service_warnings
 from quorate.agent.steward.state.actions import Drain, Promote
 from quorate.agent.steward.state.decision import Draft
@@ -18,6 +20,7 @@ from quorate.contract.reports import (
 )
 from quorate.swarm.state.demand import read_demand
 from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.start_first import widened_spec
 
 REPORT = Report(1.0, "cluster", "leader", 1, 1, "zone")
@@ -113,3 +116,20 @@ def test_the_extra_replica_of_a_rebalance_causes_no_warning():
     assert not service_warnings(demand_of(widened["Mode"], ["running"] * 2, widened["Labels"]))
     (warning,) = service_warnings(demand_of(widened["Mode"], ["running"], widened["Labels"]))
     assert "1/2 tasks" in warning.message
+
+
+def test_a_scheduled_job_gets_no_warning_about_the_defects_of_swarms_job_mode(monkeypatch):
+    monkeypatch.setattr(job_warnings, "count_job_orchestrators", lambda _: 2)
+    template = {"Resources": {"Reservations": {"NanoCPUs": 1}}}
+    spec = {"Mode": {"ReplicatedJob": {"TotalCompletions": 0}}, "TaskTemplate": template}
+
+    def codes(labels):
+        job = SwarmService("job", 1, spec | {"Labels": labels})
+        jobs = job_warnings.JobWarnings(
+            SimpleNamespace(services=lambda: [job], tasks=lambda services: []), ""
+        )
+        jobs.step([Node("n", "", role="manager", engine="26.1.5", leader=True)])
+        return [warning.code for warning in jobs.warnings]
+
+    assert codes({}) == ["job-reservations", "duplicate-job-runs"]
+    assert codes({"quorate.job.schedule": "0 3 * * *"}) == []
