@@ -47,6 +47,7 @@ def test_prometheus_alert_rules_match_the_cloudwatch_alarms(prometheus, tmp_path
             {Metric.CRASH_LOOPING_SERVICES: "0 1 0 1 0+0x20"},
             {0: None, 2: "CrashLoop", 7: "CrashLoop", 10: None},
         ),
+        case({Metric.FAILED_JOBS: "0 1 0+0x20"}, {0: None, 2: "JobFailed", 5: "JobFailed", 8: None}),
     ]
     for alarm in (alarm for alarm in ALARMS if not alarm.any_value):
         minutes, bad = (

@@ -32,6 +32,7 @@ from quorate.contract.plan import Plan, read_plan
 from quorate.contract.samples import read_sample_query
 from quorate.contract.usage_periods import UsagePeriod, read_period
 from quorate.errors import QuorateError, Unknown
+from quorate.scaling.job_schedule import read_job_schedule
 from quorate.scaling.recorded_load import read_range_query
 from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, InvalidLabel, read_rule
 from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
@@ -39,12 +40,14 @@ from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.homes import Home, read_home
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.job_runs import JobRun
 from quorate.swarm.state.pins import Pin, has_pin, pin_of, with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 from quorate.swarm.state.volume_marks import invalid_marks
+from quorate.timestamps import format_timestamp
 
 from .inputs import example_of, random_edits, single_faults
 
@@ -166,6 +169,12 @@ PARSERS = {
     **{labels.LABEL_SCALE + key: scale_label(key) for key in KEYS},
     labels.LABEL_REDUCED: Parser(
         lambda text: unreduced_spec(service_with(labels.LABEL_REDUCED, text)), "2/5"
+    ),
+    labels.LABEL_JOB_SCHEDULE: Parser(
+        lambda text: read_job_schedule(text).next(1.7e9), "*/5 7 1,2 jan mon-fri Europe/Berlin", (ValueError,)
+    ),
+    labels.LABEL_JOB_DUE: Parser(
+        lambda text: format_timestamp(JobRun(service_with(labels.LABEL_JOB_DUE, text), ()).due), "1700000000"
     ),
     labels.LABEL_HOME_RECORD: Parser(read_home, Home("db", "i-1", ("rows",)).to_json(), (ValueError,)),
     labels.LABEL_DRAIN_UNTIL: time_label(labels.LABEL_DRAIN_UNTIL, drain_until),

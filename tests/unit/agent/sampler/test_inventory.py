@@ -72,6 +72,13 @@ def test_named_volumes_used_anonymous_volumes_and_writable_binds_count_as_local_
     }
 
 
+def test_the_data_that_a_jobs_runs_write_belongs_to_the_job(host):
+    for number in (1, 2):
+        host.run(f"report-run-{number}", host.volume("rows"))
+        host.containers[-1]["Labels"]["quorate.job.name"] = "report"
+    assert list(host.inventory().values()) == [("report",)]
+
+
 def test_read_only_bind_mounts_sockets_tmpfs_and_remote_volumes_are_not_local_data(host):
     os.mkfifo(host.node.root / "pipe")
     host.run("web", bind("/srv", writable=False), bind("/var/run/docker.sock"), bind("/e"), bind("/pipe"))

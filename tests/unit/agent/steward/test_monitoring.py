@@ -44,7 +44,7 @@ def observed(zones="abc", workers=(), groups=(), **plan):
         for number, zone in enumerate(zones)
     ]
     snapshot = Snapshot(0, "m0", "i-0", "swarm", (*managers, *workers), groups={g.name: g for g in groups})
-    return LeaderPass(snapshot, replace(PLAN, **plan), 0, True, crash_looping_services=2)
+    return LeaderPass(snapshot, replace(PLAN, **plan), 0, True, crash_looping_services=2, failed_jobs=1)
 
 
 @pytest.fixture

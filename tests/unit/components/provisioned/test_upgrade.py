@@ -41,7 +41,7 @@ INGRESS_RULES = [f"ingress-tcp-{port}-{direction}" for port in (80, 8404) for di
 ROLES = [f"identity-{role}" for role in ("manager", "worker", "worker-batch", "worker-general")]
 CHANGED_SINCE_299A3EC = {"update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"]}
 """Flow log and node permissions, rule descriptions, and the suspension of AZRebalance."""
-NEW_ALARMS = ["crash-loop", "manager-memory", "no-aws-access", "worker-disk"]
+NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "worker-disk"]
 CHANGED_SINCE_0_2_0 = {"create": [f"monitoring-{name}" for name in NEW_ALARMS], "update": ["monitoring"]}
 """New alarms, which the dashboard shows."""
 RELEASES = [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC), ("0.2.0", CHANGED_SINCE_0_2_0)]

@@ -65,6 +65,7 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
         "manager-disk",
         "manager-memory",
         "crash-loop",
+        "job-failed",
     }
 
 
