@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import socket
 import ssl
+from collections.abc import Iterator
 from io import BytesIO
 from pathlib import Path
 
@@ -53,15 +54,29 @@ def bytes_field(number: int, value: bytes) -> bytes:
 
 def read_integer(message: bytes, *path: int) -> int:
     """Return the integer at a path of field numbers. Raises ValueError if it is missing or malformed."""
+    for number, kind, value, _ in _fields(read_bytes(message, *path[:-1])):
+        if (number, kind) == (path[-1], VARINT):
+            return value
+    raise ValueError("the message lacks an expected field")
+
+
+def read_bytes(message: bytes, *path: int) -> bytes:
+    """Return the string or message at a path of field numbers, or b"". Raises ValueError if malformed."""
+    for wanted in path:
+        found = (
+            content for number, kind, _, content in _fields(message) if (number, kind) == (wanted, BYTES)
+        )
+        message = next(found, b"")
+    return message
+
+
+def _fields(message: bytes) -> Iterator[tuple[int, int, int, bytes]]:
+    """Yield each field's number, wire type, integer value or length, and content."""
     stream = BytesIO(message)
-    while True:
+    while stream.tell() < len(message):
         number, kind = divmod(_read_varint(stream), 8)
         value = FIXED_SIZES.get(kind) or _read_varint(stream)
-        if kind == VARINT and (number,) == path:
-            return value
-        content = b"" if kind == VARINT else stream.read(min(value, len(message)))
-        if kind == BYTES and (number,) == path[:1]:
-            return read_integer(content, *path[1:])
+        yield number, kind, value, b"" if kind == VARINT else stream.read(min(value, len(message)))
 
 
 def _varint(value: int) -> bytes:
