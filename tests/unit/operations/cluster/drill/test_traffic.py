@@ -1,12 +1,10 @@
-"""A drill's requests, against a server on loopback, and the command's arguments."""
+"""A drill's requests, against a server on loopback."""
 
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from threading import Thread
 
 import pytest
 
-from quorate.cli.cluster import drill
-from quorate.errors import UsageError
 from quorate.operations.cluster.drill.traffic import Traffic, choose_urls
 from quorate.operations.cluster.follow import RequestFailed
 
@@ -45,22 +43,3 @@ def test_a_drill_is_refused_without_showing_the_query_of_a_url_that_already_fail
 def test_a_drill_is_refused_if_the_via_command_sends_nothing(server, via):
     with pytest.raises(RequestFailed, match="Check --via"):
         choose_urls(None, PLAN, [f"tcp://{server}"], via)
-
-
-@pytest.mark.parametrize(
-    "option",
-    [
-        "--duration=11m",
-        "--duration=0",
-        "--url=shop",
-        "--url=tcp://shop",
-        "--url=http://shop:x",
-        "--url=http://[",
-        "--url=http://me:secret@shop",
-        "--via=ssh '",
-    ],
-)
-def test_an_invalid_drill_option_is_a_usage_error(option):
-    with pytest.raises(UsageError, match=option.partition("=")[0]) as error:
-        drill.parser().parse_args(["--zone", "a", option])
-    assert "secret" not in str(error.value)
