@@ -25,7 +25,11 @@ def note_suspended_launches(view: ClusterView, draft: Draft) -> None:
 
 
 def complete_launches(view: ClusterView, draft: Draft) -> None:
-    """Complete the launch hooks that labelled nodes have left pending for LAUNCH_SECONDS."""
+    """Complete a launch hook that a labelled node has left pending for LAUNCH_SECONDS.
+
+    Only one is completed per pass. In a mass boot, hundreds of nodes wait on purpose, to leave the steward
+    its share of Auto Scaling's rate limit.
+    """
     waiting = {
         host.id: host
         for host in view.assignments
@@ -34,6 +38,11 @@ def complete_launches(view: ClusterView, draft: Draft) -> None:
         and node.instance == host.id
     }
     since = draft.remember("launching_since", waiting)
-    for host in waiting.values():
-        if draft.now - since[host.id] >= LAUNCH_SECONDS:
-            draft.do(CompleteLaunch(host.group.name, host.id, code=Code.LAUNCH_HOOK_PENDING))
+    overdue = [host for host in waiting.values() if draft.now - since[host.id] >= LAUNCH_SECONDS]
+    if not overdue:
+        return
+    first = min(overdue, key=lambda host: (since[host.id], host.id))
+    draft.do(CompleteLaunch(first.group.name, first.id, code=Code.LAUNCH_HOOK_PENDING))
+    if len(overdue) > 1:
+        # Restart its timer, so that a call that keeps failing does not block the others.
+        draft.remember("launching_since", waiting.keys() - {first.id})
