@@ -149,7 +149,7 @@ def test_scale_out_uses_the_next_pool_if_launches_fail_and_an_operator_can_pause
         status = eventually(
             lambda: out if "1 -> 0 nodes" in (out := operator.cluster("status", "--scaling").stdout) else ""
         )
-        assert "pool cheap: 0 -> 1 nodes" in status and "do not have sufficient capacity" in status
+        assert "pool cheap: 0 -> 1 node" in status and "do not have sufficient capacity" in status
         assert "service huge: 1 task pending: needs 4000 CPUs, the largest pool's nodes have 2" in status
 
         refused = operator.cluster("scale", "general=3")

@@ -14,14 +14,11 @@ from quorate.placement import Service, Shortage
 from quorate.placement.filters import NodeLoad, refusal, suits
 from quorate.placement.offers import takes
 from quorate.placement.purchase import NodePurchase
+from quorate.plurals import counted
 from quorate.swarm.state.demand import Demand
 
 MAX_NAMED = 3  # services listed per message
 GIB = 2**30
-
-
-def counted(count: int, thing: str) -> str:
-    return f"{count} {thing}{'s' * (count != 1)}"
 
 
 def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: str) -> ScaledPool:
@@ -55,7 +52,7 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
         )
     node, before = next(iter(pool.offer.templates.values())), pool.size.desired
     return (
-        f"{before} -> {before + purchase.nodes[name]} nodes: {'; '.join(parts)}. "
+        f"{before} -> {counted(before + purchase.nodes[name], 'node')}: {'; '.join(parts)}. "
         f"A {pool.planned.smallest.name} has {_size(node.cpus, node.memory)} "
         f"and costs {pool.offer.price:g} an hour"
     )

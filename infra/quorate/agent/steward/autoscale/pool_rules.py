@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
-from quorate.agent.steward.autoscale.explain_pools import counted, explain_lacks, explain_pool
+from quorate.agent.steward.autoscale.explain_pools import explain_lacks, explain_pool
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending, view_pools
 from quorate.agent.steward.autoscale.scale_in import ScaleIn
 from quorate.agent.steward.autoscale.scale_out import cancel_unneeded_launches, launch_nodes
@@ -24,6 +24,7 @@ from quorate.contract.labels import LABEL_UNNEEDED
 from quorate.placement import Occupancy
 from quorate.placement.purchase import plan_purchase
 from quorate.placement.simulation import Simulation
+from quorate.plurals import counted
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.services import constraint_against
 

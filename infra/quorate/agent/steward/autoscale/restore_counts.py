@@ -14,6 +14,7 @@ from quorate.agent.steward import apply
 from quorate.contract.events import EventKind
 from quorate.contract.labels import LABEL_REDUCED
 from quorate.errors import Failed
+from quorate.plurals import counted
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.reduced_count import intended_count, unreduced_spec
 from quorate.swarm.state.services import HALTED, UPDATING, SwarmService, in_flight
@@ -54,6 +55,9 @@ class CountRestorer:
             self.journal.warning(f"cannot restore the count of {name}: {refusal}", once=f"count {name}")
             return
         if count != service.replicas:
-            message = f"{service.replicas} -> {count} replicas: an interrupted update had left it scaled in"
+            message = (
+                f"{service.replicas} -> {counted(count, 'replica')}: an "
+                "interrupted update had left it scaled in"
+            )
             self.journal.info(f"{name}: {message}")
             self.journal.event(EventKind.SCALING, "scale", name, "update-interrupted", message)

@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.autoscale.explain_pools import counted, explain_shortage
+from quorate.agent.steward.autoscale.explain_pools import explain_shortage
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending
 from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
@@ -26,6 +26,7 @@ from quorate.errors import Failed
 from quorate.placement.purchase import NodePurchase
 from quorate.placement.simulation import Simulation
 from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_without
+from quorate.plurals import counted
 from quorate.swarm.state.snapshot import Node
 
 SHARE_AT_ONCE = 10  # remove one in this many workers at a time
@@ -94,7 +95,7 @@ class ScaleIn:
         for pool, node in drained:
             instance, seconds = f"{node.instance}", self._draft.now - memory.unneeded_since[node.id]
             reason = (
-                f"{desired[pool]} -> {desired[pool] - 1} nodes: "
+                f"{desired[pool]} -> {counted(desired[pool] - 1, 'node')}: "
                 f"terminating drained node {node.hostname_or_id} ({instance}, {self._view.zone_of(node)}), "
                 f"unneeded for {seconds:.0f} s even allowing for a zone outage"
             )

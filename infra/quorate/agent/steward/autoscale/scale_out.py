@@ -14,6 +14,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.placement.purchase import NodePurchase
+from quorate.plurals import counted
 
 
 def launch_nodes(
@@ -53,7 +54,9 @@ def cancel_unneeded_launches(
             continue
         size, needed = pool.size, pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
         if pool.failure and not needed and size.launched < size.desired:
-            reason = f"{size.desired} -> {size.launched} nodes: no task needs them, and {pool.failure}"
+            reason = (
+                f"{size.desired} -> {counted(size.launched, 'node')}: no task needs them, and {pool.failure}"
+            )
             if gate is None or may_lower_capacity(gate, size.unprotected):
                 draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
             continue

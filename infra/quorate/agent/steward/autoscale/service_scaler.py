@@ -22,6 +22,7 @@ from quorate.agent.steward.failures import describe_error
 from quorate.contract.samples import TaskSample
 from quorate.contract.scaling_reports import ScaledService
 from quorate.errors import Failed, Unknown
+from quorate.plurals import counted
 from quorate.scaling.replica_count import ScaleHistory, decide_replicas
 from quorate.scaling.scale_labels import InvalidLabel, ScaleRule
 from quorate.swarm.docker.client import Engine
@@ -189,11 +190,16 @@ class ServiceScaler:
         elif decision.replicas == found:
             followed.count = found
         elif refusal := self._write(followed, decision.replicas):
-            note = f"service {service.name} is not yet scaled to {decision.replicas} replicas: {refusal}"
+            note = (
+                f"service {service.name} is not yet scaled to "
+                f"{counted(decision.replicas, 'replica')}: {refusal}"
+            )
         else:
             if found != last:
                 reason = f"another client changed the count from {last} to {found}; {reason}"
-            self.log.decided(f"service {service.name}", f"{found} -> {decision.replicas} replicas: {reason}")
+            self.log.decided(
+                f"service {service.name}", f"{found} -> {counted(decision.replicas, 'replica')}: {reason}"
+            )
             followed.count = found = decision.replicas
             followed.history, followed.since = decision.history, -math.inf
         if not alone:

@@ -24,6 +24,7 @@ from quorate.contract.plan import PlannedPool
 from quorate.placement import NodeInfo, Service
 from quorate.placement.offers import Offer, takes
 from quorate.placement.simulation import Simulation
+from quorate.plurals import counted
 from quorate.swarm.rules.node_template import node_template, successor_template
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.snapshot import Group
@@ -234,6 +235,7 @@ class _Launcher:
         self.memory = replace(self.memory, surges={**self.memory.surges, pool: surge})
         _label(self.view, self.draft, pool, surge)
         reason = (
-            f"{group.desired} -> {wanted} nodes: {need.service.name} needs one in {need.zone} for its volume"
+            f"{group.desired} -> {counted(wanted, 'node')}: {need.service.name} "
+            f"needs one in {need.zone} for its volume"
         )
         self.draft.do(SetDesired(pool, group.name, wanted, reason))
