@@ -17,8 +17,8 @@ from quorate.cli.cluster import common
 from quorate.cli.command import Parser, clock_time, complain, interrupt_on_sigterm, printable
 from quorate.cli.drill_report import MEASURES, comparison_of
 from quorate.cli.options import duration, invalid_value
-from quorate.cli.planner.render.formatting import count
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
+from quorate.plurals import counted
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.drill.measure import Measurement
@@ -155,7 +155,7 @@ def _progress(cluster: str, message: str) -> None:
 
 
 def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
-    nodes, managers = count(len(prediction.instances), "node"), count(prediction.managers, "manager")
+    nodes, managers = counted(len(prediction.instances), "node"), counted(prediction.managers, "manager")
     yield f"Cut off zone {prediction.zone} for {seconds:.0f} s: {nodes}, including {managers}."
     yield "The other managers keep the quorum" + (" and elect a new leader." if prediction.election else ".")
     if prediction.services:

@@ -122,7 +122,7 @@ class Measurement:
             yield f"the cluster did not recover within {RECOVERY_SECONDS} s"
         before = {instance for group in self.survey.groups for instance in group.ids}
         if lost := sorted(before - set(instances)):
-            yield f"the cluster lost {', '.join(lost)}"
+            yield f"the cluster lost {', '.join(map(self.survey.name_of, lost))}"
 
 
 def _running(tasks: Sequence[ServiceTask]) -> Counter[str]:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from enum import StrEnum
 
+from quorate.contract.codec import without_control_characters
 from quorate.contract.drills import DRILL, Drill
 from quorate.contract.inventory import has_feature, read_inventory
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_DRAIN_UNTIL, LABEL_REPLICATED, LABEL_UNNEEDED
@@ -16,6 +17,7 @@ from quorate.layout.losses import Loss, zone_loss
 from quorate.operations.cluster.drill.data_risks import data_risks
 from quorate.operations.cluster.drill.survey import Survey
 from quorate.operations.cluster.follow import RequestFailed
+from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.state.service_state import service_state
 from quorate.swarm.state.services import UPDATING
 from quorate.timestamps import format_timestamp
@@ -85,7 +87,8 @@ def require_safe(survey: Survey, own_drill: str = "") -> None:
     for code, find, summary, remedy in checks:
         if found := list(find(survey)):
             more = [f"and {len(found) - _MAX_LISTED} more"] if len(found) > _MAX_LISTED else []
-            raise RequestFailed(f"{summary}: {'; '.join([*found[:_MAX_LISTED], *more])}. {remedy}", code)
+            listed = list_obstacles(summary, *map(without_control_characters, found[:_MAX_LISTED]), *more)
+            raise RequestFailed(listed + ("\n" if "\n" in listed else ". ") + remedy, code)
 
 
 def describe_other_drill(record: str | None, now: float, own_drill: str) -> str:
@@ -125,7 +128,7 @@ def _node_problems(survey: Survey) -> Iterator[str]:
     joined = {node.instance for node in survey.nodes}
     for group in survey.groups:
         if not group.full or not joined.issuperset(group.ids):
-            yield f"group {group.name} does not have exactly {group.desired} nodes in service"
+            yield f"group {group.name} is launching or terminating an instance, or one has not joined"
 
 
 def _work_in_progress(survey: Survey) -> Iterator[str]:
@@ -147,9 +150,8 @@ def _service_problems(survey: Survey) -> Iterator[str]:
         state = service_state(service, survey.tasks, survey.now)
         if not (state.healthy or service.is_job or service.restart_condition == "none"):
             yield f"service {service.name} is {state.phase}"
-    yield from (
-        f"{instance} is not a healthy target: {why}" for instance, why in survey.report.awaited.items()
-    )
+    for instance, reason in survey.report.awaited.items():
+        yield f"{survey.name_of(instance)} is not a healthy target: {reason}"
 
 
 def _wrong_size(survey: Survey) -> Iterator[str]:

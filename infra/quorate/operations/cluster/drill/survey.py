@@ -52,6 +52,10 @@ class Survey:
         """The zone's nodes by ID."""
         return {node.id: node for node in self.nodes if node.labels.get(LABEL_ZONE) == self.zone}
 
+    def name_of(self, instance: str) -> str:
+        """Return the hostname of an instance's node, or else the instance ID."""
+        return next((node.hostname_or_id for node in self.nodes if node.instance == instance), instance)
+
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         """Return the service's tasks that run or wait to run on a node."""
         return self._live_tasks.get(service.id, [])

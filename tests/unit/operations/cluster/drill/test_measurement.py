@@ -70,7 +70,7 @@ def test_a_drill_does_not_count_the_leader_or_the_tasks_that_are_cut_off():
         (measure((12, nodes_with(**ELECTED), "b1 c1"), BACK), "never listed a0, a1, a2 as down"),
         (measure(LED, MOVED, STILL_OUT), "did not recover"),
         (measure(LED, MOVED, (187, NODES, "b1")), "did not recover"),
-        (measure(LED, MOVED, BACK, instances=INSTANCES[1:]), "lost i-a0"),
+        (measure(LED, MOVED, BACK, instances=INSTANCES[1:]), "lost a0"),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
