@@ -4,6 +4,7 @@ import itertools
 import json
 import os
 import subprocess
+import sys
 from types import SimpleNamespace
 
 import pytest
@@ -177,3 +178,16 @@ def test_the_keys_that_deploy_names_as_ignored_do_not_change_the_spec(specs, tmp
     assert plain.services == more.services
     assert more.warnings != plain.warnings
     assert [line for line in more.warnings if not is_repeated(line)] == list(plain.warnings)
+
+
+def test_a_variable_reaches_the_docker_cli_as_utf8_in_an_ascii_locale(tmp_path):
+    (tmp_path / "a").write_text("services: {a: {image: a, user: '${A}'}}")
+    program = f"from {stack_config.__module__} import *; print(ascii(stack_config(['a'], {{'A': '\\xe9'}})))"
+    locale = {
+        "LC_ALL": "C",
+        "PYTHONUTF8": "0",
+        "PYTHONCOERCECLOCALE": "0",
+        "PATH": str(debian_13.cli_folder()),
+    }
+    printed = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path, env=os.environ | locale)
+    assert rb"user: \xe9\n" in printed

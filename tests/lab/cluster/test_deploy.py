@@ -83,7 +83,7 @@ def test_the_deploy_guides_example_deploys_and_each_broken_service_is_reported(
     )
 
     assert refused.code == 1
-    assert "1 of 1 tasks of huge_web" in refused.said and "921600 MiB" in refused.said
+    assert "1 of 1 task of huge_web" in refused.said and "921600 MiB" in refused.said
     assert [service for service in deployer.ask("/services") if service["Spec"]["Name"] == "huge_web"] == []
     assert deployer.configs() == ["quorate-revision.hello.1", "quorate-revision.shop.1"]
 
@@ -174,7 +174,7 @@ def test_deploy_check_changes_nothing_and_rollback_works_without_swarms_old_spec
 
     assert checked.code == 0, checked.said
     assert "shop_web will be updated: replicas 2 -> 3; command; environment.VERSION\n" in checked.printed
-    assert re.findall(r"An outage of (\S+) would stop 1 of 1 tasks of (\S+)", checked.printed) == [
+    assert re.findall(r"An outage of (\S+) would stop 1 of 1 task of (\S+)", checked.printed) == [
         ("use1-az2", "shop_db")
     ]
     assert (deployer.tasks(), deployer.configs()) == (before, configs)

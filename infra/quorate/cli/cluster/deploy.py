@@ -101,6 +101,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     source = _read_files(arguments) if arguments.files else arguments.revision
 
     from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.durable_zones import read_volume_facts
@@ -113,9 +114,9 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
-    with closing(
-        LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
-    ) as leader:
+    names = NodeNames(table)
+    leader = LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
+    with closing(leader), names.in_errors():
         if arguments.revisions:
             _show_revisions(leader.ask(lambda engine: read_revisions(engine, arguments.stack)), arguments)
         else:
@@ -137,6 +138,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                 ),
                 arguments,
                 ProbeOutput(table).describe,
+                names,
             )
     return EXIT_SUCCESS
 
@@ -182,7 +184,12 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     return replace(files, services=services)
 
 
-def _execute(job: StackDeploy, arguments: argparse.Namespace, probe: Callable[[str, str], str]) -> None:
+def _execute(
+    job: StackDeploy,
+    arguments: argparse.Namespace,
+    probe: Callable[[str, str], str],
+    names: Callable[[str], str],
+) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
     from quorate.operations.deploy.convergence import with_probe_output
 
@@ -191,9 +198,9 @@ def _execute(job: StackDeploy, arguments: argparse.Namespace, probe: Callable[[s
         if arguments.check:
             job.check()
             assert outcome.preview is not None
-            _approve(outcome.preview, arguments)
+            _approve(outcome.preview, arguments, names)
         else:
-            job.run(lambda preview: _approve(preview, arguments))
+            job.run(lambda preview: _approve(preview, arguments, names))
             outcome.services = with_probe_output(outcome.services, probe)
             _print_logs(outcome)
             _require_converged(outcome, arguments)
@@ -218,8 +225,8 @@ def _execute(job: StackDeploy, arguments: argparse.Namespace, probe: Callable[[s
         raise error
 
 
-def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
-    """Print the preview. Raises Failed if it has problems."""
+def _approve(preview: DeployPreview, arguments: argparse.Namespace, names: Callable[[str], str]) -> None:
+    """Print the preview, with hostnames from `names`. Raises Failed if it has problems."""
     from quorate.operations.deploy.capacity import describe
 
     lines = [
@@ -244,7 +251,8 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
     lines += [f"warning: {problem.message}" for problem in preview.placement_problems if arguments.force]
     errors = [*preview.problems, *(() if arguments.force else preview.placement_problems)]
     lines += [f"error: {problem.message}" for problem in errors if len(errors) > 1]
-    print(*map(printable, lines), sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
+    lines = [printable(names(line)) for line in lines]
+    print(*lines, sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
     if errors:
         count = f" ({len(errors)} errors)" if len(errors) > 1 else ""
         force = "" if preview.problems else ". To deploy anyway, pass --force"

@@ -15,6 +15,7 @@ from quorate.placement.offers import Offer, takes
 from quorate.placement.purchase import plan_purchase
 from quorate.placement.scheduler import loads_of
 from quorate.placement.simulation import Simulation
+from quorate.plurals import counted
 from quorate.swarm.state.job_runs import schedule_of, task_count
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
@@ -86,7 +87,7 @@ def describe(outcome: PlacementOutcome) -> str:
     """Describe a service's unschedulable tasks, with the most common reason first."""
     commonest = sorted(outcome.reasons, key=lambda reason: -reason[1])
     reasons = ", ".join(f"{reason} on {nodes} node{'s' * (nodes != 1)}" for reason, nodes in commonest)
-    count = f"{outcome.wanted - outcome.placed} of {outcome.wanted} tasks of {outcome.service}"
+    count = f"{outcome.wanted - outcome.placed} of {counted(outcome.wanted, 'task')} of {outcome.service}"
     return f"{count} ({reasons or 'no nodes available'})"
 
 

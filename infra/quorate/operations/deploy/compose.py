@@ -128,8 +128,11 @@ def _run(
     meanwhile: Callable[[], None],
     variables: Mapping[str, str] | None = None,
 ) -> tuple[int, str, str]:
-    # As in Docker Compose, the shell overrides env files.
-    merged = {**(variables or {}), **os.environ}
+    # The CLI reads its environment as UTF-8, whatever the locale.
+    own = {
+        key: os.fsdecode(value.encode(errors="surrogateescape")) for key, value in (variables or {}).items()
+    }
+    merged = {**own, **os.environ}  # As in Docker Compose, the shell overrides env files.
     environment = {key: value for key, value in merged.items() if key not in ENGINE_VARIABLES}
     if source.directory and environment.get("DOCKER_CONFIG"):
         environment["DOCKER_CONFIG"] = str(Path(environment["DOCKER_CONFIG"]).absolute())
@@ -140,7 +143,7 @@ def _run(
         stdin=source.stdin or subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
-        text=True,
+        encoding="utf-8",
         errors="replace",
         env=environment,
     ) as process:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
+from quorate.plurals import counted
 from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
 from quorate.swarm.state.reruns import was_rejected
 from quorate.swarm.state.service_state import (
@@ -63,7 +64,7 @@ class ServiceProgress:
 
 def progress_text(progress: ServiceProgress) -> str:
     """Describe a service's progress, including any failed task and its error."""
-    parts = [f"{progress.ready} of {progress.wanted} tasks"]
+    parts = [f"{progress.ready} of {counted(progress.wanted, 'task')}"]
     if progress.state == "converged":
         parts.append("converged")
     if task := progress.task:

@@ -49,17 +49,19 @@ def plan_migrations(
         wanted = SwarmService(name, 0, _run_once(specs.services[name]))
         services[name] = wanted.spec
         problems += _problems(wanted)
-        if wanted.is_job or (live := existing.get(name)) is None:
+        if (live := existing.get(name)) is None:
             continue
         unchanged = _is_unchanged(wanted, replace(live, spec=current[name]), networks)
-        if unchanged and _has_succeeded(live, before):
+        if unchanged and not _has_succeeded(live, before):
+            repeated.add(name)
+        if wanted.is_job:
+            continue
+        if unchanged and name not in repeated:
             # Even an identical update can run it again (`swarm.state.reruns`), so it is not written at all.
             completed.add(name)
-            continue
-        if unchanged:
-            repeated.add(name)
-        # Swarm replaces a task only if its template changes, and the old task must not count as the result.
-        services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
+        else:
+            # Swarm replaces only a task whose template differs, and the old one must not count as the result.
+            services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
     return MigrationPlan(
         replace(specs, services=services), frozenset(completed), frozenset(repeated), problems
     )
