@@ -16,6 +16,7 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.errors import Failed, Unknown
 from quorate.layout import quorum
 from quorate.layout.live_tolerance import UNLABELLED, Member, live_tolerance
+from quorate.plurals import counted
 from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.states import CUT_OFF, MANAGER, HostState, Outages
 from quorate_lab.packet_filter.denied_packets import PacketDenial
@@ -261,7 +262,7 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     """Describe each difference between the actual swarm and the desired cluster."""
     if desired is None and nodes:
         return [
-            f"the table has no plan for the {len(nodes)} nodes, so repairs are suspended; next: "
+            f"the table has no plan for the {counted(len(nodes), 'node')}, so repairs are suspended; next: "
             "`quorate lab deploy --refresh`"
         ]
     if desired is None:
@@ -272,7 +273,7 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     planned = Counter(slot.zone for slot in desired.plan.slots)
     for zone, count in sorted(planned.items()):
         if reachable[zone] != count:
-            trouble.append(f"{zone}: {reachable[zone]} of {count} managers reachable")
+            trouble.append(f"{zone}: {reachable[zone]} of {counted(count, 'manager')} reachable")
     for node in members:
         if not node.reachable:
             trouble.append(f"{node.hostname}: manager {node.reachability}")
@@ -280,7 +281,9 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
             trouble.append(f"{node.hostname}: a manager in zone {zone_of(node)}, which is not in the plan")
     responsive, needed = sum(node.reachable for node in members), quorum(len(members)) if members else 0
     if responsive < needed:
-        trouble.append(f"no quorum: {responsive} of {len(members)} managers reachable, {needed} needed")
+        trouble.append(
+            f"no quorum: {responsive} of {counted(len(members), 'manager')} reachable, {needed} needed"
+        )
     elif members and not any(node.leader for node in members):
         trouble.append("no leader")
     workers = [node for node in nodes if node.reachability is None]
@@ -288,7 +291,7 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     if len(ready) != desired.workers or len(workers) != desired.workers:
         extra = len(workers) - len(ready)
         suffix = f", {extra} more not ready or not active" if extra else ""
-        trouble.append(f"{len(ready)} of {desired.workers} workers ready and active{suffix}")
+        trouble.append(f"{len(ready)} of {counted(desired.workers, 'worker')} ready and active{suffix}")
     return trouble
 
 
@@ -325,7 +328,7 @@ def denial_lines(denials: Iterable[PacketDenial]) -> Iterator[str]:
     """Describe the packets that were recently blocked, each with the missing security group rule."""
     for denial in denials:
         if denial.recent:
-            yield f"denied: {denial.text} ({denial.count} packets)"
+            yield f"denied: {denial.text} ({counted(denial.count, 'packet')})"
 
 
 def _unjoined(hosts: Sequence[HostState]) -> list[str]:

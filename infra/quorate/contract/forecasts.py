@@ -15,6 +15,7 @@ from typing import Any, Self, TypeVar
 from quorate.contract.codec import Record
 from quorate.contract.published_ports import SwarmIngress
 from quorate.contract.requests import MAX_CHARACTERS, PROTOCOL
+from quorate.plurals import counted
 
 _T = TypeVar("_T")
 
@@ -104,7 +105,7 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
     if len(refused) > MAX_BYTES:
         refused = f"{refused[: MAX_BYTES // 2]} ... (shortened) ... {refused[-MAX_BYTES // 2 :]}"
     if len(notes) < len(forecast.notes):
-        notes.append(f"and {len(forecast.notes) - len(notes)} more lines")
+        notes.append(f"and {counted(len(forecast.notes) - len(notes), 'more line')}")
     if health := forecast.global_health:
         waiting, failed = (dict(_fitting(tuple(texts.items()))) for texts in (health.waiting, health.failed))
         forecast = replace(forecast, global_health=replace(health, waiting=waiting, failed=failed))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from quorate.layout.errors import LayoutError
+from quorate.plurals import counted
 
 Spread = tuple[int, ...]
 """Managers per zone, in the order of the zones."""
@@ -70,7 +71,10 @@ def names(zone_names: Sequence[str], count: int) -> tuple[str, ...]:
     """Return `zone_names` after checking that they are `count` valid, unique names."""
     given = tuple(zone_names)
     if len(given) != count:
-        raise LayoutError(f"{len(given)} zone names for a layout over {count} zones: name each zone once")
+        raise LayoutError(
+            f"{counted(len(given), 'zone name')} for a layout over "
+            f"{counted(count, 'zone')}: name each zone once"
+        )
     for name in given:
         if not name.strip() or given.count(name) > 1:
             raise LayoutError(f"zone name {name[:40]!r}: zone names must be unique and not empty")

@@ -14,6 +14,7 @@ from quorate.layout.majority import quorum
 from quorate.layout.probability import NODE_OUTAGE, unavailability
 from quorate.layout.survival import Outage, Tolerance, failing_sets, outages, tolerance
 from quorate.layout.zones import Zone, as_zones
+from quorate.plurals import counted
 
 FAILING_SHOWN = 200
 
@@ -68,7 +69,8 @@ def check(
     over = as_zones(len(checked) if zones is None else zones)
     if len(over) != len(checked):
         raise LayoutError(
-            f"{len(over)} zones ({', '.join(zone.name for zone in over)}) for a layout over {len(checked)}: "
+            f"{counted(len(over), 'zone')} ({', '.join(zone.name for zone in over)}) "
+            f"for a layout over {len(checked)}: "
             f"give as many zones as the layout has numbers"
         )
     wanted = as_goal(goal)

@@ -12,6 +12,7 @@ from quorate.layout import bounds
 from quorate.layout.bounds import Spread, as_spread
 from quorate.layout.errors import LayoutError
 from quorate.layout.majority import quorum
+from quorate.plurals import counted
 
 LONGEST = 1e9
 Matrix = Sequence[Sequence[float]]
@@ -52,7 +53,7 @@ def commit_latency(spread: Spread, round_trips: Matrix) -> tuple[LeaderLatency, 
 def as_matrix(rows: Matrix, zones: int) -> Matrix:
     """Return `rows` if it is a matrix of `zones` x `zones` times; raise LayoutError otherwise."""
     if len(rows) != zones or any(len(row) != zones for row in rows):
-        shape = f"{len(rows)} rows of {', '.join(str(len(row)) for row in rows)}"
+        shape = f"{counted(len(rows), 'row')} of {', '.join(str(len(row)) for row in rows)}"
         raise LayoutError(f"round trips: {shape}: {zones} zones need {zones} rows of {zones} numbers")
     for a, row in enumerate(rows):
         for b, time in enumerate(row):

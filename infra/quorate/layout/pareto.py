@@ -16,6 +16,7 @@ from quorate.layout.probability import unavailability
 from quorate.layout.spreads import even_spread
 from quorate.layout.survival import Tolerance, tolerance
 from quorate.layout.zones import Zone
+from quorate.plurals import counted
 
 MAX_LAYOUTS = 60_000
 """Limit on the exhaustive search that round-trip times require, which keeps it to a few seconds."""
@@ -52,7 +53,9 @@ def frontier(
     """
     sizes = [(count, width) for count in counts for width in widths if width <= min(count, len(zones))]
     if not sizes:
-        raise LayoutError(f"{max(counts)} managers do not fill {min(widths)} zones: allow fewer zones")
+        raise LayoutError(
+            f"{counted(max(counts), 'manager')} cannot fill {min(widths)} zones: allow fewer zones"
+        )
     outages = [zone.outage for zone in zones]
     spreads = _even(sizes, outages) if round_trips is None else _every(sizes, len(zones))
     rated = sorted(

@@ -20,6 +20,7 @@ from quorate.layout.membership_rules import Verdict
 from quorate.layout.spreads import LOSSES
 from quorate.layout.survival import Tolerance
 from quorate.layout.zones import regions
+from quorate.plurals import counted
 
 MAX_WEIGHT = 10**9
 MAX_GROUPS = 16
@@ -213,6 +214,8 @@ def _check_peers(peers: Sequence[Peer], rule: QuorumRule) -> None:
         raise LayoutError("no member votes, or none holds data: at least one of each is needed")
     if rule is QuorumRule.JOINT:
         if len(groups) != 2:
-            raise LayoutError(f"rule joint with {len(groups)} groups: it needs two, the old and the new one")
+            raise LayoutError(
+                f"rule joint with {counted(len(groups), 'group')}: it needs two, the old and the new one"
+            )
     elif (implied := implied_rule(peers)) not in (rule, QuorumRule.MAJORITY):
         raise LayoutError(f"rule {rule} would ignore these members' weights or groups: use {implied}")

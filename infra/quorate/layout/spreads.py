@@ -8,6 +8,7 @@ from quorate.layout import bounds
 from quorate.layout.bounds import Spread, text
 from quorate.layout.errors import LayoutError
 from quorate.layout.goals import REGION, Goal, as_goal, meets
+from quorate.plurals import counted
 
 ALTERNATIVES = 5
 
@@ -29,7 +30,8 @@ def best_spread(managers: int, zones: int, goal: Goal | str) -> Spread:
     if not meets(spread, wanted):
         near = " or ".join(_described(option) for option in alternatives(managers, zones, wanted)[:3])
         raise LayoutError(
-            f"{managers} managers over {zones} zone{'s' * (zones != 1)}: no spread keeps its quorum through "
+            f"{counted(managers, 'manager')} over {zones} zone{'s' * (zones != 1)}: "
+            "no spread keeps its quorum through "
             f"the loss of {LOSSES[wanted]}. Use {near}"
         )
     return spread

@@ -102,7 +102,7 @@ def test_a_missing_iam_permission_blocks_a_new_worker_and_the_lab_names_it(
         set_workers(small, 1)
         lacking = await_denial(small, role, action)
         # The worker does not become active.
-        with pytest.raises(Failed, match="0 of 1 workers ready and active") as failed:
+        with pytest.raises(Failed, match="0 of 1 worker ready and active") as failed:
             small.lab.wait_healthy(3)
         assert lacking in str(failed.value)
         assert active(small) == 0

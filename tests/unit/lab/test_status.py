@@ -72,10 +72,10 @@ def test_lab_status_reports_each_difference_between_the_cluster_and_its_plan():
     (lost,) = missing(None, HEALTHY, ["a"])
     assert "no plan for the 4 nodes" in lost and lost.endswith("next: `quorate lab deploy --refresh`")
     assert missing(DESIRED, HEALTHY, ["a", "b"]) == ["more than one cluster: a, b"]
-    assert missing(DESIRED, HEALTHY[:2] + HEALTHY[3:], ["a"]) == ["use1-az4: 0 of 1 managers reachable"]
+    assert missing(DESIRED, HEALTHY[:2] + HEALTHY[3:], ["a"]) == ["use1-az4: 0 of 1 manager reachable"]
     unreachable = (HEALTHY[0], HEALTHY[1], manager(ZONES[2], "unreachable"), HEALTHY[3])
     assert missing(DESIRED, unreachable, ["a"]) == [
-        "use1-az4: 0 of 1 managers reachable",
+        "use1-az4: 0 of 1 manager reachable",
         "ip-use1-az4: manager unreachable",
     ]
     astray = (*HEALTHY, manager("use1-az6"))
@@ -83,16 +83,16 @@ def test_lab_status_reports_each_difference_between_the_cluster_and_its_plan():
         "ip-use1-az6: a manager in zone use1-az6, which is not in the plan"
     ]
     twice = (*HEALTHY, manager(ZONES[1], name="second"))
-    assert missing(DESIRED, twice, ["a"]) == ["use1-az2: 2 of 1 managers reachable"]
+    assert missing(DESIRED, twice, ["a"]) == ["use1-az2: 2 of 1 manager reachable"]
     leaderless = (manager(ZONES[0]), *HEALTHY[1:])
     assert missing(DESIRED, leaderless, ["a"]) == ["no leader"]
     drained = (*HEALTHY[:3], worker(availability="drain"))
     assert missing(DESIRED, drained, ["a"]) == [
-        "0 of 1 workers ready and active, 1 more not ready or not active"
+        "0 of 1 worker ready and active, 1 more not ready or not active"
     ]
     ghost = (*HEALTHY, worker(state="down"))
     assert missing(DESIRED, ghost, ["a"]) == [
-        "1 of 1 workers ready and active, 1 more not ready or not active"
+        "1 of 1 worker ready and active, 1 more not ready or not active"
     ]
 
 

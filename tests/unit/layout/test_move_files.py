@@ -139,7 +139,7 @@ def with_step(number, **changes):
         ({}, "the plan is None of schema None"),
         (edited(schema=2), "of schema 2: expected 'quorate-move' of schema 1"),
         (edited(steps="x"), "'steps' in the plan is not a list"),
-        (edited(zones=["a"]), "1 zone names for a layout over 4 zones"),
+        (edited(zones=["a"]), "1 zone name for a layout over 4 zones"),
         (edited(goal="all"), "goal 'all' is unknown"),
         (edited(to=[2, 2, 2, 0]), "the plan's steps end at 2,2,1,0 and not at 2,2,2,0"),
         (edited(replace=["az9"]), "zone 'az9' to replace is not one of"),

@@ -19,6 +19,7 @@ from quorate.layout.pareto import Tradeoff, frontier
 from quorate.layout.probability import NODE_OUTAGE
 from quorate.layout.spreads import LOSSES
 from quorate.layout.zones import Zone
+from quorate.plurals import counted
 
 ABOUT = """\
 List the Pareto-optimal layouts by cost, fault tolerance and, with --rtt,
@@ -111,7 +112,8 @@ def _zones(options: argparse.Namespace) -> tuple[Zone, ...]:
     limit = max(options.zones) if options.zones else None
     if options.zone and limit and limit > len(options.zone):
         raise UsageError(
-            f"--zones {limit} exceeds the {len(options.zone)} named zones: name more, or lower --zones"
+            f"--zones {limit} exceeds the {counted(len(options.zone), 'named zone')}: "
+            "name more, or lower --zones"
         )
     return arguments.zones(argparse.Namespace(**vars(options) | {"zones": None if options.zone else limit}))
 

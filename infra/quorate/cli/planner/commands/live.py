@@ -15,6 +15,7 @@ from quorate.layout import bounds
 from quorate.layout.goals import as_goal
 from quorate.layout.live_tolerance import LiveTolerance, SingleFailure, live_tolerance
 from quorate.layout.spreads import LOSSES
+from quorate.plurals import counted
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -90,7 +91,8 @@ def _planned(options: argparse.Namespace) -> tuple[Mapping[str, int] | None, str
     if options.layout:
         if len(options.zone or ()) != len(options.layout):
             raise UsageError(
-                f"--layout with {len(options.layout)} numbers needs as many --zone NAME options, in order"
+                f"--layout with {counted(len(options.layout), 'number')} needs "
+                "as many --zone NAME options, in order"
             )
         zones = bounds.names(options.zone, len(options.layout))
         return dict(zip(zones, options.layout, strict=True)), "zone"

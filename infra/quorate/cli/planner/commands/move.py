@@ -19,6 +19,7 @@ from quorate.layout.move_advice import advise_move
 from quorate.layout.move_files import MovePlan, Verified, as_slot, read_move, slot_name, verify
 from quorate.layout.moves import ADD, SlotNumber, plan_move
 from quorate.layout.spreads import LOSSES
+from quorate.plurals import counted
 
 ABOUT = """\
 Plan the safest migration between two layouts, adding or removing one member at
@@ -245,7 +246,10 @@ def _zones(options: argparse.Namespace) -> tuple[str, ...]:
     if options.spare_zone and len(given) == len(options.start):
         given = (*given, "spare")
     if len(given) != count:
-        raise UsageError(f"{len(given)} zone names for {count} zones: name each zone once with --zone")
+        raise UsageError(
+            f"{counted(len(given), 'zone name')} for {counted(count, 'zone')}: "
+            "name each zone once with --zone"
+        )
     return bounds.names(given, count)
 
 
