@@ -107,7 +107,7 @@ def test_choosing_the_best_layout_fails_exactly_if_none_meets_the_survival_goal(
             if possible:
                 assert meets(best_spread(managers, zones, goal), goal)
             else:
-                with pytest.raises(LayoutError, match=f"^{managers} managers over {zones} zone"):
+                with pytest.raises(LayoutError, match=f"^{managers} managers? over {zones} zone"):
                     best_spread(managers, zones, goal)
 
 

@@ -6,7 +6,7 @@ import argparse
 import json
 import sys
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
@@ -65,7 +65,8 @@ def logs(arguments: argparse.Namespace) -> int:
     is_default = arguments.tail is None and arguments.since is None
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
     table = common.open_table(arguments)
-    with closing(ServiceLogs(table, arguments.service, _warn)) as reader:
+    # A reader such as `head` may stop early.
+    with suppress(BrokenPipeError), closing(ServiceLogs(table, arguments.service, _warn)) as reader:
         lines = reader.read(arguments.since, tail)
         header = {"schema": 1, "cluster": table.cluster, "service": reader.service}
 

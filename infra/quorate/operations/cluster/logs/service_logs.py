@@ -29,6 +29,7 @@ from quorate.operations.cluster.logs.task_logs import (
 )
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
+from quorate.plurals import counted
 from quorate.swarm.state.services import ServiceTask, unix_time
 
 _SERVICE_SILENCE_SECONDS = 4.0
@@ -189,12 +190,12 @@ class ServiceLogs:
         return sorted([*reversed(added), *lines], key=attrgetter("at_ns"))
 
     def _warn_of_unread(self, found: ServiceTasks, unread: list[ServiceTask]) -> None:
-        by_place: dict[tuple[str, str], list[str]] = {}
+        by_place: dict[str, list[ServiceTask]] = {}
         for task in unread:
             node = found.nodes.get(task.node)
             state = "did not respond" if found.on_ready_node(task) else "is down"
-            place = f"{node.name}, which {state}" if node else "a removed node"
-            by_place.setdefault((place, task.node), []).append(self._sources[task.id].name)
-        for (place, _), names in sorted(by_place.items()):
-            tasks = names[0] if len(names) == 1 else f"{len(names)} tasks"
-            self.warn(f"cannot read the output of {tasks} on {place}")
+            by_place.setdefault(f"{node.name}, which {state}" if node else "", []).append(task)
+        for place, tasks in sorted(by_place.items()):
+            removed = counted(len({task.node for task in tasks}), "removed node")
+            subject = counted(len(tasks), "task") if tasks[1:] else found.name(tasks[0])
+            self.warn(f"cannot read the output of {subject} on {place or removed}")

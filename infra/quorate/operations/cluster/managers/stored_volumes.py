@@ -9,6 +9,7 @@ from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.rules.termination import CODES, Assessment, Outcome
 from quorate.swarm.state.inventories import NodeInventory
 
@@ -33,9 +34,10 @@ def require_consent(
         _verdict(instance, stored.get(instance), unknown, delete_volumes) for instance in instances
     ]
     if refused := [assessment for assessment in assessments if assessment.refused]:
+        remedy = "Snapshot its disk if you need the data, then pass --delete-volumes without names"
+        obstacles = (f"{assessment}. {remedy}" for assessment in refused)
         raise RequestFailed(
-            f"{'; '.join(map(str, refused))}. Snapshot the disks that you need, then pass --delete-volumes",
-            CODES[refused[0].outcome],
+            list_obstacles("managers cannot be terminated", *obstacles), CODES[refused[0].outcome]
         )
     return tuple(
         f"Terminating {assessment.name} deletes {', '.join(map(str, assessment.data))}"

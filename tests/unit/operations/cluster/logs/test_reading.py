@@ -122,7 +122,7 @@ def read(monkeypatch):
 
 @pytest.mark.parametrize(
     ("state", "place"),
-    [("ready", "ip-b, which did not respond"), ("down", "ip-b, which is down"), (None, "a removed node")],
+    [("ready", "ip-b, which did not respond"), ("down", "ip-b, which is down"), (None, "1 removed node")],
 )
 def test_logs_returns_the_other_tasks_lines_and_names_a_lost_node(read, state, place):
     assert read(state) == (["a3", "a5"], [f"cannot read the output of web.2.b on {place}"])
