@@ -1,5 +1,6 @@
 """A manager that runs tasks keeps its disk until an operator consents."""
 
+import re
 import time
 
 import pytest
@@ -52,14 +53,14 @@ def test_a_stopped_and_started_manager_keeps_its_volume(site):
     set_hook_timeout(site, group, 900)
     ec2.start_instances(InstanceIds=[old.instance_id])
 
-    remedy = ("replace", old.instance_id, "--interrupt", "--delete-volumes")
-
-    def status_names_the_remedy():
+    def suggested_remedy():
         status = site.operator.cluster("status")
-        assert " ".join(remedy) in " ".join(status.stdout.split()), status.stdout + status.stderr
-        return True
+        found = re.search(r"replace \S+ --interrupt --delete-volumes", status.stdout)
+        assert found, status.stdout + status.stderr
+        return found[0].split()
 
-    eventually(status_names_the_remedy, 150)
+    remedy = eventually(suggested_remedy, 150)
+    assert remedy[1] in {old.name, old.instance_id}
     time.sleep(15)  # An ungated termination follows the demotion within seconds.
     status = site.operator.cluster("status")
     print(status.stdout)

@@ -142,7 +142,11 @@ def test_a_manager_is_kept_until_its_successor_runs_the_global_service(pool, dep
 
     assert "task shop_agent." in output and "No such image" in output
     eventually(
-        lambda: f"former manager {instance} is kept" in pool.operator.cluster("status").stdout, pause=2
+        lambda: (
+            f"former manager {old['Description']['Hostname']} is kept"
+            in pool.operator.cluster("status").stdout
+        ),
+        pause=2,
     )
     assert deployer.tasks() == tasks
 

@@ -117,7 +117,7 @@ def warned(*warnings):
         (replace(healthy(), backup=BackupState(HOURLY, BackupStatus(failure="full"))), "a backup failed"),
         (replace(healthy(), alarms=[AlarmState("worker-disk", "ALARM", 0)]), "alarm worker-disk is firing"),
         (replace(healthy(), outdated_managers=["i-m10"]), "outdated image or template: ip-10-20-101-200."),
-        (replace(healthy(), outdated={"p": ["i-1"]}, hostnames={"i-1": "ip-1"}), "template: ip-1."),
+        (replace(healthy(), outdated={"p": ["i-1"]}), "1 node in pool p with an outdated"),
         (replace(healthy(), complaints={"i-m00": NodeReport(NOW, "full", 1, 1)}), "ip-10-20-100-200 reports"),
         (warned(("volume-lost", "db", "volume db: it is gone\nfor good")), r"gone\nfor good"),
         (warned(("from-a-later-release", "x", "something")), "something"),
@@ -137,9 +137,9 @@ def test_each_problem_is_one_line_with_a_next_step(state, text):
     assert len(state.to_json()["problems"]) == 1 and state.to_json()["verdict"] != "healthy"
 
 
-def test_maintenance_is_shown_by_hostname_but_is_not_a_problem():
-    request = Request("r", "drain", ("7ojdwjxhb4o63ykf8sh13fsqp",), "ana", "2026-01-01T00:00:00Z")
-    state = replace(healthy(resting={"ip-1": "drain"}), request=request, hostnames={request.nodes[0]: "ip-1"})
+def test_maintenance_is_shown_but_is_not_a_problem():
+    request = Request("r", "drain", ("ip-1",), "ana", "2026-01-01T00:00:00Z")
+    state = replace(healthy(resting={"ip-1": "drain"}), request=request)
     assert "active request: drain of ip-1 since" in shown(state)
     assert "unschedulable (drain): ip-1" in shown(state) and not problem_lines(state)
 

@@ -14,6 +14,7 @@ from quorate.cli.command import Parser, complain, nearest
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN, UsageError
 
 if TYPE_CHECKING:
+    from quorate.contract.node_list import NodeLoad
     from quorate.operations.cluster.node_overview import NodeRow
 
 DESCRIPTION = """\
@@ -79,22 +80,27 @@ def _select(rows: list[NodeRow], selectors: Sequence[str], *, complete: bool) ->
 
 
 def _cells(row: NodeRow) -> list[str]:
-    load = row.load
     cells = (
         row.hostname,
         row.instance,
         row.zone,
         "leader" if row.leader else row.role if row.role == "manager" else row.pool or row.role,
         row.state,
-        load and str(load.tasks),
-        load and f"{round(load.reserved_cpus / 1e9, 2):g}/{round(load.cpus / 1e9, 2):g}",
-        load and f"{load.reserved_memory / _GIB:.1f}/{load.memory / _GIB:.1f} GiB",
+        *(_load(row.load) if row.load else ("", "", "")),
         "" if row.disk_percent is None else f"{row.disk_percent}%",
         _data(row),
         row.engine,
-        "old" if row.agent == "" else row.agent,
+        "old" if row.agent == "" else row.agent or "",
     )
     return [cell or "?" for cell in cells]
+
+
+def _load(load: NodeLoad) -> tuple[str, str, str]:
+    return (
+        str(load.tasks),
+        f"{round(load.reserved_cpus / 1e9, 2):g}/{round(load.cpus / 1e9, 2):g}",
+        f"{load.reserved_memory / _GIB:.1f}/{load.memory / _GIB:.1f} GiB",
+    )
 
 
 def _data(row: NodeRow) -> str:

@@ -65,14 +65,16 @@ def services(arguments: argparse.Namespace) -> int:
 
 
 def _cells(row: ServiceRow, now: float) -> list[str]:
+    mode = row.mode.removeprefix("replicated").removeprefix("-")
+    wait = (row.next_run or now) - now
     cells = (
         row.name,
         row.state,
-        f"{row.ready}/{row.desired}{f' {row.mode}' * (row.mode != 'replicated')}".replace("replicated-", ""),
+        f"{row.ready}/{row.desired} {mode}".rstrip(),
         _short_image(row.image),
         ", ".join(map(_port, row.ports)),
-        row.last_run and f"{rough_duration(max(0.0, now - row.last_run))} ago",
-        row.next_run and (f"in {rough_duration(row.next_run - now)}" if row.next_run > now else "due"),
+        f"{rough_duration(max(0.0, now - row.last_run))} ago" if row.last_run else "",
+        f"in {rough_duration(wait)}" if wait > 0 else "due" * bool(row.next_run),
     )
     return [cell or "-" for cell in cells]
 

@@ -64,6 +64,7 @@ def run(argv: Sequence[str]) -> int:
 
 def status(arguments: argparse.Namespace) -> int:
     from quorate.cli.cluster.render.status import shown
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
 
     table = common.open_table(arguments)
@@ -73,7 +74,8 @@ def status(arguments: argparse.Namespace) -> int:
     for clear in _refreshes(arguments.watch):
         state = _state(table)
         state = replace(state, report=state.report and probes.add_to_report(state.report))
-        print(json.dumps(state.to_json()) if arguments.json else clear + shown(state), flush=True)
+        names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
+        print(json.dumps(state.to_json()) if arguments.json else clear + names(shown(state)), flush=True)
     if state.unknown:
         complain(common.PROGRAM, state.unknown)
         return EXIT_UNKNOWN
@@ -84,6 +86,8 @@ def status(arguments: argparse.Namespace) -> int:
 
 def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> int:
     """Run `status --scaling`. The exit code is EXIT_UNKNOWN if there is no current report."""
+    from quorate.operations.cluster.node_names import NodeNames
+
     for clear in _refreshes(watch):
         now = time.time()
         report = table.scaling_report()
@@ -95,7 +99,8 @@ def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> 
             age = round(max(0.0, now - report.at), 1) if report else None
             print(json.dumps({**document, "report_age_seconds": age, "scaling": report and asdict(report)}))
         else:
-            print(clear + "\n".join(map(printable, scaling_lines(table.cluster, report, now, unknown))))
+            text = "\n".join(map(printable, scaling_lines(table.cluster, report, now, unknown)))
+            print(clear + NodeNames(table, ask_ec2=False)(text))
         sys.stdout.flush()
     if unknown:
         complain(common.PROGRAM, unknown)
@@ -150,7 +155,7 @@ def _state(table: RequestTable) -> ClusterState:
         state = replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:
         state = replace(state, outdated_unknown=str(error))
-    return _with_hostnames(table, _with_alarms(table, state))
+    return _with_alarms(table, state)
 
 
 def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
@@ -165,15 +170,6 @@ def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
         return replace(state, alarms=alarms, subscriber_warnings=subscriber_warnings(table.session, alarms))
     except Unknown as error:
         return replace(state, alarms=alarms, subscribers_unknown=str(error))
-
-
-def _with_hostnames(table: RequestTable, state: ClusterState) -> ClusterState:
-    """Read the node list only if the status names a node that it knows by ID."""
-    if state.complaints or state.outdated or state.request or (state.report and state.report.awaited):
-        with suppress(Unknown):
-            if nodes := table.node_list():
-                return replace(state, hostnames=nodes.hostnames)
-    return state
 
 
 def _checked_report(table: RequestTable) -> tuple[Report | None, VoterStates]:

@@ -13,6 +13,7 @@ from boto3.session import Session
 
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
+from quorate.contract.hostnames import hostname_of
 from quorate.errors import Unknown
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
@@ -37,8 +38,7 @@ class ClusterInstance:
 
     @property
     def hostname(self) -> str:
-        """The image derives the hostname from the address."""
-        return f"ip-{self.address.replace('.', '-')}" if self.address else ""
+        return hostname_of(self.address) if self.address else ""
 
     @property
     def may_run(self) -> bool:
@@ -67,7 +67,7 @@ def cluster_instances(
         ids = {zone: [instance.id for instance in listed] for zone, listed in by_zone.items()}
         reads = {zone: threads.submit(describe_instances, ec2, ids[zone]) for zone in ids}
         ungrouped = threads.submit(describe_instances, ec2, sorted(set(others()).difference(*ids.values())))
-    instances, problems = [], []
+    instances, problems = list[ClusterInstance](), list[str]()
     for zone, listed in by_zone.items():
         zone_id = zone_ids.result().get(zone, "")
         try:

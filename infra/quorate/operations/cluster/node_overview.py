@@ -89,7 +89,7 @@ def node_overview(table: RequestTable) -> NodeOverview:
         lambda: table.read_item(INVENTORY_ITEM, decode),
     )
     with ThreadPoolExecutor(len(reads)) as threads:
-        report, listed, plan, inventories = map(threads.submit, reads)
+        report, listed, plan, inventories = (threads.submit(read) for read in reads)
         instances, problems = cluster_instances(table.cluster, table.session, lambda: _members(report))
     if not instances:
         report.result()
@@ -236,7 +236,8 @@ class _Sources:
         facts += [
             (node.state != "ready", node.state),
             (node.manager in {"unreachable", "promoting"}, node.manager),
-            (node.id and not node.instance and instance.id, "joining"),
+            (bool(node.id and instance.id) and not node.instance, "joining"),
+            (bool(node.slot) and not node.manager, "promoting"),
             (takes_tasks and node.availability != "active", _AVAILABILITY.get(node.availability, "unknown")),
         ]
         return next((state for applies, state in facts if applies), "ready")
@@ -259,7 +260,7 @@ def _reported_nodes(report: Report, hostnames: Mapping[str, str]) -> Iterator[Li
     versions = {instance: versions for versions in report.versions for instance in versions.instances}
 
     def listed(instance: str, **known: Any) -> ListedNode:
-        node = ListedNode(**{"id": "", "instance": instance, "state": "ready", **known})
+        node = replace(ListedNode("", instance=instance, state="ready"), **known)
         found = versions.get(instance)
         return replace(node, engine=found.engine, agent=found.agent) if found else node
 

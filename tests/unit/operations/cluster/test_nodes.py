@@ -156,6 +156,7 @@ def test_nodes_selects_by_any_name_and_rejects_an_unknown_one(cluster, nodes):
         ({"state": "down", "availability": "drain"}, {}, "down"),
         ({"manager": "unreachable"}, {}, "unreachable"),
         ({"instance": "", "availability": "drain"}, {}, "joining"),
+        ({"slot": "manager-b-1", "availability": "drain"}, {}, "promoting"),
         ({}, {"state": "stopped"}, "stopped"),
         ({}, {"lifecycle": "Terminating:Wait"}, "terminating"),
         ({}, {"lifecycle": "Terminating:Retained"}, "retained"),

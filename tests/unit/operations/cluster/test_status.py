@@ -10,6 +10,7 @@ import pytest
 from moto import mock_aws
 
 from quorate.cli.cluster import main
+from quorate.contract.node_list import NODE_LIST_ITEM, ListedNode, NodeList
 from quorate.contract.pool_rolls import ABANDONED_SECONDS, OLDER_COMMAND_SECONDS, abandonment_event
 from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import Request
@@ -93,6 +94,16 @@ def test_warnings_do_not_change_the_exit_code_of_cluster_status(cluster, voters,
     cluster.report(voters, warnings=(ReportedWarning("service-below-count", "web", "web is down"),))
     found = run("status")
     assert found.code == 0 and CLAIM in found.text and "web is down" in found.text
+
+
+def test_status_names_nodes_by_hostname_and_its_json_keeps_their_ids(cluster, voters, run):
+    node = ListedNode("7ojdwjxhb4o63ykf8sh13fsqp", "ip-10-0-0-9", "i-0123456789abcdef0")
+    cluster.table.write(NODE_LIST_ITEM, document=NodeList(time.time(), (node,)).to_document())
+    message = f"{node.instance} is kept. Run `quorate cluster replace {node.instance}`"
+    cluster.report(voters, notes=(f"{node.id} is draining",), warnings=(ReportedWarning("c", "s", message),))
+    text = run("status").text
+    assert text.count(node.hostname) == 3 and node.id not in text and node.instance not in text
+    assert run("status", "--json").json()["warnings"][0]["message"] == message
 
 
 @pytest.mark.parametrize(("count", "state"), [(1, "stopped"), (1, "terminated"), (3, "terminated")])

@@ -25,6 +25,7 @@ _NOT_REPLACED = f"{_TROUBLESHOOTING}#an-unresponsive-node-is-not-replaced"
 _MANAGERS_MISSING = "Postpone maintenance, and see docs/operations/monitoring.md#managers-are-missing"
 _LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
 _NEXT_STEPS = {
+    "drill": "Wait for it to end",
     "health-check-failed": f"{_TROUBLESHOOTING}#a-service-is-unhealthy",
     "invalid-label": "Correct the label, and deploy again",
     "inventory-": "Run `quorate cluster volume list`",

@@ -16,6 +16,7 @@ from quorate.cli.command import clock_time, complain, nearest, printable
 from quorate.cli.planner.files import refuse_clashes, write_atomically
 from quorate.contract.labels import LABEL_SCALE
 from quorate.errors import EXIT_SUCCESS, UsageError
+from quorate.plurals import counted
 from quorate.scaling.recorded_load import RecordedService, Recording, read_range_query, read_recording
 from quorate.scaling.replay import ServiceReplay, check_span, replay_nodes, replay_service
 from quorate.scaling.scale_labels import InvalidLabel, read_rule
@@ -119,11 +120,12 @@ def _lines(replay: ServiceReplay, given: Mapping[str, str]) -> Iterator[str]:
     if len(changes) > SHOWN_CHANGES:
         yield f"  {len(changes) - SHOWN_CHANGES} earlier changes omitted (--json lists all)"
     for step in changes[-SHOWN_CHANGES:]:
-        yield f"  {clock_time(step.at)}  {step.before} -> {step.replicas} replicas: {step.reason}"
+        yield f"  {clock_time(step.at)}  {step.before} -> {counted(step.replicas, 'replica')}: {step.reason}"
     counts = [step.replicas for step in steps]
     recorded = "" if replay.recorded_hours is None else f" (recorded: {replay.recorded_hours:.2f})"
     yield (
-        f"  {min(counts)} to {max(counts)} replicas, {len(changes)} change{'s' * (len(changes) != 1)}, "
+        f"  {min(counts)} to {counted(max(counts), 'replica')}, {len(changes)} "
+        f"change{'s' * (len(changes) != 1)}, "
         f"{replay.replica_hours:.2f} replica hours{recorded}, "
         f"{replay.overloaded_seconds:.0f} s above the target"
     )

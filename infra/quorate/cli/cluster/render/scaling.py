@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from quorate.cli.command import (
     clock_time,
 )
+from quorate.plurals import counted
 
 if TYPE_CHECKING:
     from quorate.contract.scaling_reports import ScalingReport
@@ -40,10 +41,12 @@ def scaling_lines(cluster: str, report: ScalingReport | None, now: float, unknow
     yield f"{cluster}, reported by {report.leader} {max(0.0, now - report.at):.0f} s ago:"
     yield ""
     for service in report.services:
-        count = f"{service.running} of {service.replicas} replicas running"
+        count = f"{service.running} of {counted(service.replicas, 'replica')} running"
         yield f"service {service.name}: {count}; {service.reason}"
     for pool in report.pools:
-        nodes = f"{pool.nodes} of {pool.wanted} nodes schedulable ({pool.minimum} to {pool.maximum})"
+        nodes = (
+            f"{pool.nodes} of {counted(pool.wanted, 'node')} schedulable ({pool.minimum} to {pool.maximum})"
+        )
         yield f"pool {pool.name}: {nodes}; {pool.reason}"
     if report.left_out:
         yield f"and {report.left_out} more entries that exceed the report's size limit"

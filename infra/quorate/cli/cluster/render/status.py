@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli.cluster.render.phrases import rough_duration, some
@@ -70,12 +70,11 @@ class ClusterState:
     alarms_unknown: str = ""
     subscriber_warnings: Sequence[ReportedWarning] = ()
     subscribers_unknown: str = ""
-    hostnames: Mapping[str, str] = field(default_factory=dict)
 
-    def name(self, node: str) -> str:
-        """Return the hostname for an instance ID or node ID, or the ID if it is unknown."""
+    def name(self, instance: str) -> str:
+        """Return a manager's hostname, or else the ID, which the command translates with the node list."""
         managers = self.report.managers if self.report else ()
-        return self.hostnames.get(node) or next((m.name for m in managers if m.instance == node), node)
+        return next((manager.name for manager in managers if manager.instance == instance), instance)
 
     @property
     def age(self) -> float:
@@ -237,8 +236,7 @@ def _risk(state: ClusterState) -> Iterator[str]:
 def _notes(state: ClusterState) -> Iterator[str]:
     """Yield work in progress and failed reads, the most important first."""
     if request := state.request:
-        named = replace(request, nodes=tuple(map(state.name, request.nodes)))
-        yield f"active request: {named.subject} since {request.at} by {request.by}"
+        yield f"active request: {request.subject} since {request.at} by {request.by}"
     yield from _failed_reads(state)
     for reason, names in unschedulable_nodes(state.report).items():
         if reason in {"drain", "pause"}:

@@ -13,6 +13,7 @@ from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.render.formatting import count
 from quorate.contract.cluster_names import ClusterNames
+from quorate.plurals import counted
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.status import ClusterState
@@ -90,7 +91,7 @@ def _versions(state: ClusterState) -> list[str]:
     agents = sorted({entry.agent or "old" for entry in versions if entry.agent is not None})
     parts = [f"{name} {some(found, 2)}" for name, found in (("engine", engines), ("agent", agents)) if found]
     if oldest := max(state.images, key=lambda image: image.age_days, default=None):
-        days = f"{'' if oldest.exact else 'at least '}{oldest.age_days} day{'s' * (oldest.age_days != 1)}"
+        days = f"{'' if oldest.exact else 'at least '}{counted(oldest.age_days, 'day')}"
         parts.append(f"{'oldest ' * (len(state.images) > 1)}image {days} old")
     return ["; ".join(parts)] if parts else []
 
