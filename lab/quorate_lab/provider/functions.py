@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from quorate.errors import UsageError
 from quorate_lab.provider import account_functions, dns_functions, group_functions, vpc_functions
+from quorate_lab.provider.rows.logs import LogGroup
 from quorate_lab.provider.values import Values
 from quorate_lab.provider.verified_clients import AwsClients, AwsRefused
 
@@ -75,6 +76,13 @@ def _table_item(aws: AwsClients, arguments: Values) -> Values:
     return {"id": table, "tableName": table, "key": key, "item": json.dumps(response["Item"])}
 
 
+def _log_group(aws: AwsClients, arguments: Values) -> Values:
+    group = LogGroup().read(aws, arguments["name"], {})
+    if group is None:
+        raise AwsRefused(f"reading CloudWatch Logs Log Group ({arguments['name']})", "Query", "empty result")
+    return {"id": group["name"], **group}
+
+
 _Function = tuple[Callable[[AwsClients, Values], Values], frozenset[str]]
 
 FUNCTIONS: Final[dict[str, _Function]] = {
@@ -84,6 +92,7 @@ FUNCTIONS: Final[dict[str, _Function]] = {
     ),
     "aws:index/getCallerIdentity:getCallerIdentity": (_caller_identity, frozenset()),
     "aws:index/getPartition:getPartition": (_partition, frozenset()),
+    "aws:cloudwatch/getLogGroup:getLogGroup": (_log_group, frozenset({"name"})),
     "aws:dynamodb/getTableItem:getTableItem": (_table_item, frozenset({"tableName", "key"})),
     "aws:ssm/getParameter:getParameter": (_parameter, frozenset({"name", "withDecryption"})),
     **account_functions.FUNCTIONS,

@@ -46,7 +46,13 @@ def _instance(aws: AwsClients, arguments: Values) -> Values:
         for instance in reservation["Instances"]
     ):
         if instance["State"]["Name"] != "terminated":
-            return {"id": instance["InstanceId"], "ami": instance["ImageId"]}
+            found = {"id": instance["InstanceId"], "ami": instance["ImageId"]}
+            if arguments.get("getUserData"):
+                data = aws.call(
+                    "ec2", "describe_instance_attribute", InstanceId=found["id"], Attribute="userData"
+                )
+                found["userDataBase64"] = data.get("UserData", {}).get("Value", "")
+            return found
     raise AwsRefused("reading EC2 Instance", "Query", "no matching EC2 Instance found")
 
 
@@ -59,7 +65,8 @@ def _launch_template(aws: AwsClients, arguments: Values) -> Values:
         if template := row.read(aws, listed["LaunchTemplateId"], {}):
             # Unlike the resource, the function returns `ebs` as a list.
             disks = [disk | {"ebs": [disk["ebs"]]} for disk in template["blockDeviceMappings"]]
-            return {"id": listed["LaunchTemplateId"], "blockDeviceMappings": disks}
+            latest = {key: template[key] for key in ("latestVersion", "userData")}
+            return {"id": listed["LaunchTemplateId"], "blockDeviceMappings": disks, **latest}
     raise AwsRefused("reading EC2 Launch Template", "Query", "no matching EC2 Launch Template found")
 
 
@@ -67,5 +74,5 @@ FUNCTIONS: Final = {
     "aws:ec2/getLaunchTemplate:getLaunchTemplate": (_launch_template, frozenset({"name"})),
     "aws:autoscaling/getGroup:getGroup": (_group, frozenset({"name"})),
     "aws:ec2/getInstances:getInstances": (_instances, frozenset({"filters", "instanceStateNames"})),
-    "aws:ec2/getInstance:getInstance": (_instance, frozenset({"instanceId"})),
+    "aws:ec2/getInstance:getInstance": (_instance, frozenset({"instanceId", "getUserData"})),
 }

@@ -15,6 +15,7 @@ from quorate_lab.hosts.fabric import REGISTRY_ADDRESS
 from quorate_lab.lab import Lab
 
 from ...certificates import self_signed
+from ...unit.settings.schema.test_engine import BAD_LOG_OPTIONS, GOOD_LOG_OPTIONS
 from .. import engine_api
 from ..docker_cli import run_docker
 from ..waiting import eventually
@@ -129,3 +130,21 @@ def test_the_engine_accepts_every_log_option_that_a_stack_may_set(
 
     with APIClient(worker, version="auto") as engine:
         assert [option for option in (*LOG_OPTIONS[driver], "made-up") if unknown(option)] == ["made-up"]
+
+
+@pytest.mark.part("account")
+def test_the_engine_starts_a_container_with_exactly_the_log_values_that_a_stack_may_set(configured):
+    (worker,) = configured.engines("worker")
+    configured.docker(worker, "create", "busybox", "true")  # pulls it, the first time
+
+    def starts(driver, options):
+        logs = {"LogConfig": {"Type": driver, "Config": options}, "AutoRemove": True, "NetworkMode": "none"}
+        try:
+            engine.start(engine.create_container("busybox", "true", host_config=logs))
+        except APIError:
+            return False
+        return True
+
+    with APIClient(worker, version="auto") as engine:
+        assert [case for case in GOOD_LOG_OPTIONS if not starts(*case)] == []
+        assert [case for case in BAD_LOG_OPTIONS if starts(*case[:2])] == []

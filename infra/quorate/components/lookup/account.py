@@ -14,12 +14,13 @@ from quorate.settings.preflight.account_facts import AccountFacts, ImageFacts
 from quorate.settings.preflight.capacity import node_demands
 from quorate.settings.preflight.check_account import SCALING_ROLE
 from quorate.settings.preflight.check_images import images_in_use
+from quorate.settings.preflight.check_log_driver import required_log_group
 from quorate.settings.preflight.check_quotas import quota_demands
 
 BY_PARAMETER = "resolve:ssm:"
 
 
-async def read_account(settings: Settings, questions: Questions) -> AccountFacts:
+async def read_account(settings: Settings, questions: Questions, region: str = "") -> AccountFacts:
     """Return the available facts. Failed lookups are recorded in `questions`."""
     offerings, images, role, quotas, constrained, memory = await asyncio.gather(
         _offerings(settings, questions),
@@ -32,7 +33,16 @@ async def read_account(settings: Settings, questions: Questions) -> AccountFacts
     tagged = images.get(settings.image, ImageFacts()).engine
     engines = await read_manager_engines(settings.cluster, questions) if tagged else ()
     has_role = None if role is None else bool(role)
-    return AccountFacts(offerings, images, has_role, quotas, constrained, memory, engines)
+    has_log_group = await _has_log_group(settings, questions, region)
+    return AccountFacts(offerings, images, has_role, quotas, constrained, memory, engines, has_log_group)
+
+
+async def _has_log_group(settings: Settings, questions: Questions, region: str) -> bool | None:
+    name, options = required_log_group(settings), settings.engine.log_options
+    if not name or "awslogs-endpoint" in options or options.get("awslogs-region", "") not in ("", region):
+        return None
+    found = await questions.ask("the log group", "aws:cloudwatch/getLogGroup:getLogGroup", name=name)
+    return None if found is None else bool(found)
 
 
 async def _manager_memory(settings: Settings, questions: Questions) -> dict[str, int]:

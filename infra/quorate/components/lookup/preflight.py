@@ -43,7 +43,7 @@ def run_preflight(
 async def _read(
     settings: Settings, region: Region, questions: Questions, namespace: str
 ) -> tuple[AccountFacts, VpcFacts | None]:
-    account = read_account(settings, questions)
+    account = read_account(settings, questions, region.name)
     if settings.network is None:
         return await account, None
     return await asyncio.gather(

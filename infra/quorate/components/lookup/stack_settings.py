@@ -23,6 +23,7 @@ from quorate.components.lookup.invokes import (
     is_absent,
     using_provider,
 )
+from quorate.components.lookup.node_user_data import read_launched_nodes, read_template_user_data
 from quorate.components.lookup.pools import read_pools
 from quorate.components.lookup.preflight import run_preflight
 from quorate.components.lookup.records import StackRecords, stack_records
@@ -42,6 +43,7 @@ from quorate.settings import (
     parse,
 )
 from quorate.settings.changes.ingress import check_ingress_changes
+from quorate.settings.changes.logs import check_log_changes
 from quorate.settings.changes.pools import check_pool_changes
 from quorate.settings.changes.stack import slot_removal_warnings
 from quorate.settings.changes.volume_zones import check_volume_zones
@@ -165,6 +167,9 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
         *check_ingress_changes(settings, deployed.ingress, namespace),
         *check_volume_zones(settings, deployed, namespace),
         *check_pool_changes(settings, read_pools(settings, deployed, region), namespace),
+        *check_log_changes(
+            settings, read_template_user_data(deployed), lambda: read_launched_nodes(deployed), namespace
+        ),
         *slot_removal_warnings(settings, deployed),
         *ingress_network_warnings(settings, deployed.ingress_network, namespace),
     ):

@@ -37,3 +37,5 @@ class AccountFacts:
     """The memory of each manager instance type."""
     manager_engines: tuple[str, ...] = ()
     """The engine version of each existing manager, or an empty string. Only read if `image` has one."""
+    has_log_group: bool | None = None
+    """Whether the group of `logDriver: awslogs` exists. Only read if Docker will not create it."""

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from quorate.settings.preflight.account_facts import AccountFacts
 from quorate.settings.preflight.check_balancers import balancer_findings
 from quorate.settings.preflight.check_images import downgrade_findings, image_findings
+from quorate.settings.preflight.check_log_driver import log_driver_findings
 from quorate.settings.preflight.check_managers import manager_memory_findings
 from quorate.settings.preflight.check_quotas import quota_findings
 from quorate.settings.preflight.check_targets import hairpin_findings, target_quota_findings
@@ -38,3 +39,4 @@ def account_findings(settings: Settings, region: Region, facts: AccountFacts) ->
         )
     yield from quota_findings(settings, region.name, facts.quotas)
     yield from manager_memory_findings(settings, facts.memory_mib)
+    yield from log_driver_findings(settings, region.name, facts.has_log_group)

@@ -18,6 +18,7 @@ from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 from quorate.contract.user_data import DIRECT_HOST, LONGEST_CA, LONGEST_TEXT, SERVER_URL
 from quorate.settings.problems import Problem
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Text
+from quorate.settings.schema.log_options import log_value_problems
 
 MAX_DIRECT_HOSTS = 20
 HIDDEN = "(not shown)"
@@ -161,6 +162,9 @@ def engine_problems(engine: EngineKeys) -> Iterator[Problem]:
         yield Problem(
             f"engine.logOptions.{option}", HIDDEN, limit, "Docker does not start with an unknown option"
         )
+    yield from log_value_problems(
+        driver, {name: engine.log_options[name] for name in known if name in engine.log_options}
+    )
     needed = NEEDED_OPTION.get(driver)
     if needed and not engine.log_options.get(needed):
         limit = f"must have {needed} with logDriver: {driver}"

@@ -94,7 +94,11 @@ def launch(
 
 
 def _tags(group: FakeAutoScalingGroup, version: LaunchTemplateVersion) -> dict[str, str]:
-    return {**version.instance_tags, **group.get_propagated_tags(), _GROUP_TAG: group.name}
+    template = {
+        "aws:ec2launchtemplate:id": version.template.id,
+        "aws:ec2launchtemplate:version": str(version.number),
+    }
+    return {**version.instance_tags, **group.get_propagated_tags(), _GROUP_TAG: group.name, **template}
 
 
 def _template_tags(data: Any, resource: str) -> dict[str, str]:

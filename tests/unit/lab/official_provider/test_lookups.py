@@ -4,6 +4,9 @@ import pytest
 
 from quorate.errors import QuorateError
 
+from ....lab.waiting import eventually
+from .configurations import SMALL
+
 pytestmark = pytest.mark.part("official-provider")
 
 
@@ -27,3 +30,18 @@ def test_an_engine_downgrade_is_refused_under_the_official_aws_provider(account)
 
     with pytest.raises(QuorateError, match="older major engine version"):
         account.run("preview", {"cluster": "shop", "image": old})
+
+
+def test_the_log_guards_read_log_groups_and_user_data_with_the_official_aws_provider(account):
+    keys = SMALL | {"cluster": "logged", "logs": True}
+    awslogs = {"logDriver": "awslogs", "logOptions": {"awslogs-group": "missing"}}
+    with pytest.raises(QuorateError, match="must be an existing log group"):
+        account.run("preview", SMALL | {"cluster": "unlogged", "engine": awslogs})
+
+    account.run("up", keys)
+    eventually(
+        lambda: sum(instance.running and bool(instance.group) for instance in account.cloud.instances()) == 2
+    )
+
+    with pytest.raises(QuorateError, match=r"tasks on i-\w+, i-\w+ could not stop"):
+        account.run("preview", keys | {"logs": False})

@@ -41,6 +41,44 @@ def test_an_invalid_registry_or_engine_value_gets_a_one_line_error(
     assert line.startswith(f"quorate:{start}") and message in line
 
 
+BAD_LOG_OPTIONS = [
+    ("json-file", {"max-size": "ten"}, "a positive size"),
+    ("json-file", {"max-size": "0"}, "a positive size"),
+    ("json-file", {"max-file": "0"}, "a positive integer"),
+    ("json-file", {"compress": "yes"}, "true or false"),
+    ("json-file", {"compress": "true", "max-file": "1"}, "at least 2"),
+    ("json-file", {"mode": "async"}, "blocking or non-blocking"),
+    ("json-file", {"max-buffer-size": "4m"}, "requires mode: non-blocking"),
+    ("json-file", {"tag": "{{.Service}}"}, "Docker's fields"),
+    ("json-file", {"tag": "{{.Name"}, "Docker's fields"),
+    ("local", {"max-file": "1"}, 'unless compress is "false"'),
+    ("gelf", {"gelf-address": "127.0.0.1:12201"}, "udp://HOST:PORT"),
+    ("gelf", {"gelf-address": "udp://127.0.0.1:12201", "cache-max-file": "1"}, "unless cache-compress"),
+    ("syslog", {"syslog-address": "tcp://127.0.0.1:99999"}, "HOST:PORT"),
+]
+GOOD_LOG_OPTIONS = [
+    ("json-file", {"max-size": "1.5MB", "max-file": "1", "tag": "{{.ImageName}}/{{.Name}}"}),
+    ("json-file", {"mode": "non-blocking", "max-buffer-size": "4MiB", "compress": "False"}),
+    ("local", {"max-file": "1", "compress": "false"}),
+    ("gelf", {"gelf-address": "udp://127.0.0.1:12201"}),
+    ("fluentd", {"fluentd-address": "localhost", "fluentd-async": "true"}),
+]
+
+
+@pytest.mark.parametrize(
+    ("driver", "options", "message"),
+    [*BAD_LOG_OPTIONS, ("awslogs", {"awslogs-group": "a", "tag": "{{.ImageName}}"}, "must not produce :")],
+)
+def test_a_log_option_with_which_no_container_starts_is_refused(lines, driver, options, message):
+    (line,) = lines(engine={"logDriver": driver, "logOptions": options})
+    assert line.startswith("quorate:engine.logOptions.") and message in line
+
+
+@pytest.mark.parametrize(("driver", "options"), GOOD_LOG_OPTIONS)
+def test_valid_log_options_are_accepted(settings, driver, options):
+    assert settings(engine={"logDriver": driver, "logOptions": options}).engine.log_options == options
+
+
 def test_a_secret_in_the_docker_engine_settings_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
     certificate, key = self_signed(tmp_path, "192.0.2.1")
     registry = {

@@ -14,7 +14,10 @@ from quorate.swarm.state.demand import Demand
 def role_warnings(demand: Demand, plan: Plan | None) -> Iterator[ReportedWarning]:
     """Yield at most one warning for each service. `deploy` refuses the same mistakes in advance."""
     requests = [
-        (service, role) for service in demand.services if (role := rules.requested_role(service)) is not None
+        (service, role)
+        for service in demand.services
+        # The runs of a scheduled job are copies of it.
+        if not service.run_of and (role := rules.requested_role(service)) is not None
     ]
     if plan is None or not requests:
         return
