@@ -105,6 +105,7 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
     needed.discard("deadline:DeleteVolume")  # `deadline` is an attribute, and also an AWS service.
+    needed.discard("dynamodb:Query")  # `query` is an attribute of a URL.
     stack = deploy(durableVolumes=True, logs=True, monitoring=True)
     recovery = json.loads(stack.outputs["recoveryPolicy"])["Statement"]
     for action in ("ec2:TerminateInstances", "ec2:DeleteVolume", "ec2:CreateTags"):
