@@ -42,7 +42,12 @@ nav:
       - concepts/quorum.md
       - concepts/glossary.md
   - Guides:
+      - guides/application.md
       - guides/deploy.md
+      - guides/jobs.md
+      - guides/service-roles.md
+      - guides/inspect.md
+      - guides/debug.md
       - guides/access.md
       - guides/ingress.md
       - guides/ingress-stack.md
@@ -52,6 +57,9 @@ nav:
       - guides/images.md
       - guides/pulumi.md
   - Operations:
+      - operations/verify.md
+      - operations/drill.md
+      - operations/acceptance.md
       - operations/maintenance.md
       - operations/networks.md
       - operations/monitoring.md

@@ -28,14 +28,17 @@ import following_pools
 import healing
 import idle_leader
 import layout_search
+import listings
 import load_step
 import logins
 import manager_roll
 import pools
 import restore
+import role_start
 import sampler
 import steward_pass
 import throughput
+import verify
 import volume_move
 import writes
 import zone_lost
@@ -215,6 +218,9 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "autoscale-decision": following_pools.decisions,
     "autoscale-day": following_pools.day,
     "autoscale-purchase": following_pools.purchases,
+    "listings": listings.figures,
+    "role-start": role_start.figures,
+    "verify": verify.figures,
     "logins": logins.figures,
     "sampler": sampler.figures,
     "idle-leader": idle_leader.figures,

@@ -25,7 +25,7 @@ PARTS = {
     "drill": "`cluster drill` under traffic, also when the command is killed",
     "engines": "tests marked `every_engine` on Docker Engine 28, mixed engines, and the agent on arm64",
     "eventual-consistency": "every command under stale reads, pagination and throttling",
-    "everyday": "logs, exec, forward, migrations, secrets from AWS and scheduled jobs",
+    "everyday": "logs, exec, forward, migrations, secrets from AWS and scheduled jobs (needs micromamba)",
     "examples": "the stacks in examples/",
     "frozen-engines": "recovery of a frozen engine, and no restart of one that is only cut off",
     "https": "the HTTPS tutorial and the Traefik example (needs micromamba)",

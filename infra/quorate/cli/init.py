@@ -182,7 +182,7 @@ def _cost_lines(cost: dict[str, Any] | None, region: str) -> list[str]:
         basis += f"; prices in {region} may be higher"
     return [
         f"Estimated monthly cost: {cost['monthly']:.2f} {cost['currency']}",
-        *(f"  {item['quantity']} x {item['name']:<32}{item['monthly']:>8.2f}" for item in cost["items"]),
+        *(f"  {item['name']:<32}{item['quantity']:>4}{item['monthly']:>9.2f}" for item in cost["items"]),
         *textwrap.wrap(
             f"{basis}. Not included: {', '.join(cost['excluded'])}.", WIDTH, break_on_hyphens=False
         ),

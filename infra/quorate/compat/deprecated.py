@@ -64,3 +64,23 @@ def completed_slots(service: SwarmService, tasks: list[ServiceTask]) -> set[int]
     from quorate.swarm.state.service_state import Phase, service_state
 
     return {slot.task.slot for slot in service_state(service, tasks).slots if slot.phase is Phase.FINISHED}
+
+
+IMAGE_STATES = {None: "unknown", False: "current", True: "outdated"}
+
+
+def version_lines(nodes: Any, outdated_managers: Any) -> Any:
+    """Use `quorate cluster nodes`."""
+    rows = [("instance", "slot or pool", "engine", "agent", "image")]
+    for node in nodes:
+        agent = "unknown" if node.agent is None else node.agent or "old"
+        rows.append((node.instance, node.group, node.engine or "unknown", agent, IMAGE_STATES[node.outdated]))
+    if len(rows) > 1:
+        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+        yield from ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+        yield ""
+    if outdated_managers:
+        yield (
+            f"managers with an outdated image or template: {', '.join(outdated_managers)}. "
+            "Replace them with `quorate cluster roll --managers`"
+        )

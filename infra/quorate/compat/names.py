@@ -12,6 +12,10 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.agent.time_peers": {"time_peers_for_ever": ":time_peers_forever"},
     "quorate.cli.cluster.render.replay": {"MOST_CHARACTERS": ":MAX_CHARACTERS"},
     "quorate.cli.cluster.roll": {"replacement_variables": "quorate.compat.deprecated"},
+    "quorate.cli.cluster.render.versions": {
+        "IMAGE_STATES": "quorate.compat.deprecated",
+        "version_lines": "quorate.compat.deprecated",
+    },
     "quorate.agent.ending": {"let_go": ":release_hook"},
     "quorate.agent.join.certificate": {"Issued": ":NodeCertificate"},
     "quorate.agent.join.claim": {
@@ -427,7 +431,10 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     },
     "quorate.operations.cluster.ssh_proxy": {"COMMAND": "quorate.compat.constants"},
     "quorate.operations.deploy.convergence": {"found_whole": ":has_converged"},
-    "quorate.operations.deploy.deploy_stack": {"LOOKS": ":POLLS"},
+    "quorate.operations.deploy.deploy_stack": {
+        "LOOKS": ":POLLS",
+        "progress_text": "quorate.operations.deploy.convergence",
+    },
     "quorate.operations.deploy.leader_calls": {"OVERTAKEN": ":CONCURRENT_WRITE"},
     "quorate.operations.deploy.revisions": {"MOST_REVISIONS": ":MAX_REVISIONS"},
     "quorate.operations.image.amis": {"asking": ":translate_image_errors"},

@@ -12,6 +12,7 @@ import yaml
 from tests.existing_vpc import ZONES, ForeignVpc
 
 from quorate.cli import doctor, init
+from quorate.contract.metrics import namespace
 from quorate_lab.cloud import Cloud, account_plan
 from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.faults import Fault
@@ -140,6 +141,14 @@ def test_doctor_requires_nat_gateways_or_endpoints_in_an_existing_vpc(cloud, pro
 def test_doctor_never_reports_a_failed_aws_call_as_a_pass(cloud, problems, *, action, error, code, expected):
     cloud.faults.add(Fault("error", action, code=error, status=403))
     assert expected in problems("--fix", code=code)
+
+
+def test_doctor_warns_about_an_alarm_topic_without_a_subscriber(cloud, problems):
+    topic = client("sns").create_topic(Name="shop-prod-alarms")["TopicArn"]
+    metric = {"Namespace": namespace("shop-prod"), "MetricName": "a", "Statistic": "Sum", "Period": 60}
+    rule = {"EvaluationPeriods": 1, "Threshold": 1, "ComparisonOperator": "LessThanThreshold"}
+    client("cloudwatch").put_metric_alarm(AlarmName="shop-prod-a", AlarmActions=[topic], **metric, **rule)
+    assert "topic shop-prod-alarms has no confirmed subscriber -> Subscribe" in problems(code=0)
 
 
 def test_doctor_warns_about_a_manager_with_too_little_memory(cloud, problems):

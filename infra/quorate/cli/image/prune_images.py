@@ -10,6 +10,7 @@ from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_account
+from quorate.plurals import counted
 
 DESCRIPTION = """\
 List old AMIs that are not published, in use or shared.
@@ -58,5 +59,8 @@ def prune(arguments: argparse.Namespace) -> int:
     action = "deleted" if delete else "would be deleted by --yes"
     for decision in decisions:
         print(f"{decision.image.id}  {decision.image.name}  {decision.stays or action}")
-    print(f"{sum(decision.stays is None for decision in decisions)} of {len(decisions)} images {action}")
+    print(
+        f"{sum(decision.stays is None for decision in decisions)} of "
+        f"{counted(len(decisions), 'image')} {action}"
+    )
     return 0

@@ -8,7 +8,10 @@ from dataclasses import replace
 from botocore.exceptions import BotoCoreError, ClientError
 
 from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.errors import Unknown
 from quorate.operations.aws_errors import LOG_IN, describe_setup_error
+from quorate.operations.aws_session import new_session
+from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
 from quorate.operations.doctor.account_facts import AwsReader, read_account
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.domains import domain_findings
@@ -73,6 +76,21 @@ def check_preflight(
         yield Check("preflight", Status.OK, "zones, instance types, quotas and the service-linked role")
     if built != facts.images:
         yield Check("images", Status.SKIPPED, "not built yet", "Run `quorate image build`")
+
+
+def check_subscribers(region: str, cluster: str) -> Iterator[Check]:
+    """Check that a running cluster's alarms notify someone."""
+    session = new_session(region)
+    try:
+        warnings = subscriber_warnings(session, read_alarms(session, cluster))
+    except Unknown as error:
+        yield Check(
+            "alarms", Status.SKIPPED, str(error), "Check the topic's subscriptions in the SNS console"
+        )
+        return
+    for warning in warnings:
+        message, _, fix = warning.message.partition(". ")
+        yield Check("alarms", Status.WARNING, message, fix)
 
 
 def check_build_network(aws: AwsReader, variables: Mapping[str, str]) -> Iterator[Check]:

@@ -64,6 +64,8 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
 
     aws = AwsReader(region)
     yield from account.check_preflight(aws, caller, stack, settings, fix=fix)
+    if settings.monitoring:
+        yield from account.check_subscribers(region, stack.cluster)
     plans = AwsReader(FREE_TIER_REGION)
     if caller.startswith("arn:aws:"):
         yield from check_free_plan(aws, plans, settings, project_files.namespace_of(stack))

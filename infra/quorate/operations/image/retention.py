@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from quorate.operations.image.amis import Image
+from quorate.plurals import counted
 
 
 @dataclass(frozen=True)
@@ -62,5 +63,5 @@ def _recent(image: Image, rank: int, rule: RetentionRule, now: datetime) -> str 
         return f"one of the {rule.newest} newest of its role"
     age = now - image.created
     if age < timedelta(days=rule.days):
-        return f"{age.days} days old, younger than {rule.days}"
+        return f"{counted(age.days, 'day')} old, younger than {rule.days}"
     return None

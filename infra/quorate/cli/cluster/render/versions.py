@@ -1,16 +1,14 @@
-"""Format each node's engine, agent and image state for `quorate cluster status`."""
+"""List each node's engine, agent and image state for `quorate cluster status --json`."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from quorate.contract.reports import Report
     from quorate.operations.cluster.pools.group_states import GroupState
-
-IMAGE_STATES = {None: "unknown", False: "current", True: "outdated"}
 
 
 @dataclass(frozen=True)
@@ -50,20 +48,3 @@ def node_versions(
             image = instance in outdated or (False if checked[role] and instance not in unsettled else None)
             nodes.append(NodeVersions(instance, role, group, versions.engine, versions.agent, image))
     return sorted(nodes, key=lambda node: (node.role, node.group, node.instance))
-
-
-def version_lines(nodes: Sequence[NodeVersions], outdated_managers: Sequence[str] | None) -> Iterator[str]:
-    """Yield a table of the nodes, and the command that replaces outdated managers."""
-    rows = [("instance", "slot or pool", "engine", "agent", "image")]
-    for node in nodes:
-        agent = "unknown" if node.agent is None else node.agent or "old"
-        rows.append((node.instance, node.group, node.engine or "unknown", agent, IMAGE_STATES[node.outdated]))
-    if len(rows) > 1:
-        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-        yield from ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
-        yield ""
-    if outdated_managers:
-        yield (
-            f"managers with an outdated image or template: {', '.join(outdated_managers)}. "
-            "Replace them with `quorate cluster roll --managers`"
-        )
