@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, fields
 
-from quorate.contract.service_roles import SESSION_SECONDS
 from quorate.errors import UsageError
 
 
@@ -27,8 +26,6 @@ class Timers:
     """
     image_grace: float = 30.0
     """Until the disk guard may remove an image that was just pulled or used."""
-    role_session: float = SESSION_SECONDS
-    """Until a task's credentials expire. STS accepts 900 to 3600."""
     role_renewal: float = 900.0
     """Until a node renews a task's credentials, at the latest."""
     role_tasks: float = 15.0

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.contract.service_roles import LABEL_AWS_ROLE, role_variables
+from quorate_lab.daemon.running_lab import AWS_PORT
 from quorate_lab.hosts.fabric import AWS_ADDRESS
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 from quorate_lab.lab import Lab
@@ -33,7 +34,7 @@ REQUEST = r"printf 'GET / HTTP/1.0\r\nAuthorization: quorate\r\n\r\n' | nc 127.0
 READER = """
 import boto3, botocore.config, botocore.exceptions, hashlib, json, time
 session = boto3.Session()
-s3 = session.client("s3", config=botocore.config.Config(retries={"total_max_attempts": 1}))
+s3 = session.client("s3", config=botocore.config.Config(connect_timeout=10, retries={"total_max_attempts": 1}))
 def read(name):
     try:
         return s3.get_object(Bucket=f"{name}-bucket", Key="file")["Body"].read().decode()
@@ -98,7 +99,7 @@ class RoleCluster:
             "volumes": [f"{path}:{path}:ro" for path in sorted(outermost)],
             "environment": {
                 "PATH": f"{aws.parent}:/usr/bin",
-                "AWS_ENDPOINT_URL": f"http://{AWS_ADDRESS}:{self.lab.endpoint.rpartition(':')[2]}",
+                "AWS_ENDPOINT_URL": f"http://{AWS_ADDRESS}:{AWS_PORT}",
                 "AWS_DEFAULT_REGION": "us-east-1",
                 "AWS_EC2_METADATA_DISABLED": "true",
             },

@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from urllib.request import Request, urlopen
 
 import pytest
 
@@ -17,7 +18,8 @@ pytestmark = pytest.mark.part("roles")
 
 SURVIVING, *LOST = ("use1-az1", "use1-az2", "use1-az4")
 POOL = {"name": "general", "min": 2, "max": 2, "zones": [SURVIVING], "instanceTypes": ["t3.small"]}
-TIMERS = {"role_session": 900, "role_renewal": 5, "role_tasks": 3}
+TIMERS = {"role_renewal": 5, "role_tasks": 3}
+SESSION = b'{"seconds": 900}'
 """boto3 refreshes credentials that expire within 15 minutes, so it sees each of the node's renewals."""
 ASK_ISSUERS = """
 import sys
@@ -35,6 +37,7 @@ print(boto3.client("s3").get_object(Bucket="reports-bucket", Key="file")["Body"]
 @pytest.fixture(scope="module")
 def cluster():
     with role_cluster(TIMERS, managers=3, survive="none", workers=[POOL]) as cluster:
+        urlopen(Request(f"{cluster.lab.endpoint}/quorate-lab/sts", SESSION, method="PUT")).close()
         command = [sys.executable, "-c", READER]
         services = {role: cluster.tool_service(command, role) for role in ROLES}
         cluster.deploy("app", services | {"plain": cluster.tool_service(command)})
@@ -47,8 +50,9 @@ def readers(cluster):
 
 def assert_renewed_without_errors(tasks):
     """Wait until each task has used two more sessions, and check every read since it started."""
+    before = {role: task.lines() for role, task in tasks.items()}
     for role, task in tasks.items():
-        seen = {line["key"] for line in task.lines()}
+        seen = {line["key"] for line in before[role]}
         eventually(
             lambda task=task, seen=seen: len({line["key"] for line in task.lines()} - seen) >= 2, pause=2
         )
@@ -76,6 +80,7 @@ def test_the_aws_cli_reads_only_its_own_bucket_in_a_session_named_after_the_task
 
         identity = json.loads(task.run(*aws, "sts", "get-caller-identity"))
 
+        print(identity)
         assert identity["Arn"].endswith(f":assumed-role/quorate-lab-service-{role}/app_{role}.{task.id}")
         assert task.run(*aws, "s3", "cp", f"s3://{role}-bucket/file", "-") == role
         denied = task.run(*aws, "s3api", "get-object", f"--bucket={other}-bucket", "--key=file", "/tmp/file")
@@ -123,19 +128,16 @@ def test_a_job_and_a_scheduled_job_read_their_bucket(cluster):
     }
     cluster.deploy("jobs", services)
     try:
-        deployed = {
-            task["ID"] for task in engine_api.ask(cluster.engine, "/tasks", service=["jobs_scheduled"])
+
+        def outcomes(**filters):
+            services = [service["ID"] for service in engine_api.ask(cluster.engine, "/services", **filters)]
+            tasks = engine_api.ask(cluster.engine, "/tasks", service=services) if services else []
+            return {task["Status"]["State"] for task in tasks} & {"complete", "failed"}
+
+        assert outcomes(name=["jobs_once"]) == {"complete"}
+        assert eventually(lambda: outcomes(label=["quorate.job.name=jobs_scheduled"]), pause=2) == {
+            "complete"
         }
-
-        def outcomes(service, earlier=()):
-            tasks = engine_api.ask(cluster.engine, "/tasks", service=[service])
-            return {task["Status"]["State"] for task in tasks if task["ID"] not in earlier} & {
-                "complete",
-                "failed",
-            }
-
-        assert outcomes("jobs_once") == {"complete"}
-        assert eventually(lambda: outcomes("jobs_scheduled", deployed), pause=2.0) == {"complete"}
     finally:
         docker(cluster.engine, "stack", "rm", "jobs")
 

@@ -15,6 +15,7 @@ from quorate.agent.roles.issuer.grants import Grants
 from quorate.agent.roles.issuer.issue import Issuer
 from quorate.agent.roles.issuer.server import IssuerServer
 from quorate.contract.port_numbers import CREDENTIALS_PORT
+from quorate.contract.service_roles import SESSION_SECONDS
 from quorate.contract.user_data import read_user_data
 from quorate.errors import EXIT_FAILURE, QuorateError
 from quorate.swarm.cloud.dynamodb import CoordinationTable
@@ -37,7 +38,7 @@ def main() -> int:
         journal.error(f"failed: {error}")
         return EXIT_FAILURE
     grants = Grants(environment.docker, environment.state / "role-issuer/tasks.json")
-    assume_role = partial(aws.assume_role, seconds=int(environment.timers.role_session))
+    assume_role = partial(aws.assume_role, seconds=SESSION_SECONDS)
     issuer = Issuer(grants.find, CoordinationTable(aws, user_data.table).read_plan, assume_role)
     server = IssuerServer(environment.root_certificate, issuer.issue, journal)
     serving = Thread(target=server.serve, args=(listener,), daemon=True)
