@@ -34,7 +34,8 @@ REQUEST = r"printf 'GET / HTTP/1.0\r\nAuthorization: quorate\r\n\r\n' | nc 127.0
 READER = """
 import boto3, botocore.config, botocore.exceptions, hashlib, json, time
 session = boto3.Session()
-s3 = session.client("s3", config=botocore.config.Config(connect_timeout=10, retries={"total_max_attempts": 1}))
+config = botocore.config.Config(connect_timeout=10, retries={"total_max_attempts": 1})
+s3 = session.client("s3", config=config)
 def read(name):
     try:
         return s3.get_object(Bucket=f"{name}-bucket", Key="file")["Body"].read().decode()
