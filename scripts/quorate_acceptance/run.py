@@ -80,7 +80,7 @@ class Run:
     def client(self, service: str) -> Any:
         lab = {} if self.account else self.environment
         return boto3.client(
-            service,  # type: ignore[call-overload]
+            service,
             region_name=self.region,
             endpoint_url=lab.get("AWS_ENDPOINT_URL"),
             aws_access_key_id=lab.get("AWS_ACCESS_KEY_ID"),
