@@ -43,23 +43,38 @@ class NodeCalls:
     def denial(self, instance: str, name: str, *, inside: bool = True, **arguments: Any) -> str:
         """Make a call such as `ssm.get_parameter`. Return the denial message, or "" if it is allowed."""
         service, operation = name.split(".")
-        if (instance, service, inside) not in self._clients:
-            credentials = self._cloud.credentials(instance)
-            assert credentials is not None
-            self._clients[instance, service, inside] = SESSION.client(
-                service,
-                self._cloud.region,
-                endpoint_url=self._inside if inside else self._cloud.endpoint,
-                aws_access_key_id=credentials.access_key_id,
-                aws_secret_access_key=credentials.secret_access_key,
-                aws_session_token=credentials.token,
-                config=Config(retries={"total_max_attempts": 1}),
-            )
         try:
-            getattr(self._clients[instance, service, inside], operation)(**arguments)
+            getattr(self._as_instance(instance, service, inside), operation)(**arguments)
         except ClientError as error:
             code = error.response["Error"]["Code"]
             # Completing a hook that has no pending action fails validation, which means that IAM allowed it.
             assert code in {*DENIED, "ValidationError"}, error
             return str(error.response["Error"]["Message"]) if code in DENIED else ""
         return ""
+
+    def as_role(self, instance: str, role_arn: str, service: str, *, inside: bool = True) -> Any:
+        """Return a client with a session that the instance has obtained from inside its VPC."""
+        sts = self._as_instance(instance, "sts", True)
+        keys = sts.assume_role(RoleArn=role_arn, RoleSessionName="api.task")["Credentials"]
+        return self._client(
+            service, inside, keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"]
+        )
+
+    def _as_instance(self, instance: str, service: str, inside: bool) -> Any:
+        if (instance, service, inside) not in self._clients:
+            credentials = self._cloud.credentials(instance)
+            assert credentials is not None
+            keys = credentials.access_key_id, credentials.secret_access_key, credentials.token
+            self._clients[instance, service, inside] = self._client(service, inside, *keys)
+        return self._clients[instance, service, inside]
+
+    def _client(self, service: str, inside: bool, key: str, secret: str, token: str) -> Any:
+        return SESSION.client(
+            service,
+            self._cloud.region,
+            endpoint_url=self._inside if inside else self._cloud.endpoint,
+            aws_access_key_id=key,
+            aws_secret_access_key=secret,
+            aws_session_token=token,
+            config=Config(retries={"total_max_attempts": 1}),
+        )
