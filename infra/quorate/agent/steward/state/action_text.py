@@ -6,6 +6,7 @@ from typing import assert_never
 
 from quorate.agent.steward.state import actions
 from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS
+from quorate.plurals import counted
 
 
 def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one branch per action
@@ -30,7 +31,7 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
             return f"deregister {instance} from {target_group}"
         case actions.MoveService(service, leaving, tasks, at_once, mode):
             how = (" in parallel" if at_once else "") + (f" ({mode})" if mode else "")
-            return f"move {tasks} tasks of service {service} away from {', '.join(leaving)}{how}"
+            return f"move {counted(tasks, 'task')} of service {service} away from {', '.join(leaving)}{how}"
         case actions.WidenService(service):
             return f"add a temporary replica to rebalance service {service}"
         case actions.RestoreService(service):
