@@ -38,7 +38,7 @@ def cluster(tmp_path_factory):
         image = push_example_image(cluster.manager(), "web")
         deploy_ingress(cluster.manager(), image)
         deploy_web(cluster.manager(), image, 3)
-        cluster.holder = cluster.deploy_database()
+        cluster.deploy_database()
         wait_running(cluster.manager(), "web_web", 3)
         cluster.dns_name = cluster.outputs["ingress"]["dnsName"]
         eventually(lambda: len(OutsideClient(cluster.lab.names).resolve(cluster.dns_name)) == 3)
@@ -74,6 +74,15 @@ def move_leader_into_the_zone(cluster):
     eventually(lambda: cluster.operator.cluster("drill", "--zone", ZONE, "--check").returncode == 0, pause=2)
 
 
+def add_worker_to_the_zone(cluster):
+    """Launch a fourth worker unless there is one, and return its group. The lab chooses the first zone."""
+    group = next(name for name in cluster.groups() if name.endswith("general"))
+    cluster.aws("autoscaling").update_auto_scaling_group(
+        AutoScalingGroupName=group, MinSize=4, DesiredCapacity=4
+    )
+    return group
+
+
 def identity(cluster):
     """Return the instances, nodes and group sizes, and the counts of the calls that change them."""
     calls = cluster.control("GET", "calls")["calls"]
@@ -87,9 +96,9 @@ def identity(cluster):
 
 def rules_on(cluster, zone):
     hosts = [host for host in cluster.lab.hosts() if host.zone == zone]
-    return [
+    return {
         "quorate_drill" in cluster.lab.exec(host.name, ["nft", "list", "tables"]).stdout for host in hosts
-    ]
+    }
 
 
 @contextmanager
@@ -112,9 +121,51 @@ def drill_until(cluster, text, *options):
             process.kill()
 
 
-def test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instance(cluster):
+def test_a_killed_drill_ends_by_itself_and_a_new_node_in_the_zone_costs_no_instance(cluster):
     move_leader_into_the_zone(cluster)
-    before = identity(cluster)
+    holder, (instances, members, *_) = cluster.client.wait_for_commit(), identity(cluster)
+    in_zone = {host.instance_id for host in cluster.lab.hosts() if host.zone == ZONE}
+    with drill_until(cluster, "the cut starts at", "--duration", f"{KILLED_SECONDS}") as process:
+        process.kill()
+    killed_at = time.monotonic()
+
+    def states():
+        return {node.state for node in nodes(cluster) if node.instance in in_zone}
+
+    def volume():
+        return cluster.ebs_volumes()[0]["Attachments"][0]["InstanceId"]
+
+    # A node that responds ends the protection of a silent zone, and its task claims the volume.
+    eventually(lambda: states() == {"down"}, pause=1)
+    group = add_worker_to_the_zone(cluster)
+    eventually(lambda: "Preparing" in cluster.docker(outside(cluster), "service", "ps", SERVICE), pause=1)
+    second = cluster.operator.cluster("drill", "--zone", "use1-az2", "--yes", "--json")
+    assert (second.returncode, json.loads(second.stdout)["code"]) == (1, "busy")
+    time.sleep(2 * UNRESPONSIVE_SECONDS)
+    assert (states(), volume(), cluster.client.wait_for_commit()) == (
+        {"down"},
+        holder,
+        holder,
+    )
+
+    eventually(lambda: states() == {"ready"}, pause=1)
+    assert time.monotonic() - killed_at > KILLED_SECONDS
+    cluster.client.wait_for_commit(not_on=holder)
+    eventually(lambda: record(cluster) is None, pause=3)
+
+    after, nodes_after, sizes, _ = identity(cluster)
+    assert (instances < after, members < nodes_after, sizes[group]) == (True, True, 4)
+    assert not {"forced", "replace"} & {event["action"] for event in cluster.run("events")["events"]}
+    cluster.client.assert_safe()
+
+
+def test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instance(cluster):
+    add_worker_to_the_zone(cluster)
+    eventually(
+        lambda: sum(node.ready and node.labels.get("quorate.zone") == ZONE for node in nodes(cluster)) == 3
+    )
+    move_leader_into_the_zone(cluster)
+    holder, before = cluster.client.wait_for_commit(), identity(cluster)
     via = shlex.join(
         [f"{REPOSITORY}/scripts/lab", "outside", "--directory", f"{cluster.lab.directory}", "--"]
     )
@@ -131,21 +182,21 @@ def test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instanc
     failed, sent = map(int, re.match(r"(\d+) of (\d+)", rows["failed requests"][1]).groups())
     assert 0 < failed < sent / 2 and sent >= 2 * SECONDS
     assert identity(cluster) == before
-    assert cluster.client.wait_for_commit() == cluster.holder
+    assert cluster.client.wait_for_commit() == holder
     cluster.client.assert_safe()
-    assert (record(cluster), rules_on(cluster, ZONE)) == (None, [False, False])
+    assert (record(cluster), rules_on(cluster, ZONE)) == (None, {False})
     assert cluster.control("GET", "denials")["denials"] == []
 
 
 def test_an_interrupt_before_the_cut_disarms_every_node_and_removes_the_record(cluster):
     eventually(lambda: cluster.operator.cluster("drill", "--zone", ZONE, "--check").returncode == 0, pause=2)
     with drill_until(cluster, "the cut starts at") as process:
-        assert rules_on(cluster, ZONE) == [True, True]
+        assert rules_on(cluster, ZONE) == {True}
         process.send_signal(signal.SIGINT)
         printed = process.communicate()[0]
 
     assert (process.returncode, printed) == (130, "quorate cluster: interrupted. Nothing was cut off\n")
-    assert (record(cluster), rules_on(cluster, ZONE)) == (None, [False, False])
+    assert (record(cluster), rules_on(cluster, ZONE)) == (None, {False})
 
 
 def test_a_drill_is_refused_for_a_volume_that_only_the_image_declares(cluster):
@@ -169,42 +220,3 @@ def test_a_drill_is_refused_for_a_volume_that_only_the_image_declares(cluster):
 
     assert (refused.returncode, json.loads(refused.stdout)["code"]) == (1, "local-data")
     assert "cache would restart without its anonymous volume cache:/data" in refused.stderr
-
-
-def test_a_killed_drill_ends_by_itself_and_a_new_node_in_the_zone_costs_no_instance(cluster):
-    move_leader_into_the_zone(cluster)
-    instances, members, *_ = identity(cluster)
-    in_zone = {host.instance_id for host in cluster.lab.hosts() if host.zone == ZONE}
-    with drill_until(cluster, "the cut starts at", "--duration", f"{KILLED_SECONDS}") as process:
-        process.kill()
-    killed_at = time.monotonic()
-
-    def states():
-        return {node.state for node in nodes(cluster) if node.instance in in_zone}
-
-    def volume():
-        return cluster.ebs_volumes()[0]["Attachments"][0]["InstanceId"]
-
-    # A node that responds ends the protection of a silent zone, and its task claims the volume.
-    eventually(lambda: states() == {"down"}, pause=1)
-    group = next(name for name in cluster.groups() if name.endswith("general"))
-    cluster.aws("autoscaling").set_desired_capacity(AutoScalingGroupName=group, DesiredCapacity=4)
-    eventually(lambda: "Preparing" in cluster.docker(outside(cluster), "service", "ps", SERVICE), pause=1)
-    second = cluster.operator.cluster("drill", "--zone", "use1-az2", "--yes", "--json")
-    assert (second.returncode, json.loads(second.stdout)["code"]) == (1, "busy")
-    time.sleep(2 * UNRESPONSIVE_SECONDS)
-    assert (states(), volume(), cluster.client.wait_for_commit()) == (
-        {"down"},
-        cluster.holder,
-        cluster.holder,
-    )
-
-    eventually(lambda: states() == {"ready"}, pause=1)
-    assert time.monotonic() - killed_at > KILLED_SECONDS
-    cluster.client.wait_for_commit(not_on=cluster.holder)
-    eventually(lambda: record(cluster) is None, pause=3)
-
-    after, nodes_after, sizes, _ = identity(cluster)
-    assert (instances < after, members < nodes_after, sizes[group]) == (True, True, 4)
-    assert not {"forced", "replace"} & {event["action"] for event in cluster.run("events")["events"]}
-    cluster.client.assert_safe()

@@ -155,6 +155,8 @@ def _progress(cluster: str, message: str) -> None:
 
 
 def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
+    from quorate.operations.cluster.drill.cut import head_start
+
     nodes, managers = counted(len(prediction.instances), "node"), counted(prediction.managers, "manager")
     yield f"Cut off zone {prediction.zone} for {seconds:.0f} s: {nodes}, including {managers}."
     yield "The other managers keep the quorum" + (" and elect a new leader." if prediction.election else ".")
@@ -172,6 +174,8 @@ def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
         yield ""
         yield from output.table([("SERVICE", "TASKS", "IN ZONE", "REMAINING", "EFFECT"), *rows])
         yield ""
+    if prediction.first_back:
+        yield f"Nodes with durable volumes return {head_start(seconds):.0f} s early, to get their tasks back."
     for service in prediction.services:
         if service.durable:
             yield printable(

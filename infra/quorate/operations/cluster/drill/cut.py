@@ -6,10 +6,9 @@ survive, and the rules match nothing afterwards. Packets are dropped, because a 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack
-from functools import partial
 from ipaddress import IPv4Address
 from typing import Self
 
@@ -22,10 +21,16 @@ from quorate.operations.cluster.access.find_nodes import RunningNode
 LEAD_SECONDS = 15.0  # from arming the nodes until the cut
 COMMAND_SECONDS = 6.0  # Arming and disarming both fit in the lead.
 _SKEW_SECONDS = 5.0
+_HEAD_START_SECONDS = 20.0  # longer than an engine takes to reconnect
 _NFT = "sudo -n /usr/sbin/nft"
 _DELETE = "table inet quorate_drill\ndelete table inet quorate_drill"
 """Declaring the table first makes this succeed if it does not exist."""
 DISARM_SCRIPT = f"{_NFT} -f - <<EOF\n{_DELETE}\nEOF\n"
+
+
+def head_start(seconds: float) -> float:
+    """Return how much sooner a cut of this length ends for the nodes that return first."""
+    return min(_HEAD_START_SECONDS, seconds / 3)
 
 
 def arm_script(
@@ -81,6 +86,7 @@ class ZoneCut:
 
     def __init__(self, session: Session, nodes: Sequence[RunningNode]) -> None:
         self._session, self._nodes = session, nodes
+        self._peers = [node.address for node in nodes]
         self._tunnels: list[tuple[EngineTunnel, ExitStack]] = []
         self._in_doubt = False
         """Whether some command has not returned, and so may still take effect."""
@@ -111,12 +117,17 @@ class ZoneCut:
 
     def check(self, seconds: float) -> list[str]:
         """Test that every node accepts the rules, without applying them."""
-        return self._run(partial(self._script, 0.0, seconds, check=True), timeout=30.0)
+        return self._run(lambda node: arm_script(node.address, self._peers, 0.0, seconds, check=True), 30.0)
 
-    def arm(self, start: float, seconds: float) -> list[str]:
+    def arm(self, start: float, seconds: float, first_back: Collection[str]) -> list[str]:
         """Schedule the cut. `start` is a Unix time by the nodes' clocks, LEAD_SECONDS from now."""
+
+        def script(node: RunningNode) -> str:
+            early = head_start(seconds) if node.instance in first_back else 0.0
+            return arm_script(node.address, self._peers, start, seconds - early)
+
         self.may_be_armed = True
-        return self._run(partial(self._script, start, seconds, check=False), COMMAND_SECONDS)
+        return self._run(script, COMMAND_SECONDS)
 
     def disarm(self) -> list[str]:
         """Remove the rules."""
@@ -124,9 +135,6 @@ class ZoneCut:
         problems = self._run(lambda _: DISARM_SCRIPT, COMMAND_SECONDS)
         self.may_be_armed &= in_doubt or bool(problems)
         return problems
-
-    def _script(self, start: float, seconds: float, node: RunningNode, *, check: bool) -> str:
-        return arm_script(node.address, [peer.address for peer in self._nodes], start, seconds, check=check)
 
     def _run(self, script: Callable[[RunningNode], str], timeout: float) -> list[str]:
         in_doubt, self._in_doubt = self._in_doubt, True

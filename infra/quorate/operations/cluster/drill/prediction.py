@@ -30,13 +30,18 @@ class ServiceEffect:
 
 @dataclass(frozen=True)
 class Prediction:
-    """`instances` are the ones to be cut off, `managers` of which vote. `election` means that one leads."""
+    """`instances` are the ones to be cut off, `managers` of which vote. `election` means that one leads.
+
+    `first_back` are the instances whose cut ends early, so that Swarm returns their durable volumes' tasks to
+    them instead of to another node in the zone.
+    """
 
     zone: str
     instances: tuple[str, ...]
     managers: int
     election: bool
     services: tuple[ServiceEffect, ...]
+    first_back: tuple[str, ...] = ()
 
     @property
     def down(self) -> list[str]:
@@ -67,7 +72,17 @@ def predict(survey: Survey) -> Prediction:
         managers=sum(node.member for node in nodes),
         election=any(node.leader for node in nodes),
         services=tuple(effect for effect in effects if effect.in_zone),
+        first_back=_first_back(survey),
     )
+
+
+def _first_back(survey: Survey) -> tuple[str, ...]:
+    durable = (service for service in survey.services if durable_mounts(service.template))
+    holders = {task.node for service in durable for task in survey.tasks_of(service)}
+    active = {node.id for node in survey.cut_nodes.values() if node.availability == "active"}
+    if active <= holders:
+        return ()
+    return tuple(sorted(f"{survey.cut_nodes[node].instance}" for node in holders & active))
 
 
 def _effect(survey: Survey, service: SwarmService, unschedulable: int) -> ServiceEffect:

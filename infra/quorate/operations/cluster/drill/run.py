@@ -54,7 +54,7 @@ class DrillRun:
             _require_none(cut.connect() or cut.check(self.seconds), "Nothing was cut off")
             try:
                 measurement = self._prepare(drill)
-                began = self._arm(cut, drill)
+                began = self._arm(cut, drill, measurement.prediction.first_back)
             except BaseException:
                 self._cancel(cut, drill)
                 raise
@@ -89,13 +89,13 @@ class DrillRun:
             raise _changed()
         return Measurement(survey, prediction, self.seconds, self.report)
 
-    def _arm(self, cut: ZoneCut, drill: Drill) -> float:
+    def _arm(self, cut: ZoneCut, drill: Drill, first_back: Sequence[str]) -> float:
         """Schedule the cut, and return its start on the monotonic clock shortly before then."""
         now, began = self.vantage.now(), time.monotonic() + LEAD_SECONDS
         start = now + LEAD_SECONDS
         record.write_record(self.vantage, replace(drill, until=start + self.seconds + RECOVERY_SECONDS), now)
         self.end = start + self.seconds
-        if problems := cut.arm(start, self.seconds):
+        if problems := cut.arm(start, self.seconds, first_back):
             cut.disarm()
             late = f"Some nodes may be cut off until {format_timestamp(self.end)}"
             _require_none(problems, late if cut.may_be_armed else "Nothing was cut off")

@@ -33,6 +33,12 @@ def test_a_drill_predicts_how_many_tasks_remain_and_how_many_run_twice(deployed,
     assert (prediction.instances, prediction.election) == (("i-a0", "i-a1", "i-a2"), True)
 
 
+@pytest.mark.parametrize(("on", "first_back"), [("a1", ("i-a1",)), ("a1 a2", ()), ("b1", ())])
+def test_a_durable_volumes_node_returns_first_if_another_could_take_its_task(on, first_back):
+    mount = {"Type": "volume", "Source": "db", "VolumeOptions": {"DriverConfig": {"Name": "quorate-ebs"}}}
+    assert predict(survey(service("db", on, mounts=[mount]))).first_back == first_back
+
+
 def test_only_a_new_kind_of_effect_invalidates_a_confirmed_prediction():
     confirmed = predict(survey(service("web", "a1 b1")))
     assert not predict(survey(service("web", "a1 a2 b1"))).adds_risk_to(confirmed)
