@@ -56,7 +56,7 @@ class CountRestorer:
             return
         if count != service.replicas:
             message = (
-                f"{service.replicas} -> {counted(count, 'replica')}: an "
+                f"{service.replicas} -> {counted(count or 0, 'replica')}: an "
                 "interrupted update had left it scaled in"
             )
             self.journal.info(f"{name}: {message}")
