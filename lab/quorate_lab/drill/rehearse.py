@@ -12,7 +12,6 @@ from quorate.errors import Failed, Refused, Unknown
 from quorate.swarm.rules.drill_result import (
     LEADER,
     NO_LEADER,
-    NO_LEADER_SECONDS,
     PREDICTION_SECONDS,
     DrillResult,
     has_leader,
@@ -27,6 +26,8 @@ if TYPE_CHECKING:
     from quorate_lab.lab import Lab
     from quorate_lab.status import Status
 
+NO_LEADER_SECONDS = 45.0
+"""How long to watch an outage that is predicted to leave no leader."""
 POLL_SECONDS = 0.25
 
 

@@ -25,7 +25,7 @@ from .operator_user import CLUSTER, REPOSITORY
 
 pytestmark = pytest.mark.part("drill")
 
-SECONDS, KILLED_SECONDS = 75, 120
+SECONDS = 120
 CHANGES = {"SetInstanceHealth", "SetDesiredCapacity", "TerminateInstanceInAutoScalingGroup", "DetachVolume"}
 
 
@@ -125,7 +125,7 @@ def test_a_killed_drill_ends_by_itself_and_a_new_node_in_the_zone_costs_no_insta
     move_leader_into_the_zone(cluster)
     holder, (instances, members, *_) = cluster.client.wait_for_commit(), identity(cluster)
     in_zone = {host.instance_id for host in cluster.lab.hosts() if host.zone == ZONE}
-    with drill_until(cluster, "the cut starts at", "--duration", f"{KILLED_SECONDS}") as process:
+    with drill_until(cluster, "the cut starts at", "--duration", f"{SECONDS}") as process:
         process.kill()
     killed_at = time.monotonic()
 
@@ -149,7 +149,7 @@ def test_a_killed_drill_ends_by_itself_and_a_new_node_in_the_zone_costs_no_insta
     )
 
     eventually(lambda: states() == {"ready"}, pause=1)
-    assert time.monotonic() - killed_at > KILLED_SECONDS
+    assert time.monotonic() - killed_at > SECONDS
     cluster.client.wait_for_commit(not_on=holder)
     eventually(lambda: record(cluster) is None, pause=3)
 
@@ -177,7 +177,7 @@ def test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instanc
     print(printed)
     assert process.returncode == 0 and printed.endswith("The drill matched its prediction.\n")
     rows = {cells[0]: cells[1:] for cells in (re.split(r"  +", line) for line in printed.splitlines())}
-    assert rows["leader after"][0] == "at most 45 s" and float(rows["leader after"][1].split()[0]) > 3
+    assert rows["leader after"][0] == "at most 60 s" and float(rows["leader after"][1].split()[0]) > 3
     assert (rows["tasks of web_web"], rows[f"tasks of {SERVICE}"]) == (["3", "3"], ["0", "0"])
     failed, sent = map(int, re.match(r"(\d+) of (\d+)", rows["failed requests"][1]).groups())
     assert 0 < failed < sent / 2 and sent >= 2 * SECONDS

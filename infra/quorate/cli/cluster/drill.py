@@ -98,7 +98,7 @@ def _drill(
     table: RequestTable, arguments: argparse.Namespace, document: dict[str, Any]
 ) -> DrillResult | None:
     """Return the result, or None after --check. Each step adds its findings to `document`."""
-    from quorate.operations.cluster.access.find_nodes import running_nodes
+    from quorate.operations.cluster.access.find_nodes import managers_leader_first
     from quorate.operations.cluster.access.ssh import require_ssh
     from quorate.operations.cluster.drill import refusals, survey
     from quorate.operations.cluster.drill.prediction import predict
@@ -113,7 +113,8 @@ def _drill(
     require_ssh()
     progress = partial(_progress, table.cluster)
     slots = {slot.name for slot in plan.slots if slot.zone != zone}
-    with Vantage(table.session, [node for node in running_nodes(table) if node.slot in slots]) as vantage:
+    managers = [node for node in managers_leader_first(table) if node.slot in slots]
+    with Vantage(table.session, managers) as vantage:
         found = survey.read_survey(table, vantage, zone)
         refusals.require_safe(found)
         prediction = predict(found)
@@ -203,11 +204,11 @@ def _effect(service: ServiceEffect) -> str:
 
 def _describe_result(result: DrillResult, measurement: Measurement) -> Iterator[str]:
     from quorate.contract.drills import RECOVERY_SECONDS
-    from quorate.swarm.rules.drill_result import NO_LEADER_SECONDS, PREDICTION_SECONDS
+    from quorate.swarm.rules.drill_result import ELECTION_SECONDS, PREDICTION_SECONDS
 
     prediction = measurement.prediction
     predicted = (
-        f"at most {NO_LEADER_SECONDS:.0f} s" if prediction.election else "no election",
+        f"at most {ELECTION_SECONDS:.0f} s" if prediction.election else "no election",
         f"at most {PREDICTION_SECONDS:.0f} s",
         "while a service is down" if prediction.down else f"until {PREDICTION_SECONDS:.0f} s at most",
         f"at most {RECOVERY_SECONDS} s",

@@ -12,8 +12,8 @@ from quorate.swarm.state.snapshot import Node
 LEADER, NO_LEADER = "leader", "no leader"
 PREDICTION_SECONDS = 120.0
 """The time within which a predicted recovery happens."""
-NO_LEADER_SECONDS = 45.0
-"""Quorum counts as lost after this long without a leader. An election takes less time."""
+ELECTION_SECONDS = 60.0
+"""The predicted time to a leader. A round takes up to 20 s, and a split vote needs another."""
 
 
 @dataclass(frozen=True)

@@ -10,9 +10,9 @@ from quorate.contract.drills import RECOVERY_SECONDS
 from quorate.operations.cluster.drill.prediction import Prediction, ServiceEffect
 from quorate.operations.cluster.drill.survey import Survey
 from quorate.swarm.rules.drill_result import (
+    ELECTION_SECONDS,
     LEADER,
     NO_LEADER,
-    NO_LEADER_SECONDS,
     PREDICTION_SECONDS,
     DrillResult,
     has_leader,
@@ -106,7 +106,7 @@ class Measurement:
 
     def _differences(self, last_failure: float | None, instances: Collection[str]) -> Iterator[str]:
         for subject, at, limit in (
-            ("the election", self.leader_at, NO_LEADER_SECONDS),
+            ("the election", self.leader_at, ELECTION_SECONDS),
             ("rescheduling", self.full_count_at, PREDICTION_SECONDS),
             ("the request failures", None if self.prediction.down else last_failure, PREDICTION_SECONDS),
         ):

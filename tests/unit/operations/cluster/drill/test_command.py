@@ -35,7 +35,7 @@ def started(monkeypatch):
     monkeypatch.setattr(drill.common, "open_table", lambda _: table)
     monkeypatch.setattr(drill, "interrupt_on_sigterm", lambda: None)
     monkeypatch.setattr(ssh, "require_ssh", lambda: None)
-    monkeypatch.setattr(find_nodes, "running_nodes", lambda _: [])
+    monkeypatch.setattr(find_nodes, "managers_leader_first", lambda _: [])
     monkeypatch.setattr(traffic, "choose_urls", lambda *_: [])
     monkeypatch.setattr(surveying, "read_plan_and_report", lambda _: (PLAN, survey().report))
     monkeypatch.setattr(surveying, "read_survey", lambda _table, _vantage, zone: survey(*SERVICES, zone=zone))

@@ -69,7 +69,7 @@ def test_a_drill_does_not_count_the_leader_or_the_tasks_that_are_cut_off():
     ("result", "mismatch"),
     [
         (measure(BEFORE, BACK), "observed no leader"),
-        (measure((50, CUT_OFF, "b1 c1"), BACK), "the election took 50 s"),
+        (measure((70, CUT_OFF, "b1 c1"), BACK), "the election took 70 s"),
         (measure(LED, (170, CUT_OFF, "b1"), BACK), "did not reach its predicted replica count"),
         (measure(LED, (130, CUT_OFF, "b1 c1"), BACK), "rescheduling took 130 s"),
         (measure(LED, MOVED, BACK, outcomes=[(150, True)]), "failures took 150 s"),
