@@ -19,14 +19,12 @@ _SIZE = (r"(?=.*[1-9])\d+(\.\d+)? ?([kKmMgGtTpP][iI]?)?[bB]?", "a positive size 
 _COUNT = (r"0*[1-9]\d{0,8}", "a positive integer")
 _BOOLEAN = ("|".join((*_TRUE, *_FALSE)), "true or false")
 _FORMATS = {
-    **dict.fromkeys(("max-size", "cache-max-size", "max-buffer-size"), _SIZE),
+    **dict.fromkeys(("max-size", "max-buffer-size"), _SIZE),
     **dict.fromkeys(
-        ("max-file", "cache-max-file", "awslogs-force-flush-interval-seconds", "awslogs-max-buffered-events"),
+        ("max-file", "awslogs-force-flush-interval-seconds", "awslogs-max-buffered-events"),
         _COUNT,
     ),
-    **dict.fromkeys(
-        ("compress", "cache-compress", "cache-disabled", "awslogs-create-group", "fluentd-async"), _BOOLEAN
-    ),
+    **dict.fromkeys(("compress", "cache-disabled", "awslogs-create-group", "fluentd-async"), _BOOLEAN),
     "mode": ("(non-)?blocking", "blocking or non-blocking"),
     "awslogs-group": (r"[\w./#-]{1,512}", "the name of a log group"),
     "fluentd-address": (rf"unix://.+|((tcp|tls)://)?{_HOST}?({_PORT})?", "HOST:PORT or unix://PATH"),
@@ -77,23 +75,13 @@ def log_value_problems(driver: str, options: Mapping[str, str]) -> Iterator[Prob
     if "max-buffer-size" in options and options.get("mode") != "non-blocking":
         key = "engine.logOptions.max-buffer-size"
         yield Problem(key, options["max-buffer-size"], "requires mode: non-blocking", _REASON)
-    # The local driver, which also implements the cache, compresses by default.
-    for prefix, default in (("", driver == "local"), ("cache-", True)):
-        compresses = is_true(options.get(f"{prefix}compress", str(default)))
-        if (
-            compresses
-            and options.get(f"{prefix}max-file") == "1"
-            and (not prefix or _has_cache(driver, options))
-        ):
-            limit = f'must be at least 2 unless {prefix}compress is "false"'
-            yield Problem(f"engine.logOptions.{prefix}max-file", "1", limit, _REASON)
+    if options.get("max-file") == "1" and is_true(options.get("compress", str(driver == "local"))):
+        yield Problem(
+            "engine.logOptions.max-file", "1", 'must be at least 2 unless compress is "false"', _REASON
+        )
     # awslogs uses the tag only as the default for the stream's name.
     if not options.get("awslogs-stream"):
         yield from _tag_problems(driver, options.get("tag", ""))
-
-
-def _has_cache(driver: str, options: Mapping[str, str]) -> bool:
-    return driver not in ("json-file", "local", "journald") and not is_true(options.get("cache-disabled"))
 
 
 def _tag_problems(driver: str, tag: str) -> Iterator[Problem]:

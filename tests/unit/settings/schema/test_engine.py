@@ -53,14 +53,13 @@ BAD_LOG_OPTIONS = [
     ("json-file", {"tag": "{{.Name"}, "Docker's fields"),
     ("local", {"max-file": "1"}, 'unless compress is "false"'),
     ("gelf", {"gelf-address": "127.0.0.1:12201"}, "udp://HOST:PORT"),
-    ("gelf", {"gelf-address": "udp://127.0.0.1:12201", "cache-max-file": "1"}, "unless cache-compress"),
     ("syslog", {"syslog-address": "tcp://127.0.0.1:99999"}, "HOST:PORT"),
 ]
 GOOD_LOG_OPTIONS = [
     ("json-file", {"max-size": "1.5MB", "max-file": "1", "tag": "{{.ImageName}}/{{.Name}}"}),
     ("json-file", {"mode": "non-blocking", "max-buffer-size": "4MiB", "compress": "False"}),
     ("local", {"max-file": "1", "compress": "false"}),
-    ("gelf", {"gelf-address": "udp://127.0.0.1:12201"}),
+    ("gelf", {"gelf-address": "udp://127.0.0.1:12201", "cache-max-file": "1"}),
     ("fluentd", {"fluentd-address": "localhost", "fluentd-async": "true"}),
 ]
 
