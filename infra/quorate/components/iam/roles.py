@@ -77,9 +77,8 @@ class Identity(pulumi.ComponentResource):
         # Legacy role. Workers launched before pools had their own roles use it until they are replaced.
         self._role("worker", partial(policies.worker_policy, pools=list(self.pool_profiles)))
         self.service_roles = {}
-        self.planned_roles = pulumi.Output.from_input(
-            [self._service_role(*entry) for entry in sorted(settings.service_roles.items())]
-        )
+        planned: list[Any] = [self._service_role(*entry) for entry in sorted(settings.service_roles.items())]
+        self.planned_roles = pulumi.Output.from_input(planned)
         self.register_outputs({})
 
     def _grant_to_auto_scaling(self, part: str, purpose: str, key: pulumi.Input[str]) -> None:

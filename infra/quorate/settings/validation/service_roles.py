@@ -8,7 +8,7 @@ from __future__ import annotations
 import difflib
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.settings.problems import Problem
 from quorate.settings.schema.cluster import Settings
@@ -40,7 +40,7 @@ def service_role_problems(settings: Settings) -> Iterator[Problem]:
 
 
 def _statement_problems(
-    key: str, statement: Mapping[str, object], earlier_sids: list[object]
+    key: str, statement: Mapping[str, object], earlier_sids: Sequence[object]
 ) -> Iterator[Problem]:
     unknown = [element for element in statement if element not in _ELEMENTS]
     for element in unknown:

@@ -6,7 +6,7 @@ characters, and the encryption context contains SecretARN and SecretVersionId.
 
 from __future__ import annotations
 
-from moto.secretsmanager.models import secretsmanager_backends
+from moto.secretsmanager.models import FakeSecret, secretsmanager_backends
 
 from quorate_lab.cloud.judge.access_request import AccessRequest
 from quorate_lab.cloud.judge.needs import kms
@@ -24,7 +24,12 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
         return [call.needs(call.name, arn)]
     secret = secrets[name]
     needed = [call.needs(call.name, secret.arn)]
-    if secret.kms_key_id and not secret.kms_key_id.startswith("alias/aws/"):
+    # moto encrypts a replica with the AWS managed key.
+    if (
+        isinstance(secret, FakeSecret)
+        and secret.kms_key_id
+        and not secret.kms_key_id.startswith("alias/aws/")
+    ):
         encryption = {"SecretARN": secret.arn, "SecretVersionId": str(secret.default_version_id)}
         needed.append(kms.use_key(call, "Decrypt", secret.kms_key_id, encryption, via="secretsmanager"))
     return needed
