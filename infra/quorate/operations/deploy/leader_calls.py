@@ -22,6 +22,12 @@ PAUSES = Backoff(first=0.5, most=5.0)
 CONCURRENT_WRITE = "update out of sequence"
 
 
+class Ask(Protocol):
+    """A function that behaves like `LeaderCalls.ask`."""
+
+    def __call__(self, call: Callable[[StackEngine], T], /) -> T: ...
+
+
 class _Connection(Protocol):
     @property
     def docker_host(self) -> str: ...

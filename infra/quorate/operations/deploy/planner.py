@@ -6,7 +6,6 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
-from typing import Any
 
 from quorate.contract.reports import Report
 from quorate.errors import QuorateError
@@ -18,6 +17,7 @@ from quorate.operations.deploy.dependencies import Dependencies, migrations_of, 
 from quorate.operations.deploy.durable_zones import StackVolumes, VolumeFacts, has_named_volumes, plan_volumes
 from quorate.operations.deploy.ignored_keys import ignored_key_warnings, is_repeated
 from quorate.operations.deploy.jobs import plan_jobs
+from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.migrations import plan_migrations
 from quorate.operations.deploy.pinning import Pinning, plan_pins
 from quorate.operations.deploy.prepare import Prepared, prepare
@@ -65,7 +65,7 @@ class ComposeFiles:
 class Planner:
     """Plans one deployment. `ask` calls the leader, and `meanwhile` runs while the Docker CLI does."""
 
-    ask: Callable[[Callable[[StackEngine], Any]], Any]
+    ask: Ask
     say: Callable[[str, str], None]
     meanwhile: Callable[[StackEngine], None]
     stack: str
@@ -104,9 +104,8 @@ class Planner:
         for name, due in schedules.next_runs:
             self.say(name, f"scheduled; its next run is at {due}")
         jobs = self.ask(partial(plan_jobs, specs=schedules.specs, before=before, rollback=self.files is None))
-        migrations = plan_migrations(
-            jobs.specs, migrations_of(self.dependencies), before, existing["network"]
-        )
+        migrating = migrations_of(self.dependencies)
+        migrations = plan_migrations(jobs.specs, migrating, before, existing["network"])
         specs = migrations.specs
         if isinstance(source, Revision):
             changes = [
@@ -131,13 +130,19 @@ class Planner:
         warnings = [] if isinstance(source, Revision) else [*source.warnings]
         warnings += ignored_key_warnings(self.stack, self._documents, ordered=bool(self.dependencies))
         problems = [*found.problems, *schedules.problems, *migrations.problems]
+        # A migration has no task to lose once it has completed.
+        zone_loss = {
+            zone: tuple(outcome for outcome in short if outcome.service not in migrating)
+            for zone, short in found.zone_loss.items()
+        }
         preview = replace(
             found,
+            zone_loss={zone: short for zone, short in zone_loss.items() if short},
             warnings=(*warnings, *found.warnings, *schedules.notes, *jobs.notes),
             problems=(*problems, *order_problems(prepared, self.dependencies)),
             migrations={
                 name: "skip" if name in untouched | migrations.completed else "run"
-                for name in sorted({*untouched, *migrations_of(self.dependencies)})
+                for name in sorted({*untouched, *migrating})
             },
             dependencies={name: sorted(own) for name, own in sorted(self.dependencies.items()) if own},
         )

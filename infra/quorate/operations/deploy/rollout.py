@@ -8,13 +8,13 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
 
 from quorate.errors import QuorateError
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, progress_text
 from quorate.operations.deploy.dependencies import Dependencies, migrations_of
+from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.prepare import Prepared
 from quorate.operations.deploy.preview import replaces_tasks
 from quorate.operations.deploy.replica_counts import present_counts
@@ -23,6 +23,7 @@ from quorate.operations.deploy.secret_sources import mask_secrets
 from quorate.operations.deploy.stack_specs import with_force_update
 from quorate.operations.deploy.write import with_ids, write_objects, write_service
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw
 from quorate.swarm.state.stacks import StackState
 
@@ -44,7 +45,7 @@ class Rollout:
 
     def __init__(
         self,
-        ask: Callable[[Callable[[StackEngine], Any]], Any],
+        ask: Ask,
         say: Callable[[str, str], None],
         *,
         stack: str,
@@ -101,13 +102,12 @@ class Rollout:
         """Report changes in progress. Return whether a service is still converging."""
         self._look()
         self.services = [*map(self._retry_start, self._convergence.look(self.state, time.monotonic()))]
+        scheduled = {service.name for service in self.state.services if schedule_of(service)}
         for progress in self.services:
-            completed = (
-                progress.state == "converged" and progress.service in self._prepared.preview.migrations
-            )
-            self._show(
-                progress.service, "the migration has completed" if completed else progress_text(progress)
-            )
+            if progress.state == "converged" and progress.service in self._prepared.preview.migrations:
+                self._show(progress.service, "the migration has completed")
+            elif progress.state == "failed" or progress.service not in scheduled:
+                self._show(progress.service, progress_text(progress))
         return any(progress.state == "converging" for progress in self.services)
 
     def migration_logs(self, docker_host: str) -> dict[str, list[str]]:

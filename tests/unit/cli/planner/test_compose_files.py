@@ -8,6 +8,7 @@ import pytest
 
 from quorate.cli.planner.inputs.engines import planned
 from quorate.errors import UsageError
+from quorate.operations.deploy.compose_edits import HIDDEN_KEYS
 
 ROOT = Path(__file__).resolve().parents[4]
 POOL = "pool --zones 3 --compose base"
@@ -105,3 +106,8 @@ def test_a_pulumi_stack_file_whose_yaml_aliases_expand_too_far_is_refused(tmp_pa
     Path("Pulumi.dev.yaml").write_text(ALIASES)
     with pytest.raises(UsageError, match="200,000 values"):
         planned("dev")
+
+
+def test_the_planner_accepts_the_current_compose_keys_that_deploy_accepts(planner):
+    service = {"image": "a", "depends_on": {}, **dict.fromkeys(HIDDEN_KEYS, "a")}
+    assert planner(POOL, base=json.dumps({"name": "shop", "services": {"web": service}}))["workers"]

@@ -25,7 +25,7 @@ KEYS = {
         "external_links extra_hosts healthcheck hostname image init ipc isolation labels links logging "
         "mac_address network_mode networks oom_score_adj pid ports privileged read_only restart secrets "
         "security_opt shm_size stdin_open stop_grace_period stop_signal sysctls tmpfs tty ulimits user "
-        "userns_mode volumes working_dir"
+        "userns_mode volumes working_dir attach develop platform pull_policy"
     ),
     "deploy": (
         "endpoint_mode labels mode placement replicas resources restart_policy rollback_config update_config"
