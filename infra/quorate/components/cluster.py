@@ -193,7 +193,7 @@ class Cluster(pulumi.ComponentResource):
             backup=backups.config if backups else None,
             volumes=volumes.config if volumes else None,
             roles=identity.planned_roles,
-            file_system=files.exports["dnsName"] if files else "",
+            file_system=files.exports["dnsName"] if files else None,
             listeners=planned_listeners(target_groups, settings, ids, naming),
             naming=naming,
             opts=child(self),

@@ -13,6 +13,7 @@ from quorate.components.compute import user_data as documents
 from quorate.components.naming import Naming, named_child
 from quorate.contract.backups import BACKUP_CONFIG_ITEM, BackupConfig
 from quorate.contract.durable_volumes import DurableVolumesConfig
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
@@ -43,7 +44,7 @@ class TableAndToken(pulumi.ComponentResource):
         backup: pulumi.Output[BackupConfig] | None = None,
         volumes: pulumi.Output[DurableVolumesConfig] | None = None,
         roles: pulumi.Output[list[PlannedRole]] | None = None,
-        file_system: pulumi.Input[str] = "",
+        file_system: pulumi.Output[str] | None = None,
     ) -> None:
         super().__init__("quorate:components:Rendezvous", name, None, opts)
         self.table = dynamodb.Table(
@@ -66,23 +67,15 @@ class TableAndToken(pulumi.ComponentResource):
             f"{name}-plan",
             table_name=self.table.name,
             hash_key=ITEM_KEY,
-            item=pulumi.Output.all(plan, backup, volumes, roles, file_system).apply(
+            item=pulumi.Output.all(plan, backup, volumes, roles).apply(
                 lambda known: write_plan(_completed(*known))
             ),
             opts=named_child(self),
         )
         if backup is not None:
-            dynamodb.TableItem(
-                f"{name}-backup",
-                table_name=self.table.name,
-                hash_key=ITEM_KEY,
-                item=backup.apply(
-                    lambda known: json.dumps(
-                        {ITEM_KEY: {"S": BACKUP_CONFIG_ITEM}, DOCUMENT: {"S": known.to_json()}}
-                    )
-                ),
-                opts=named_child(self),
-            )
+            self._item(f"{name}-backup", BACKUP_CONFIG_ITEM, backup.apply(BackupConfig.to_json))
+        if file_system is not None:
+            self._item(f"{name}-efs", FILE_SYSTEM_ITEM, file_system)
         ssm.Parameter(
             f"{name}-worker-token",
             name=naming.token_parameter,
@@ -104,13 +97,21 @@ class TableAndToken(pulumi.ComponentResource):
         )
         self.register_outputs({})
 
+    def _item(self, name: str, key: str, document: pulumi.Output[str]) -> None:
+        dynamodb.TableItem(
+            name,
+            table_name=self.table.name,
+            hash_key=ITEM_KEY,
+            item=document.apply(lambda known: json.dumps({ITEM_KEY: {"S": key}, DOCUMENT: {"S": known}})),
+            opts=named_child(self),
+        )
+
 
 def _completed(
     plan: Plan,
     backup: BackupConfig | None,
     volumes: DurableVolumesConfig | None,
     roles: Sequence[PlannedRole] | None,
-    file_system: str,
 ) -> Plan:
     """Add the values that come from optional resources."""
     return replace(
@@ -118,5 +119,4 @@ def _completed(
         backup=backup,
         durable_volumes=volumes,
         service_roles=tuple(roles or ()),
-        file_system=file_system or "",
     )

@@ -55,7 +55,7 @@ class Plan(Document):
     that use Spot Instances. `ecr_registry` is the ECR host for which services get credentials, or empty.
     `deregistration_seconds` applies to every target group. `autoscaled` lists the pools that the leader
     resizes. `restore_from` names another stack's backup bucket; if it is set, no manager initializes a swarm.
-    `file_system` is the DNS name of the EFS file system, or empty.
+    `file_system` is never stored in the plan: a command that needs it fills it in from FILE_SYSTEM_ITEM.
     """
 
     cluster: str

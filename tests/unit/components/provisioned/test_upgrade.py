@@ -39,11 +39,17 @@ CHANGED = {
 """Changes since 87ab50c: hooks as resources, retained managers, node reports."""
 INGRESS_RULES = [f"ingress-tcp-{port}-{direction}" for port in (80, 8404) for direction in ("in", "out")]
 ROLES = [f"identity-{role}" for role in ("manager", "worker", "worker-batch", "worker-general")]
-CHANGED_SINCE_299A3EC = {"update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"]}
-"""Flow log and node permissions, rule descriptions, and the suspension of AZRebalance."""
+CHANGED_SINCE_299A3EC = {
+    "create": ["rendezvous-efs"],
+    "update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"],
+}
+"""The file system's item, flow log and node permissions, rule descriptions, and AZRebalance's suspension."""
 NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "worker-disk"]
-CHANGED_SINCE_0_2_0 = {"create": [f"monitoring-{name}" for name in NEW_ALARMS], "update": ["monitoring"]}
-"""New alarms, which the dashboard shows."""
+CHANGED_SINCE_0_2_0 = {
+    "create": [*(f"monitoring-{name}" for name in NEW_ALARMS), "rendezvous-efs"],
+    "update": ["identity-manager", "monitoring"],
+}
+"""New alarms, which the dashboard shows, the file system's item, and the permission for the node list."""
 RELEASES = [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC), ("0.2.0", CHANGED_SINCE_0_2_0)]
 
 

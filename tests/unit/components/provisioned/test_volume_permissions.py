@@ -181,12 +181,12 @@ def test_a_new_stack_can_adopt_and_attach_a_durable_volume_of_a_destroyed_stack(
     recovery.delete_volume(VolumeId=own)
 
     scratch = new_volume(shop.ec2, shop.zone, shop.key)
-    snapshot = shop.ec2.create_snapshot(VolumeId=scratch, TagSpecifications=tags("snapshot"))["SnapshotId"]
+    snapshot = new_snapshot(shop.ec2, scratch, "shop")
     assert is_denied(operator.delete_snapshot, SnapshotId=snapshot)
     name = {"Key": "quorate:volume", "Value": "quorate-verify-scratch"}
     shop.ec2.create_tags(Resources=[scratch, snapshot], Tags=[name])
-    assert not is_denied(operator.delete_snapshot, SnapshotId=snapshot)
-    assert not is_denied(operator.delete_volume, VolumeId=scratch)
+    operator.delete_snapshot(SnapshotId=snapshot)
+    operator.delete_volume(VolumeId=scratch)
 
 
 def test_the_ebs_snapshot_role_creates_and_expires_snapshots_within_its_iam_boundary(shop):

@@ -16,10 +16,7 @@ UNMAPPED: dict[str, tuple[str, Callable[[Any, Node], Any]]] = {
         lambda c, n: c.run_instances(ImageId="ami-0123456789abcdef0", MinCount=1, MaxCount=1),
     ),
     "iam:CreateRole": ("iam", lambda c, n: c.create_role(RoleName="x", AssumeRolePolicyDocument="{}")),
-    "sts:AssumeRole": (
-        "sts",
-        lambda c, n: c.assume_role(RoleArn=f"arn:aws:iam::{ACCOUNT}:role/node", RoleSessionName="x" * 8),
-    ),
+    "sts:GetSessionToken": ("sts", lambda c, n: c.get_session_token()),
     "sqs:ListQueues": ("sqs", lambda c, n: c.list_queues()),
 }
 

@@ -1,0 +1,9 @@
+"""The table item that names the cluster's EFS file system."""
+
+from __future__ import annotations
+
+FILE_SYSTEM_ITEM = "report#efs"
+"""Written by Pulumi with `efs`, for operators. Its document is the file system's DNS name.
+
+It is not in the plan, because an older leader reports every key of the plan that it does not know.
+"""
