@@ -9,7 +9,7 @@ from quorate._version import __version__
 from quorate_lab.lab import Lab
 
 from ..waiting import eventually
-from .conftest import Witness, folder
+from .conftest import IMAGE, Witness, folder
 from .deploying import Deployer
 from .operator_user import CLUSTER, operator_of
 from .test_pool_operations import Pool
@@ -122,6 +122,26 @@ def test_nodes_matches_docker_and_needs_no_login(pool):
     (row,) = [row for row in rows.values() if row["role"] == "worker"]
     assert (row["load"]["reserved_cpus"], row["load"]["reserved_memory"]) == (5 * 10**8, 256 * 2**20)
     assert row["data"] == [{"name": "pgdata", "storage": "local"}]
+
+
+def test_a_scheduled_jobs_failed_run_is_one_row_and_one_warning(pool):
+    job = "--name nightly --mode replicated-job --replicas 0 --max-concurrent 1 --endpoint-mode dnsrr"
+    pool.docker(
+        f"service create --detach {job} --label",
+        "quorate.job.schedule=0 3 1 1 *",
+        IMAGE,
+        "sh",
+        "-c",
+        "exit 7",
+    )
+    pool.run("run nightly", exit_code=1)
+
+    (row,) = [row for row in document(pool, "services")["services"] if row["name"].startswith("nightly")]
+    assert row["state"] == "failed" and "(7)" in row["cause"] and row["last_run"] < row["next_run"]
+    text = eventually(
+        lambda: "1 failed" in (out := pool.run("status")) and "job nightly" in out and out, pause=3
+    )
+    assert len([line for line in text.splitlines() if "nightly" in line]) == 1
 
 
 def test_the_three_commands_show_a_drained_node_and_the_service_that_it_stops(pool):
