@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.cluster.render import problems
-from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.cli.cluster.render.status import ClusterState, shown, status_document
 from quorate.contract.backups import BackupConfig, BackupStatus
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.reports import (
@@ -75,7 +75,7 @@ def test_a_healthy_status_has_a_verdict_and_a_summary_but_no_risks():
         "Backups   last 10 min ago (b7)",
         "Alarms    none of 2 firing",
     ]
-    assert (healthy().to_json()["verdict"], healthy().to_json()["problems"]) == ("healthy", [])
+    assert (status_document(healthy())["verdict"], status_document(healthy())["problems"]) == ("healthy", [])
 
 
 @pytest.mark.parametrize("notes", [0, 3, 200])
@@ -95,7 +95,7 @@ def test_an_unhealthy_status_names_every_manager_whose_loss_breaks_the_quorum():
     assert lines[0] == f"shop: unhealthy: {third.name} is unreachable"
     assert f"          use1-az2  {third.name} (unreachable)" in lines
     assert lines[-1].startswith("risk: ") and first.name in lines[-1] and second.name in lines[-1]
-    assert state.to_json()["verdict"] == "unhealthy"
+    assert status_document(state)["verdict"] == "unhealthy"
 
 
 def warned(*warnings):
@@ -134,7 +134,7 @@ def test_each_problem_is_one_line_with_a_next_step(state, text):
     (line,) = problem_lines(state)
     assert text in line and re.search(r"`(quorate|pulumi) |docs/", line), line
     assert not shown(state).startswith("shop: healthy")
-    assert len(state.to_json()["problems"]) == 1 and state.to_json()["verdict"] != "healthy"
+    assert len(status_document(state)["problems"]) == 1 and status_document(state)["verdict"] != "healthy"
 
 
 def test_maintenance_is_shown_but_is_not_a_problem():

@@ -23,7 +23,7 @@ from quorate.cli.options import duration
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
 
 if TYPE_CHECKING:
-    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.contract.reports import Report
     from quorate.contract.scaling_reports import ScalingReport
     from quorate.operations.cluster.request_table import RequestTable
@@ -63,7 +63,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def status(arguments: argparse.Namespace) -> int:
-    from quorate.cli.cluster.render.status import shown
+    from quorate.cli.cluster.render.status import shown, status_document
     from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
 
@@ -75,7 +75,9 @@ def status(arguments: argparse.Namespace) -> int:
         state = _state(table)
         state = replace(state, report=state.report and probes.add_to_report(state.report))
         names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
-        print(json.dumps(state.to_json()) if arguments.json else clear + names(shown(state)), flush=True)
+        print(
+            json.dumps(status_document(state)) if arguments.json else clear + names(shown(state)), flush=True
+        )
     if state.unknown:
         complain(common.PROGRAM, state.unknown)
         return EXIT_UNKNOWN
@@ -117,7 +119,7 @@ def _refreshes(interval: float | None) -> Iterator[str]:
 
 
 def _state(table: RequestTable) -> ClusterState:
-    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.contract.pool_rolls import is_abandoned
     from quorate.operations.cluster.backups import backup_state
     from quorate.operations.cluster.follow import find_open

@@ -8,17 +8,16 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster.render.backups import backup_problem
+from quorate.cli.cluster.render.cluster_state import NOT_WRITABLE, ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.planner.commands.live import answer
 from quorate.cli.planner.render.formatting import count
 
 if TYPE_CHECKING:
-    from quorate.cli.cluster.render.status import ClusterState
     from quorate.contract.reports import Report, ReportedWarning
     from quorate.layout.live_tolerance import LiveTolerance
     from quorate.operations.cluster.pools.group_states import GroupState
 
-NOT_WRITABLE = "the swarm cannot commit a write: too few managers are connected and hold the Raft log"
 _TROUBLESHOOTING = "See docs/operations/troubleshooting.md"
 _QUORUM_LOST = f"{_TROUBLESHOOTING}#quorum-is-lost"
 _NOT_REPLACED = f"{_TROUBLESHOOTING}#an-unresponsive-node-is-not-replaced"

@@ -2,200 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict
+from typing import Any
 
+from quorate.cli.cluster.render.cluster_state import COMPLAINT_SECONDS, NOT_WRITABLE, ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.problems import (
-    NOT_WRITABLE,
     Problem,
     describe_group,
     find_problems,
     unschedulable_nodes,
 )
-from quorate.cli.cluster.render.scaling import NO_LEADER, explanations, is_present
+from quorate.cli.cluster.render.scaling import explanations
 from quorate.cli.cluster.render.summary import summary_lines
-from quorate.cli.cluster.render.versions import NodeVersions, node_versions
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting
-from quorate.contract.pool_rolls import abandonment_warning
-from quorate.contract.reports import OLD_SECONDS
-from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
-from quorate.operations.cluster.alarms import AlarmState, firing_warning
-from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
-from quorate.operations.cluster.stopped_voters import VoterStates
 
-if TYPE_CHECKING:
-    from quorate.contract.node_reports import NodeReport
-    from quorate.contract.reports import Report, ReportedWarning
-    from quorate.contract.requests import Request
-    from quorate.contract.scaling_reports import ScalingReport
-    from quorate.operations.cluster.backups import BackupState
-    from quorate.operations.cluster.pools.group_states import GroupState
+__all__ = ["COMPLAINT_SECONDS", "NOT_WRITABLE", "SHOWN_DECISIONS", "ClusterState", "shown", "status_document"]
 
-COMPLAINT_SECONDS = 2 * 3600.0
 SHOWN_DECISIONS = 1
 _SCREEN_LINES = 23  # and the prompt
 
 
-@dataclass(frozen=True)
-class ClusterState:
-    """The state of a cluster at the Unix time `now`.
-
-    `request` is the active request. `outdated` lists, by pool, the instances with an old image or launch
-    template. `complaints` are the problems that nodes report. Each `*_unknown` is the error of a failed read.
-    """
-
-    cluster: str
-    now: float
-    report: Report | None
-    groups: Sequence[GroupState]
-    request: Request | None = None
-    outdated: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    outdated_unknown: str = ""
-    complaints: Mapping[str, NodeReport] = field(default_factory=dict)
-    complaints_unknown: str = ""
-    scaling: ScalingReport | None = None
-    scaling_unknown: str = ""
-    backup: BackupState | None = None
-    backup_unknown: str = ""
-    outdated_managers: Sequence[str] | None = None
-    voters: VoterStates = field(default_factory=VoterStates)
-    abandoned_roll: Request | None = None
-    images: Sequence[ImageAge] = ()
-    images_unknown: str = ""
-    alarms: Sequence[AlarmState] | None = None
-    alarms_unknown: str = ""
-    subscriber_warnings: Sequence[ReportedWarning] = ()
-    subscribers_unknown: str = ""
-
-    def name(self, instance: str) -> str:
-        """Return a manager's hostname, or else the ID, which the command translates with the node list."""
-        managers = self.report.managers if self.report else ()
-        return next((manager.name for manager in managers if manager.instance == instance), instance)
-
-    @property
-    def age(self) -> float:
-        """Seconds since the leader's report."""
-        return self.report.age(self.now) if self.report else float("inf")
-
-    @property
-    def tolerance(self) -> LiveTolerance | None:
-        """The tolerance of the managers that the report lists; None without one, or if EC2 contradicts it."""
-        if self.report is None or not self.report.managers or self.voters.contradict_report:
-            return None
-        members = [
-            Member(
-                manager.name,
-                manager.zone,
-                manager.reachable,
-                manager.name == self.report.leader,
-                slot=manager.slot,
-            )
-            for manager in self.report.managers
-            if manager.name not in self.voters.replaced
-        ]
-        return live_tolerance(members, self.report.survive, self.report.planned)
-
-    @property
-    def unknown(self) -> str:
-        """The reason that the current state is unknown, or an empty string."""
-        if self.report is None:
-            return "no leader has reported yet: the cluster is forming, or its image is too old to report"
-        if self.age > OLD_SECONDS:
-            return f"the last report is {rough_duration(self.age)} old: {NO_LEADER}"
-        return ""
-
-    @property
-    def stopped(self) -> str:
-        """The reported voters that EC2 shows as stopped or terminated, or an empty string."""
-        if self.report is None or not self.voters.stopped:
-            return ""
-        named = ", ".join(
-            f"{voter.name} ({voter.instance}) is {voter.state}" for voter in self.voters.stopped
-        )
-        share = f"{len(self.voters.stopped)} of {len(self.report.managers)}"
-        return f"EC2 shows {share} managers as not running: {named}"
-
-    @property
-    def trouble(self) -> str:
-        """The problems with the managers, or an empty string."""
-        return "; ".join(filter(None, (self.stopped, self._reported_trouble)))
-
-    @property
-    def warnings(self) -> list[ReportedWarning]:
-        """The conditions that need attention, but do not make the cluster unhealthy."""
-        found = [*(self.report.warnings if self.report else ()), *old_image_warnings(self.images)]
-        found += [
-            *(firing_warning(alarm) for alarm in self.alarms or () if alarm.firing),
-            *self.subscriber_warnings,
-        ]
-        return [*found, abandonment_warning(self.abandoned_roll)] if self.abandoned_roll else found
-
-    @property
-    def _reported_trouble(self) -> str:
-        if self.report is not None and self.report.writable is False:
-            return NOT_WRITABLE
-        found = self.tolerance
-        if found is None or (found.meets_goal and not found.unreachable and not found.differences):
-            return ""
-        missing = [
-            f"{difference.zone} has {difference.found} of {difference.planned} managers"
-            for difference in found.differences
-        ]
-        missing += [f"{name} is unreachable" for name in found.unreachable]
-        return "; ".join(missing) or live.answer(found)
-
-    @property
-    def recent_complaints(self) -> dict[str, NodeReport]:
-        """The node reports that are still current. A node repeats its report at least hourly."""
-        return {
-            instance: it for instance, it in self.complaints.items() if self.now - it.at < COMPLAINT_SECONDS
-        }
-
-    @property
-    def present_scaling(self) -> ScalingReport | None:
-        """The scaling report, if autoscaling is in use."""
-        return self.scaling if self.scaling and is_present(self.scaling, self.now) else None
-
-    @property
-    def nodes(self) -> list[NodeVersions]:
-        """Each node's engine, agent and image state."""
-        workers = None if self.outdated_unknown else self.outdated
-        return node_versions(self.report, self.groups, self.outdated_managers, workers)
-
-    def to_json(self) -> dict[str, Any]:
-        """Return the document for `quorate cluster status --json`."""
-        tolerance = self.tolerance
-        current = not (self.unknown or self.voters.contradict_report)
-        problems = find_problems(self)
-        verdict = "unhealthy" if self.trouble else "needs-attention" if problems else "healthy"
-        return {
-            "schema": 1,
-            "cluster": self.cluster,
-            "verdict": "unknown" if self.unknown and not self.stopped else verdict,
-            "problems": [asdict(problem) for problem in problems],
-            "alarms": None if self.alarms is None else [asdict(alarm) for alarm in self.alarms],
-            "known": not self.unknown,
-            "report_age_seconds": round(self.age, 1) if self.report else None,
-            "report": asdict(self.report) if self.report else None,
-            "tolerance": tolerance.to_json() if tolerance else None,
-            "warnings": [asdict(warning) for warning in self.warnings],
-            "stopped_managers": [asdict(voter) for voter in self.voters.stopped],
-            "unverified_managers": dict(self.voters.unknown),
-            "request": asdict(self.request) if self.request else None,
-            "groups": [{**asdict(group), "full": group.full} for group in self.groups],
-            "complaints": {instance: asdict(report) for instance, report in self.recent_complaints.items()},
-            "backup": self.backup.to_json(self.now) if self.backup else None,
-            "writable": self.report.writable if self.report and current else None,
-            "nodes": [asdict(node_versions) for node_versions in self.nodes],
-            "images": None if self.images_unknown else [asdict(image) for image in self.images],
-            "outdated_managers": self.outdated_managers,
-            "outdated": None if self.outdated_unknown else dict(self.outdated),
-            "scaling": asdict(self.present_scaling) if self.present_scaling else None,
-        }
+def status_document(state: ClusterState) -> dict[str, Any]:
+    """Return the document for `quorate cluster status --json`."""
+    problems = find_problems(state)
+    verdict = "unhealthy" if state.trouble else "needs-attention" if problems else "healthy"
+    return state.to_json() | {
+        "verdict": "unknown" if state.unknown and not state.stopped else verdict,
+        "problems": [asdict(problem) for problem in problems],
+    }
 
 
 def shown(state: ClusterState) -> str:

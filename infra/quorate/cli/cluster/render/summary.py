@@ -16,7 +16,7 @@ from quorate.contract.cluster_names import ClusterNames
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.cli.cluster.render.cluster_state import ClusterState
 
 _LABEL_WIDTH = 10
 _MAX_ZONES = 6
