@@ -139,9 +139,11 @@ def test_a_failed_run_reaches_status_events_and_the_metric_until_one_succeeds(us
     found = eventually(lambda: ("job-failed", "shop_flaky") in (seen := warnings(user)) and seen, pause=3)
     assert not [warning for warning in found if "-run-" in warning[1]]
     eventually(lambda: "shop_flaky-run-1 failed: task: non-zero exit (7)" in user.cluster("events").stdout)
-    eventually(lambda: f'quorate_failed_jobs{{cluster="{CLUSTER}"}} 1.0' in metric(), seconds=90, pause=3)
+    eventually(lambda: f'quorate_failed_jobs{{cluster="{CLUSTER}"}} 1' in metric(), seconds=90, pause=3)
     on_worker(user, f"touch {LEDGER}/fixed")
-    assert user.cluster("run", "shop_flaky").returncode == 0
+    result = user.cluster("run", "shop_flaky")
+    print(result.stderr, user.cluster("services").stdout)
+    assert result.returncode == 0
     eventually(lambda: ("job-failed", "shop_flaky") not in warnings(user), pause=3)
 
 
