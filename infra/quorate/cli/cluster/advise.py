@@ -134,7 +134,7 @@ def _apply(
 
 
 def _named(services: Sequence[SwarmService], names: Sequence[str]) -> list[SwarmService]:
-    known = {service.name: service for service in services}
+    known = {service.name: service for service in services if not service.run_of}
     for name in names:
         if name not in known:
             raise UsageError(

@@ -149,9 +149,7 @@ def test_following_a_request_prints_each_event_once_and_the_final_response_as_js
     printed = capsys.readouterr()
     document = json.loads(printed.out)
     assert (document["state"], document["request"]) == (DONE, seen[0].id)
-    assert len(printed.err.splitlines()) == len(document["events"]) == 100, (
-        "an item of the table holds 400 KB"
-    )
+    assert printed.err.count("x\n") == len(document["events"]) == 100, "an item of the table holds 400 KB"
 
 
 def test_the_cancel_and_follow_commands_fail_without_an_active_request() -> None:
