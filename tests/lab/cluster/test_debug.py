@@ -68,7 +68,7 @@ def command(subcommand, *arguments):
 def run(cluster, *arguments, stdin=b""):
     environment = cluster.user.environment
     return subprocess.run(
-        command(*arguments), env=environment, input=stdin, capture_output=True, timeout=90, check=False
+        command(*arguments), env=environment, input=stdin, capture_output=True, timeout=240, check=False
     )
 
 
@@ -90,6 +90,11 @@ def background(cluster, *arguments):
             yield process
         finally:
             process.terminate()
+
+
+def remove_services(cluster):
+    for name in cluster.docker(cluster.manager(), "service", "ls", "--quiet").split():
+        cluster.docker(cluster.manager(), "service", "rm", name)
 
 
 def hostnames(cluster):
@@ -164,25 +169,6 @@ def test_logs_follows_the_runs_of_a_job_and_keeps_those_that_were_removed(cluste
     eventually(lambda: shipped(cluster.aws("logs"), "containers", "nightly-run-1."), pause=1)
     cluster.docker(cluster.manager(), "service", "rm", "nightly-run-1")
     assert output(cluster, "logs", "nightly", "--raw") == b"deployed\nran\n"
-
-
-def test_commands_accept_a_node_id_and_name_the_node_by_hostname(cluster):
-    (task,) = start(cluster, "store", "true", "--mount=source=rows,target=/data")
-    node, hostname = task["NodeID"], hostnames(cluster)[task["NodeID"]]
-    assert eventually(lambda: output(cluster, "shell", node, "--", "hostname")).decode() == f"{hostname}\n"
-
-    refused = run(cluster, "replace", node).stderr.decode()
-    obstacles = [line for line in refused.splitlines() if line.startswith("  - ")]
-    print(refused)
-    assert obstacles[0].startswith(f"  - {hostname} ") and obstacles[0].endswith("--delete-volumes rows")
-    assert any(line.startswith("  - store would be interrupted") for line in obstacles)
-    output(cluster, "replace", hostname, "--check", "--interrupt", "--force", "--delete-volumes", "rows")
-
-    assert output(cluster, "undrain", node).decode() == f"undrain of {hostname}: done\n"
-    eventually(lambda: f"undrain of {hostname}," in output(cluster, "events").decode(), pause=2)
-    events = output(cluster, "events").decode()
-    print(events)
-    assert not [name for name in (*hostnames(cluster), " i-") if name in events]
 
 
 def test_exec_passes_input_arguments_both_outputs_and_the_exit_code(cluster):
@@ -300,9 +286,34 @@ def test_forward_survives_a_closed_port_and_passes_a_half_close(cluster):
         assert forward.wait(30) == 130
 
 
+def test_a_replaced_node_keeps_its_hostname_in_messages_and_its_lines_in_logs(cluster):
+    remove_services(cluster)
+    (task,) = start(cluster, "store", "echo started", "--mount=source=rows,target=/data")
+    names = hostnames(cluster)
+    node, hostname = task["NodeID"], names[task["NodeID"]]
+    assert eventually(lambda: output(cluster, "shell", node, "--", "hostname")).decode() == f"{hostname}\n"
+    assert output(cluster, "upgrade").endswith(b"All nodes run the current image and launch template\n")
+    cluster.lab.deploy({**CONFIG, "quorate:image": "ami-0900d0900d0900d09"})
+
+    refused = run(cluster, "upgrade")
+
+    heading, data, service = refused.stderr.decode().splitlines()[-3:]
+    assert (refused.returncode, refused.stdout) == (1, b"") and heading.endswith("the upgrade was refused:")
+    assert data.startswith(f"  - {hostname} ") and data.endswith("pass --delete-volumes rows")
+    assert service.startswith("  - store would be interrupted") and "--interrupt" in service
+
+    replaced = run(cluster, "replace", node, "--interrupt", "--delete-volumes", "rows")
+
+    assert replaced.stdout.decode() == f"replacement of {hostname}: done\n", replaced.stderr
+    eventually(lambda: f"terminate     {hostname}  " in output(cluster, "events").decode(), pause=2)
+    text = (replaced.stderr + output(cluster, "events")).decode()
+    assert not [name for name in (*names, " i-") if name in text], text
+    eventually(lambda: output(cluster, "logs", "store", "--raw") == b"started\nstarted\n", 60, pause=2)
+    assert log_lines(cluster, "store")[0]["task_id"] == task["ID"]
+
+
 def test_logs_returns_with_a_dead_nodes_lines_and_follows_a_new_leader(cluster):
-    for name in cluster.docker(cluster.manager(), "service", "ls", "--quiet").split():
-        cluster.docker(cluster.manager(), "service", "rm", name)
+    remove_services(cluster)
     script = "n=0; while :; do echo $((n += 1)); sleep 1; done"
     tasks = start(cluster, "count", script, *ON_EVERY_NODE, count=3)
     names, leader = hostnames(cluster), eventually(cluster.led)

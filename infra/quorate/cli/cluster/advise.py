@@ -139,7 +139,7 @@ def _named(services: Sequence[SwarmService], names: Sequence[str]) -> list[Swarm
         if name not in known:
             raise UsageError(
                 f"service {name!r:.80} not found{nearest(name, known)}. "
-                "List the services with `quorate cluster docker -- service ls`"
+                "List the services with `quorate cluster services`"
             )
     return [known[name] for name in sorted(set(names or known))]
 
