@@ -201,9 +201,9 @@ def test_an_interrupt_before_the_cut_disarms_every_node_and_removes_the_record(c
 
 def test_a_drill_is_refused_for_a_volume_that_only_the_image_declares(cluster):
     eventually(lambda: cluster.operator.cluster("drill", "--zone", ZONE, "--check").returncode == 0, pause=2)
-    worker = next(host.docker_host for host in cluster.hosts("worker") if host.zone == ZONE)
-    container = cluster.docker(worker, "create", cluster.image, "true")
-    cluster.docker(worker, "commit", "--change", "VOLUME /data", container, "with-volume")
+    for worker in (host.docker_host for host in cluster.hosts("worker") if host.zone == ZONE):
+        container = cluster.docker(worker, "create", cluster.image, "true")
+        cluster.docker(worker, "commit", "--change", "VOLUME /data", container, "with-volume")
     options = (
         "--no-resolve-image",
         "--constraint",

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 
 from quorate.contract.drills import RECOVERY_SECONDS
+from quorate.operations.cluster.drill.cut import head_start
 from quorate.operations.cluster.drill.prediction import Prediction, ServiceEffect
 from quorate.operations.cluster.drill.survey import Survey
 from quorate.swarm.rules.drill_result import (
@@ -58,7 +59,9 @@ class Measurement:
     def result(self, outcomes: Sequence[tuple[float, bool]], instances: Collection[str]) -> DrillResult:
         """`outcomes` has each request's time and whether it failed, and `instances` those that remain."""
         failures = [at for at, failed in outcomes if failed]
-        last_failure = max((at for at in failures if at < self.seconds), default=None)
+        # Requests can fail again when the first nodes return, because Swarm then stops their tasks.
+        first_return = self.seconds - (head_start(self.seconds) if self.prediction.first_back else 0.0)
+        last_failure = max((at for at in failures if at < first_return), default=None)
         return DrillResult(
             lost=f"zone {self.prediction.zone}",
             predicted=LEADER,

@@ -85,6 +85,12 @@ def test_a_drill_names_each_difference_from_its_prediction(result, mismatch):
     assert mismatch in found and not result.as_predicted
 
 
+def test_failures_after_the_first_nodes_have_returned_are_not_attributed_to_the_cut():
+    measurement = Measurement(survey(), replace(predict(survey()), first_back=("i-a1",)), 180, print)
+    result = measurement.result([(8, True), (170, True)], INSTANCES)
+    assert (result.failed_requests, result.seconds_to_last_failure) == (2, 8)
+
+
 def test_a_cut_that_is_too_short_for_rescheduling_does_not_contradict_the_prediction():
     result = measure(LED, (31, NODES, "a1 b1"), seconds=30)
     assert result.seconds_to_full_count is None and result.as_predicted
