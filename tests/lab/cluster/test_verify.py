@@ -99,7 +99,9 @@ def test_blocked_vxlan_fails_only_the_overlay_check(cluster):
     )
     peers = [{"GroupId": rule["GroupId"]}]
     permission = {"IpProtocol": "udp", "FromPort": 4789, "ToPort": 4789, "UserIdGroupPairs": peers}
-    ec2.revoke_security_group_ingress(GroupId=rule["GroupId"], IpPermissions=[permission])
+    ec2.revoke_security_group_ingress(
+        GroupId=rule["GroupId"], SecurityGroupRuleIds=[rule["SecurityGroupRuleId"]]
+    )
     try:
         results = cluster.verify(*QUICK, code=1)
     finally:

@@ -90,9 +90,9 @@ def verify(arguments: argparse.Namespace) -> int:
     table = common.open_table(arguments)
     if arguments.check:
         checks, nodes, leftovers = steps.preview(table, options)
-        _print_preview(
-            arguments, table.cluster, *(([], []) if arguments.cleanup else (checks, nodes)), leftovers
-        )
+        if arguments.cleanup:
+            checks, nodes = [], []
+        _print_preview(arguments, table.cluster, checks, nodes, leftovers)
         return EXIT_SUCCESS
     progress = partial(output.print_event, table.cluster)
     with on_interrupt(

@@ -244,6 +244,8 @@ class NodeChecks:
             return list(zip(tests, found, strict=True))
 
         outcomes = [outcome for batch in for_each(execute, batches) for outcome in batch]
+        if any(error for _, (error, _) in outcomes):
+            run.require_running(self._probes)
         seconds = round(time.monotonic() - began, 1)
         for name in (name for name in NETWORK_CHECKS if name in checks):
             self._results[name] = replace(evaluate(name, outcomes), seconds=seconds)

@@ -6,8 +6,9 @@ import json
 import random
 import secrets
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
-from threading import Lock
+from threading import Condition
 
 from quorate.contract.labels import LABEL_DRAIN_RULE
 from quorate.contract.service_roles import PlannedRole, role_variables
@@ -69,18 +70,20 @@ class ProbeRun:
         """The probe image's ID by node ID."""
         self.probe_services: set[str] = set()
         self._labels = {LABEL_VERIFY: self.id}
-        self._lock, self._closed = Lock(), False
+        self._idle, self._creations, self._closed = Condition(), 0, False
 
     def close(self) -> None:
         """Create nothing more, so that a check that is still running cannot outlast the cleanup."""
-        with self._lock:
+        with self._idle:
             self._closed = True
+            self._idle.wait_for(lambda: not self._creations)
 
     def record(self, record: RunRecord) -> None:
         self.leader.create_config(self.name, self._labels, json.dumps(asdict(record)).encode())
 
     def load_image(self, login: NodeLogin) -> None:
-        self.images[login.node.id] = login.engine.load_image(image_archive(self.id, login.node.machine))
+        with self._creating():
+            self.images[login.node.id] = login.engine.load_image(image_archive(self.id, login.node.machine))
 
     def start_probes(
         self,
@@ -182,6 +185,13 @@ class ProbeRun:
         error = "task-failed" if status.get("State") in _ENDED else "timeout"
         return NodeProblem(node.name, error, f"the task is {status.get('State', 'missing')}{reason}")
 
+    def require_running(self, probes: Iterable[Probe]) -> None:
+        """Raise Unknown if a probe has stopped, such as for a drain. Tests that involve it mean nothing."""
+        statuses = [task["Status"] for task in self.leader.labelled("task", self.id)]
+        running = {each["ContainerStatus"]["ContainerID"] for each in statuses if each["State"] == "running"}
+        if stopped := [probe.node.name for probe in probes if probe.container not in running]:
+            raise Unknown(f"probes have stopped during the tests, on {', '.join(stopped)}")
+
     def _create_network(self, kind: str) -> str:
         options = {"encrypted": ""} if kind == ENCRYPTED else {}
         spec = {
@@ -201,10 +211,21 @@ class ProbeRun:
         raise Unknown("Swarm lists no virtual IP for a running probe")
 
     def _create(self, kind: str, spec: Raw) -> str:
-        with self._lock:
+        with self._creating():
+            return self.leader.create_object(kind, spec)
+
+    @contextmanager
+    def _creating(self) -> Iterator[None]:
+        with self._idle:
             if self._closed:
                 raise Unknown("the run has ended")
-            return self.leader.create_object(kind, spec)
+            self._creations += 1
+        try:
+            yield
+        finally:
+            with self._idle:
+                self._creations -= 1
+                self._idle.notify_all()
 
 
 def engine_polls(timeout: float) -> Iterator[float]:

@@ -31,7 +31,7 @@ _ERRORS = {*ERRORS, *errno.errorcode.values(), "node-down", "no-login", "task-fa
 
 def collect_report(table: RequestTable, verification: Verification) -> dict[str, Any]:
     """Return the report. What AWS does not tell is left out."""
-    types, agents = {}, {}
+    types, agents = dict[str, str](), dict[str, str]()
     with suppress(Unknown):
         ec2 = table.session.client("ec2", config=CALLS)
         found = describe_instances(ec2, [login.node.instance for login in verification.logins])

@@ -58,7 +58,7 @@ def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]
 
 def delete_scratch_volume(client: VolumeClient) -> None:
     """Delete the volume as `volume delete` does, and then its final snapshot. Safe to repeat."""
-    snapshots = set()
+    snapshots = set[str]()
     if client.registry().named(SCRATCH_VOLUME) and (request := _request_deletion(client)):
         operation = client.follow(request)
         delete_retired(client, operation.request)
