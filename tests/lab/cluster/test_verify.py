@@ -92,20 +92,14 @@ def test_the_report_of_failed_checks_has_no_marker_address_or_id(cluster, tmp_pa
 
 def test_blocked_vxlan_fails_only_the_overlay_check(cluster):
     ec2 = cluster.witness.aws("ec2")
-    (rule,) = (
-        rule
-        for rule in ec2.describe_security_group_rules()["SecurityGroupRules"]
-        if rule.get("FromPort") == 4789 and not rule["IsEgress"]
-    )
-    peers = [{"GroupId": rule["GroupId"]}]
-    permission = {"IpProtocol": "udp", "FromPort": 4789, "ToPort": 4789, "UserIdGroupPairs": peers}
-    ec2.revoke_security_group_ingress(
-        GroupId=rule["GroupId"], SecurityGroupRuleIds=[rule["SecurityGroupRuleId"]]
-    )
+    named = [{"Name": "group-name", "Values": [f"{CLUSTER}-nodes"]}]
+    (group,) = ec2.describe_security_groups(Filters=named)["SecurityGroups"]
+    (rule,) = (rule for rule in group["IpPermissions"] if rule.get("FromPort") == 4789)
+    ec2.revoke_security_group_ingress(GroupId=group["GroupId"], IpPermissions=[rule])
     try:
         results = cluster.verify(*QUICK, code=1)
     finally:
-        ec2.authorize_security_group_ingress(GroupId=rule["GroupId"], IpPermissions=[permission])
+        ec2.authorize_security_group_ingress(GroupId=group["GroupId"], IpPermissions=[rule])
 
     assert_only(results, "overlay")
     assert "UDP 4789" in results["overlay"]["fix"]

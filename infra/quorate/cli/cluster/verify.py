@@ -26,10 +26,10 @@ from quorate.operations.cluster.verify.results import (
     exit_code,
     failed,
     passed,
-    plural,
     select_checks,
 )
 from quorate.operations.doctor.check import Status
+from quorate.plurals import counted
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
@@ -138,7 +138,7 @@ def _check_cluster(table: RequestTable) -> CheckResult:
         raise Unknown(state.unknown)
     if state.trouble:
         return failed("cluster", "unhealthy", state.trouble, "Run `quorate cluster status` for details")
-    return passed("cluster", f"healthy with {plural(len(report.managers), 'manager')}")
+    return passed("cluster", f"healthy with {counted(len(report.managers), 'manager')}")
 
 
 def _print_results(arguments: argparse.Namespace, cluster: str, results: Sequence[CheckResult]) -> int:

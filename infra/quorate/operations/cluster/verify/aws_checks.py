@@ -20,10 +20,10 @@ from quorate.operations.cluster.verify.results import (
     NodeProblem,
     failed,
     passed,
-    plural,
     skipped,
 )
 from quorate.operations.waiting import polls
+from quorate.plurals import counted
 
 _RECENT = timedelta(minutes=5)
 _CLOCK_SKEW = timedelta(minutes=15)  # AWS rejects requests beyond that
@@ -52,7 +52,7 @@ def check_logs(table: RequestTable, run_name: str, probes: Sequence[Probe], time
             lines = client.get_paginator("filter_log_events").paginate(**query).search("events[].message")
             words = {word for line in lines for word in (line or "").split()}
         if not (missing := [probe for probe in probes if probe.name not in words]):
-            return passed("logs", f"output from {plural(len(probes), 'node')} reached CloudWatch Logs")
+            return passed("logs", f"output from {counted(len(probes), 'node')} reached CloudWatch Logs")
     fix = (
         "Check that the node's role may call logs:CreateLogStream and logs:PutLogEvents, also under "
         "permissions boundaries and SCPs. `journalctl -u docker` on the node shows the error"

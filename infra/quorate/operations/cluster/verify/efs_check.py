@@ -9,7 +9,8 @@ from quorate.errors import Unknown
 from quorate.operations.cluster.verify.background import for_each
 from quorate.operations.cluster.verify.probe_image import NODE_DIRECTORIES, PROBE_COMMAND
 from quorate.operations.cluster.verify.probe_nodes import NodeLogin
-from quorate.operations.cluster.verify.results import CheckResult, NodeProblem, failed, passed, plural
+from quorate.operations.cluster.verify.results import CheckResult, NodeProblem, failed, passed
+from quorate.plurals import counted
 
 NOT_WRITTEN = "not-written"
 _FIX = (
@@ -46,7 +47,7 @@ def check_efs(
     if problems := [problem for problem in for_each(use, logins) if problem]:
         return failed("efs", "not-read", "cannot read from the file system", _FIX, problems)
     return passed(
-        "efs", f"a new file is readable in {plural(len({each.node.zone for each in logins}), 'zone')}"
+        "efs", f"a new file is readable in {counted(len({each.node.zone for each in logins}), 'zone')}"
     )
 
 

@@ -19,7 +19,8 @@ from quorate.operations.cluster.ingress.load_balancers import AwsIngress, read_b
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.verify.probe_image import PROBE_SOURCE
 from quorate.operations.cluster.verify.probe_nodes import read_outcomes
-from quorate.operations.cluster.verify.results import CheckResult, failed, passed, plural, skipped
+from quorate.operations.cluster.verify.results import CheckResult, failed, passed, skipped
+from quorate.plurals import counted
 
 _STARTUP_SECONDS = 60.0
 
@@ -50,7 +51,7 @@ def check_ingress(table: RequestTable, via: Sequence[str], timeout: float, *, si
             fix = "Check the network ACLs and routes of the load balancer's subnets, and your own firewall"
             message = f"cannot connect to listener {listener.name} ({detail})"
             return failed("ingress", "unreachable", message, fix)
-    return passed("ingress", f"connected to {len(listeners)} of {plural(len(swarm.listeners), 'listener')}")
+    return passed("ingress", f"connected to {len(listeners)} of {counted(len(swarm.listeners), 'listener')}")
 
 
 def listener_gaps(swarm: SwarmIngress, aws: AwsIngress) -> list[IngressGap]:

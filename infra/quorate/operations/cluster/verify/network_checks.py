@@ -18,9 +18,9 @@ from quorate.operations.cluster.verify.results import (
     NodeProblem,
     failed,
     passed,
-    plural,
     skipped,
 )
+from quorate.plurals import counted
 
 _METADATA = ("169.254.169.254", 80)
 _REFRESH = "`pulumi up --refresh` restores the security groups"
@@ -179,5 +179,5 @@ def evaluate(check: str, outcomes: Sequence[tuple[ProbeTest, tuple[str, str]]]) 
     if failures:
         return skipped(check, "blocked", f"it cannot be tested where {failures[0][0].depends_on} fails")
     paths = {(test.node, test.peer) for test, _ in own}
-    counts: Mapping[str, str] = {"paths": plural(len(paths), "path"), "nodes": plural(len(nodes), "node")}
+    counts: Mapping[str, str] = {"paths": counted(len(paths), "path"), "nodes": counted(len(nodes), "node")}
     return passed(check, success.format_map(counts))

@@ -38,13 +38,13 @@ from quorate.operations.cluster.verify.results import (
     failed,
     is_denied,
     passed,
-    plural,
     result_of_error,
     run_check,
     skipped,
 )
 from quorate.operations.cluster.verify.volume_check import check_volume, volume_client
 from quorate.operations.doctor.check import Status
+from quorate.plurals import counted
 from quorate.swarm.state.services import Raw
 
 _Outcome = tuple[ProbeTest, tuple[str, str]]
@@ -140,7 +140,7 @@ class NodeChecks:
     def _probe(self, run: ProbeRun, nodes: Sequence[SwarmNode], checks: Collection[str]) -> CheckResult:
         if not nodes:
             return skipped("probes", "no-nodes", "no node can run tasks")
-        self._progress(f"starting probes on {plural(len(nodes), 'node')}")
+        self._progress(f"starting probes on {counted(len(nodes), 'node')}")
         services = self._logins.leader.listed("service", status=True)
         logins, problems = self._log_in(nodes)
         if logins:
@@ -155,8 +155,8 @@ class NodeChecks:
         if problems:
             fix = "Check these nodes with `quorate cluster nodes`, and replace any that does not recover"
             return failed("probes", "not-running", "a probe did not run", fix, problems)
-        zones = plural(len({node.zone for node in nodes}), "zone")
-        return passed("probes", f"ran on {plural(len(nodes), 'node')} in {zones}")
+        zones = counted(len({node.zone for node in nodes}), "zone")
+        return passed("probes", f"ran on {counted(len(nodes), 'node')} in {zones}")
 
     def _log_in(self, nodes: Sequence[SwarmNode]) -> tuple[list[NodeLogin], list[NodeProblem]]:
         logins = []
@@ -268,9 +268,9 @@ class NodeChecks:
         leftovers = find_leftovers(self._logins.leader)
         if not leftovers.names:
             return "nothing was left"
-        self._progress(f"removing {plural(len(leftovers.names), 'object')} of an earlier run")
+        self._progress(f"removing {counted(len(leftovers.names), 'object')} of an earlier run")
         remove_leftovers(self._logins, self._plan, leftovers)
-        return f"removed {plural(len(leftovers.names), 'object')}"
+        return f"removed {counted(len(leftovers.names), 'object')}"
 
     def _remove_run(self, run: ProbeRun) -> str:
         leftovers, records = find_leftovers(run.leader, run.id), [self._record] if self._record else []

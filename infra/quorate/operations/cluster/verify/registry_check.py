@@ -16,9 +16,9 @@ from quorate.operations.cluster.verify.results import (
     NodeProblem,
     failed,
     passed,
-    plural,
     skipped,
 )
+from quorate.plurals import counted
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, image_of
@@ -94,4 +94,4 @@ def check_registry(
     if problems:
         reason = f"{image} needs credentials or another architecture. Pass --image with a public or ECR image"
         return skipped("registry", "unsuitable-image", reason)
-    return passed("registry", f"{plural(len(logins), 'node')} pulled {image.partition('@')[0]}")
+    return passed("registry", f"{counted(len(logins), 'node')} pulled {image.partition('@')[0]}")

@@ -112,10 +112,6 @@ def exit_code(results: Iterable[CheckResult]) -> int:
     return EXIT_UNKNOWN if Status.UNKNOWN in found else EXIT_SUCCESS
 
 
-def plural(count: int, noun: str) -> str:
-    return f"{count} {noun}{'' if count == 1 else 's'}"
-
-
 def _aws_error(error: BaseException | None) -> str:
     """Return the code of the botocore error that caused this one, if any."""
     while error is not None:

@@ -19,7 +19,7 @@ from quorate.operations.cluster.verify.ingress_check import listener_gaps
 from quorate.operations.cluster.verify.network_checks import AwsEndpoints, evaluate, plan_tests
 from quorate.operations.cluster.verify.node_checks import aws_endpoints
 from quorate.operations.cluster.verify.probe_nodes import NodeLogin, SwarmNode, choose_nodes, read_outcomes
-from quorate.operations.cluster.verify.probes import Probe, used_ports
+from quorate.operations.cluster.verify.probes import Probe, ProbeRun, used_ports
 from quorate.operations.cluster.verify.registry_check import choose_image, exact_reference
 from quorate.operations.cluster.verify.report import build_report
 from quorate.operations.cluster.verify.results import (
@@ -134,6 +134,18 @@ def test_probes_use_the_regional_endpoints_except_with_a_simulated_aws(
     table = SimpleNamespace(session=Session("key", "secret", region_name=region))
 
     assert aws_endpoints(table, node_endpoint) == AwsEndpoints(region, *expected)
+
+
+def test_a_probe_that_has_stopped_during_the_tests_makes_the_result_unknown():
+    states = {"a": "running", "b": "shutdown"}
+    tasks = [
+        {"Status": {"State": state, "ContainerStatus": {"ContainerID": name}}}
+        for name, state in states.items()
+    ]
+    run = ProbeRun(SimpleNamespace(labelled=lambda _kind, _run: tasks), 60)
+
+    with pytest.raises(Unknown, match=r"stopped during the tests, on b$"):
+        run.require_running([Probe(node(name), name, container=name) for name in states])
 
 
 def test_the_mesh_test_avoids_ports_that_services_publish_in_any_mode():
