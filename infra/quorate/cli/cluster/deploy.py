@@ -87,7 +87,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def deploy(arguments: argparse.Namespace) -> int:
-    from quorate.operations.deploy.compose import check_stack_name
+    from quorate.operations.deploy.compose import check_files, check_stack_name
 
     arguments = argparse.Namespace(**{"env_file": None, "content_names": False, **vars(arguments)})
     check_stack_name(arguments.stack)
@@ -98,6 +98,7 @@ def deploy(arguments: argparse.Namespace) -> int:
         )
     if not arguments.files and (arguments.env_file or arguments.content_names):
         raise UsageError("--env-file and --content-names apply only to Compose files, not to revisions")
+    check_files(arguments.files or ())  # before the slow imports
     source = _read_files(arguments) if arguments.files else arguments.revision
 
     from quorate.operations.cluster.access.leader_engine import leader_engine

@@ -16,6 +16,7 @@ from typing import IO
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.deploy.compose_document import read_document
 from quorate.operations.deploy.compose_edits import edited_texts
+from quorate.yaml_limits import read_limited
 
 STACK_NAME = re.compile(r"[a-zA-Z0-9](?:[-_]*[a-zA-Z0-9])*")
 """SwarmKit's rule for service names, which start with the stack name."""
@@ -42,17 +43,23 @@ def check_stack_name(name: str) -> None:
         )
 
 
-def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = None) -> str | None:
-    """Return the merged and interpolated YAML, or None if the Docker CLI is too old to print it.
-
-    No engine is needed. Raises UsageError with the CLI's message if a file is invalid.
-    """
+def check_files(files: Sequence[str]) -> None:
+    """Raise UsageError unless each file is a regular file within the size limit."""
     for name in files:
         if not Path(name).is_file():
             raise UsageError(
                 f"{name!r:.200} is not a file. Specify a Compose file; pipes are not supported because it "
                 "is read twice"
             )
+        read_limited(name)
+
+
+def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = None) -> str | None:
+    """Return the merged and interpolated YAML, or None if the Docker CLI is too old to print it.
+
+    No engine is needed. Raises UsageError with the CLI's message if a file is invalid.
+    """
+    check_files(files)
     with _cli_input(files) as source:
         code, printed, complaint = _run(NO_ENGINE, ["config"], source, lambda: None, variables)
     if code == 0:
