@@ -73,7 +73,7 @@ def task_name(service: str, slot: int, task_id: str) -> str:
 def find_service(api: EngineApi, name: str) -> ServiceTasks:
     """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
     service = _named_service(api, name)
-    raws, runs = api.get("/tasks", service=[service.id]), {}
+    raws, runs = api.get("/tasks", service=[service.id]), dict[str, str]()
     if service.is_job:
         label = [f"{LABEL_JOB_NAME}={service.name}"]
         runs = {raw["ID"]: raw["Spec"]["Name"] for raw in api.get("/services", label=label)}
@@ -155,6 +155,7 @@ def _is_named(task: ServiceTask, word: str) -> bool:
 @contextmanager
 def task_login(table: RequestTable, service: str, task: str | None, node: str | None) -> Iterator[TaskLogin]:
     """Log in to the node of a running task. Raises like `leader_engine` and `choose_tasks`."""
+    login: TaskLogin | None = None
     with ExitStack() as stack:
         with ExitStack() as at_leader:
             leader = at_leader.enter_context(leader_engine(table))
@@ -164,8 +165,6 @@ def task_login(table: RequestTable, service: str, task: str | None, node: str | 
             if found.nodes[chosen[0].node].name == leader.node:
                 stack.push(at_leader.pop_all())
                 login = TaskLogin(leader, found.containers[chosen[0].id], found.name(chosen[0]))
-            else:
-                login = None
         yield login or _first_login(table, found, chosen, stack)
 
 
