@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from quorate.agent.steward.failures import skipped
 from quorate.contract.reports import ReportedWarning
+from quorate.contract.verification import LABEL_VERIFY
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
@@ -28,7 +29,10 @@ def service_warnings(
     warnings: list[ReportedWarning] = []
     hostnames = {node.id: node.hostname or node.id for node in demand.occupancy.nodes}
     reasons = {task.service: task.error for task in demand.pending if task.error}
-    for service in (service for service in demand.services if not service.run_of):
+    for service in demand.services:
+        # A warning about a probe would outlive it.
+        if service.run_of or LABEL_VERIFY in service.labels:
+            continue
         try:
             state = (states or {}).get(service.id)
             warnings += _below_count(service, demand, state, reasons.get(service.id, ""))

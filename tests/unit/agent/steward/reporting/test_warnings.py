@@ -53,6 +53,10 @@ def test_a_service_below_its_replica_count_is_named_in_a_warning(mode, states, t
     assert text in warning.message
 
 
+def test_a_starting_probe_of_cluster_verify_causes_no_warning():
+    assert not service_warnings(demand_of(states=["preparing"], labels={"quorate-verify": "1a2b3c4d"}))
+
+
 def test_converged_services_jobs_and_valid_labels_cause_no_warning():
     assert not service_warnings(demand_of(labels={"quorate.drain": "hold", "team": "a"}))
     assert not service_warnings(demand_of({"Replicated": {"Replicas": 0}}, []))
