@@ -23,12 +23,12 @@ from quorate.errors import EXIT_SUCCESS, Failed, Unknown, UsageError
 from quorate.operations.cluster.verify.results import (
     CHECKS,
     CheckResult,
+    Status,
     exit_code,
     failed,
     passed,
     select_checks,
 )
-from quorate.operations.doctor.check import Status
 from quorate.plurals import counted
 
 if TYPE_CHECKING:

@@ -35,6 +35,7 @@ from quorate.operations.cluster.verify.results import (
     NODE_CHECKS,
     CheckResult,
     NodeProblem,
+    Status,
     failed,
     is_denied,
     passed,
@@ -43,12 +44,11 @@ from quorate.operations.cluster.verify.results import (
     skipped,
 )
 from quorate.operations.cluster.verify.volume_check import check_volume, volume_client
-from quorate.operations.doctor.check import Status
 from quorate.plurals import counted
 from quorate.swarm.state.services import Raw
 
 _Outcome = tuple[ProbeTest, tuple[str, str]]
-_STANDARD_ENDPOINTS = Config(
+_STANDARD_ENDPOINTS = Config(  # type: ignore[call-arg]
     use_fips_endpoint=False, use_dualstack_endpoint=False, ignore_configured_endpoint_urls=True
 )
 _CLEANUP_FIX = "run `quorate cluster verify --cleanup`"

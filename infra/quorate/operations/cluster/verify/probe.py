@@ -211,7 +211,7 @@ def _describe(error: BaseException) -> tuple[str, str]:
         return "unresolved", str(error.strerror)
     if type(error).__module__ == "ssl":
         return "tls", str(error)
-    if isinstance(error, OSError) and error.errno in errno.errorcode:
+    if isinstance(error, OSError) and error.errno and error.errno in errno.errorcode:
         return errno.errorcode[error.errno], str(error.strerror)
     return "other", f"{type(error).__name__}: {error}"[:200]
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
+from enum import StrEnum
 
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
-from quorate.operations.doctor.check import Status
 
 NETWORK_CHECKS = (
     "overlay",
@@ -27,6 +27,13 @@ CLEANUP = "cleanup"
 
 _DENIALS = frozenset({"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"})
 _SHOWN_PROBLEMS = 3
+
+
+class Status(StrEnum):
+    OK = "ok"
+    SKIPPED = "skipped"
+    UNKNOWN = "unknown"
+    FAILED = "failed"
 
 
 @dataclass(frozen=True)

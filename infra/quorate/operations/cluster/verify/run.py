@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import cast
 
 from boto3 import Session
 
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.plan import Plan
 from quorate.errors import Unknown
 from quorate.operations.cluster.request_table import RequestTable
@@ -105,7 +106,7 @@ def _prepare(table: RequestTable) -> Plan:
     table.session = cast(Session, SharedSession(table.session))
     if (plan := table.plan()) is None:
         raise Unknown(f"cluster {table.cluster} has no plan. Run `pulumi up`")
-    return plan
+    return replace(plan, file_system=table.read_item(FILE_SYSTEM_ITEM, str) or "")
 
 
 def _disabled(plan: Plan) -> dict[str, CheckResult]:
