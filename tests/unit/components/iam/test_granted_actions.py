@@ -43,16 +43,23 @@ def called(*files: Path) -> set[str]:
     """Return every action that these files call, or by default the agent's gateway."""
     if not files:
         return called(GATEWAY, TABLE_CLIENT) - {"dynamodb:DeleteItem"}
+    nodes = [node for file in files for node in ast.walk(ast.parse(file.read_text()))]
     texts = {
         node.attr if isinstance(node, ast.Attribute) else node.value
-        for file in files
-        for node in ast.walk(ast.parse(file.read_text()))
+        for node in nodes
         if isinstance(node, ast.Attribute) or (isinstance(node, ast.Constant) and isinstance(node.value, str))
+    }
+    # Many ordinary words, such as events and connect, are also the names of AWS services.
+    services = {
+        node.args[0].value
+        for node in nodes
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", "") in {"client", "_call"}
+        if node.args and isinstance(node.args[0], ast.Constant)
     }
     session = botocore.session.Session()
     actions = {
         f"{service.replace('elbv2', 'elasticloadbalancing')}:{operation}"
-        for service in texts & set(session.get_available_services())
+        for service in services & set(session.get_available_services())
         for operation in session.get_service_model(service).operation_names
         if xform_name(operation) in texts
     }
@@ -104,7 +111,6 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
     # The inventory plugin describes instances. GetCallerIdentity needs no permission.
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
-    needed.discard("deadline:DeleteVolume")  # `deadline` is an attribute, and also an AWS service.
     needed.discard("dynamodb:Query")  # `query` is an attribute of a URL.
     stack = deploy(durableVolumes=True, logs=True, monitoring=True)
     recovery = json.loads(stack.outputs["recoveryPolicy"])["Statement"]
