@@ -116,7 +116,13 @@ def _resolve(view: ClusterView, request: Request, name: str) -> Assignment:
         for host in view.assignments
         if host.address and name in {host.address, hostname_of(host.address)}
     ]
-    if len(at_address) == 1:
+    # A terminated instance's node can still be listed when another instance gets its address.
+    listed = (node for node in view.snapshot.nodes if name in {node.hostname, node.address})
+    instances = sorted({*(host.id for host in at_address), *filter(None, (node.instance for node in listed))})
+    if at_address and len(instances) > 1:
+        reason = f"the name matches {len(instances)} instances"
+        raise Refused("node", f"{name!r:.80}", reason, f"Use one of {', '.join(instances)}")
+    if at_address:
         return at_address[0]
     (node,) = resolve_nodes(view, replace(request, nodes=(name,)))
     if (found := view.assignment_of.get(node.instance or "")) is None:
