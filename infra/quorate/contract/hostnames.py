@@ -32,7 +32,8 @@ def with_hostnames(text: str, hostnames: Mapping[str, str], keep: Container[str]
     """Replace the known IDs with hostnames.
 
     An ID follows its hostname in parentheses if it is in `keep`, or if the hostname would be ambiguous: an
-    address can be reused, and an instance that joins again becomes a new node.
+    address can be reused, and an instance that joins again becomes a new node. A quoted command keeps an ID
+    whose hostname any other node has, and one that deletes data always does, because it may be run later.
     """
     known = {key: hostnames[key] for key in ids_in(text) if key in hostnames}
     owners: dict[tuple[str, bool], list[str]] = {}
@@ -40,13 +41,19 @@ def with_hostnames(text: str, hostnames: Mapping[str, str], keep: Container[str]
         owners.setdefault((hostname, key.startswith("i-")), []).append(key)
     ambiguous = {key for keys in owners.values() if keys[1:] for key in keys}
 
+    def in_command(word: str) -> str:
+        if word not in known or word in keep:
+            return word
+        namesakes = (key for key, hostname in hostnames.items() if hostname == known[word] and key != word)
+        is_shared = any(key.startswith("i-") == word.startswith("i-") for key in namesakes)
+        return word if is_shared else known[word]
+
     def translate(match: re.Match[str]) -> str:
         if match[0].startswith("`"):
             if not match[0].startswith("`quorate cluster ") or " -- " in match[0]:
                 return match[0]  # Only Quorate's own commands accept a hostname.
             words = match[0][1:-1].split(" ")
-            named = (word if word in keep or word in ambiguous else known.get(word, word) for word in words)
-            return f"`{' '.join(named)}`"
+            return match[0] if "--delete-volumes" in words else f"`{' '.join(map(in_command, words))}`"
         key, details = match["id"], match["details"] or ""
         if key not in known:
             return match[0]

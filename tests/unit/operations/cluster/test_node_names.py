@@ -24,7 +24,8 @@ HOSTNAMES = dict.fromkeys((OLD, NEW, NODE), "ip-1")
     [
         (f"drain of {NODE}: {OLD} is gone.", "drain of ip-1: ip-1 is gone."),
         (f"node {NODE} ({OLD}) is down", f"node ip-1 ({OLD}) is down"),
-        (f"run `quorate cluster undrain {OLD}`", "run `quorate cluster undrain ip-1`"),
+        (f"run `quorate cluster undrain {NODE}`", "run `quorate cluster undrain ip-1`"),
+        (f"{OLD}: run `quorate cluster replace {OLD}`", f"ip-1: run `quorate cluster replace {OLD}`"),
         (f"{OLD} (stopped) was replaced by {NEW}", f"ip-1 ({OLD}, stopped) was replaced by ip-1 ({NEW})"),
         (f"ip-1 ({OLD}) holds data", None),
         (f"run `aws ec2 terminate-instances --instance-ids {OLD}`", None),
@@ -36,6 +37,11 @@ HOSTNAMES = dict.fromkeys((OLD, NEW, NODE), "ip-1")
 def test_ids_become_hostnames_except_where_only_the_id_works(text, expected):
     translated = with_hostnames(text, HOSTNAMES)
     assert translated == (expected or text) == with_hostnames(translated, HOSTNAMES)
+
+
+def test_a_command_that_deletes_data_keeps_its_id_because_a_hostname_can_be_reused():
+    command = f"`quorate cluster replace {OLD} --interrupt --delete-volumes`"
+    assert with_hostnames(command, {OLD: "ip-1"}) == command
 
 
 @pytest.fixture
