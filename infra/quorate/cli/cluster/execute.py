@@ -59,7 +59,7 @@ def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.find_tasks import task_login
     from quorate.operations.cluster.access.ssh import run_attached
 
-    terminal = sys.stdin.isatty() and sys.stdout.isatty() and not arguments.no_tty
+    terminal = not arguments.no_tty and all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout))
     options = ["--interactive", *(["--tty"] if terminal else [])]
     options += [f"--user={arguments.user}"] if arguments.user else []
     with task_login(table, arguments.service, arguments.task, arguments.node) as login:

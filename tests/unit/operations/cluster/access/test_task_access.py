@@ -1,13 +1,18 @@
 """Choosing a task for `exec` and `forward`, and their invalid input."""
 
 import socket
+import sys
+from contextlib import nullcontext
+from unittest.mock import Mock
 
 import pytest
 
+from quorate.cli.cluster import common
 from quorate.cli.cluster import main as cluster_command
-from quorate.errors import Failed, UsageError
+from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations.cluster.access import find_tasks
 from quorate.operations.cluster.access.find_nodes import RunningNode
-from quorate.operations.cluster.access.find_tasks import ServiceTasks, choose_tasks
+from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, choose_tasks
 from quorate.operations.cluster.access.port_forward import listen
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -71,3 +76,38 @@ def test_forward_avoids_a_busy_local_port_unless_the_user_chose_it():
 def test_invalid_arguments_are_refused_before_any_login(argv, message):
     with pytest.raises(UsageError, match=message):
         cluster_command.run(argv)
+
+
+@pytest.fixture
+def run_exec(monkeypatch, tmp_path):
+    """Run `exec` with a local shell as the node, and a `docker` that prints its arguments and exits 7."""
+    (tmp_path / "docker").write_text('#!/bin/sh\nprintf "%s\\n" "$@"; exit 7\n')
+    (tmp_path / "docker").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(common, "open_table", lambda _: None)
+
+    def run(*words, lost=False):
+        tunnel = Mock(argv=lambda command, terminal: ["/bin/sh", "-c", command], ends_soon=lambda: lost)
+        monkeypatch.setattr(
+            find_tasks, "task_login", lambda *_: nullcontext(TaskLogin(tunnel, "c1", "web.1"))
+        )
+        return cluster_command.run(["exec", "web", "--", *words])
+
+    return run
+
+
+@pytest.mark.parametrize(("stdin", "stdout"), [(True, True), (True, False), (False, True), (None, True)])
+def test_exec_passes_on_words_and_exit_code_with_a_tty_only_between_terminals(
+    run_exec, monkeypatch, capfd, stdin, stdout
+):
+    options = ["--tty"] if stdin and stdout else []
+    monkeypatch.setattr(sys, "stdin", None if stdin is None else Mock(isatty=lambda: stdin))
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: stdout)
+    words = ["echo", "a b", "$HOME", "it's", "", "--", "*"]
+    assert run_exec(*words) == 7
+    assert capfd.readouterr().out.splitlines() == ["exec", "--interactive", *options, "c1", *words]
+
+
+def test_exec_reports_a_lost_connection_instead_of_an_exit_code(run_exec):
+    with pytest.raises(Unknown, match="output is incomplete"):
+        run_exec("true", lost=True)
