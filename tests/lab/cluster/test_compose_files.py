@@ -80,7 +80,7 @@ def test_env_files_expand_every_braced_form_as_docker_compose_does(readers):
         wrapping.format(form) for form in forms for wrapping in ("{}", '"<{}>"', "{}/${{ONE}} # comment")
     ]
     values = [value for value in values if "a{b}/" not in value]  # An unbalanced brace is ambiguous there.
-    values += ["'${ONE:?m}'", r'"a\$b"', r'"a\nb\"${ONE}\""', '"two\n${ONE}\nlines"']
+    values += ["'${ONE:?m}'", r'"a\nb\"${ONE}\""', '"two\n${ONE}\nlines"']
     ours, theirs = readers(values)
     assert theirs and ours == theirs
 
@@ -109,6 +109,7 @@ def test_an_unbraced_variable_stays_literal_unlike_in_docker_compose(readers):
         [("$ONE", "$ONE"), ("a$$b", "a$$b")],
         [("$ONE", "1"), ("a$$b", "a$b")],
     )
+    assert readers([r'"a\$b"']) == ([(r'"a\$b"', r"a\$b")], [(r'"a\$b"', "a$b")])
 
 
 @pytest.fixture(params=["20.10", "26.1", "29.2.1"])

@@ -199,10 +199,11 @@ class StackDeploy:
         """Store the current specs and select the rollback revision, before changing anything."""
         self.outcome.new_stack = not before.services
         if before.services:
-            converged = has_converged(before)
-            self._ask(
-                lambda engine: record_revision(engine, self.stack, before.specs, {}, converged=converged)
-            )
+            # If the deployment is interrupted, no other revision tells a rollback of a new migration.
+            planned = self.outcome.preview.migrations if self.outcome.preview else {}
+            migrations = {name: True for name, action in planned.items() if action == "run"}
+            record = partial(record_revision, stack=self.stack, specs=before.specs, fingerprints={})
+            self._ask(partial(record, converged=has_converged(before), migrations=migrations))
             self.outcome.former = former_revision(self._ask(partial(read_revisions, stack=self.stack)), {})
             changes = self.outcome.preview.changes if self.outcome.preview else ()
             self.outcome.added = any(change.action == "create" for change in changes)

@@ -59,7 +59,17 @@ def _expand(statement: str, value: str, expander: Expander) -> str:
         return expander.expand(value)
     # python-dotenv does not know the escape `\$`. NUL cannot occur in the file, so it can stand in for it.
     masked = re.sub(r"(?s)\\.", lambda escape: "\0" if escape[0] == r"\$" else escape[0], statement)
-    return expander.expand(next(parse_stream(StringIO(masked))).value or "").replace("\0", "$")
+    value = next(parse_stream(StringIO(masked))).value or ""
+    # It escapes only a reference. Elsewhere, existing passwords contain the backslash.
+    end = value.rfind("}")
+    kept = re.sub(
+        "\0({?)", lambda found: found[0] if found[1] and found.end() <= end else f"\\{found[0]}", value
+    )
+    if kept != value:
+        expander.warnings.append(
+            r"keeps the backslash of \$, which Docker Compose drops. To confirm, single-quote the value"
+        )
+    return expander.expand(kept).replace("\0", "$")
 
 
 def _read(name: str) -> str:

@@ -41,16 +41,16 @@ class Expander:
     def _parts(self, text: str, depth: int) -> Iterator[str]:
         if depth > MAX_DEPTH:
             raise InvalidValue(f"nests more than {MAX_DEPTH} defaults")
-        position = 0
+        position, last_brace = 0, text.rfind("}")
         while found := _DOLLAR.search(text, position):
             yield text[position : found.start()]
             position = found.end()
             if escapes := _ESCAPES.match(text, found.start()):
-                position = escapes.start(1) if escapes[1] else escapes.end()
-                dollars = position - found.start()
-                # Before a brace, `$$` is Compose's way to prevent expansion.
-                yield "$" * (dollars // 2 if escapes[1] else dollars)
-                if not escapes[1]:
+                # Before a reference, `$$` is Compose's way to prevent expansion.
+                prevents = escapes[1] and escapes.end() <= last_brace
+                position = escapes.start(1) if prevents else escapes.end()
+                yield "$" * ((position - found.start()) // 2) if prevents else escapes[0]
+                if not prevents:
                     self._warn(
                         "keeps its $$, which Docker Compose reads as $. To confirm, single-quote the value"
                     )

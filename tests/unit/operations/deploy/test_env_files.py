@@ -1,6 +1,11 @@
 """`--env-file` reads files as people write them, and never prints a value."""
 
+from contextlib import suppress
+from io import StringIO
+from itertools import product
+
 import pytest
+from dotenv import dotenv_values
 
 from quorate.errors import UsageError
 from quorate.operations.deploy.env_files import read_env_files
@@ -55,7 +60,7 @@ def read(tmp_path, monkeypatch, value):
         ("${UNSET:-${EMPTY:-${ONE}}}", "1"),
         ('${UNSET:-{"a":1}}', '{"a":1}'),
         ("$${ONE}", "${ONE}"),
-        (r'"a\$b\${ONE}\\${ONE}"', "a$b${ONE}\\1"),
+        (r'"\${ONE}\\${ONE}"', "${ONE}\\1"),
         ("pa$UNSET$1$", "pa$UNSET$1$"),
         ("'$ONE$$'", "$ONE$$"),
     ],
@@ -69,6 +74,9 @@ def test_env_files_expand_braced_variables_without_a_warning(tmp_path, monkeypat
     [
         ("hunter2$ONE", "hunter2$ONE", "keeps $ONE as text"),
         ("hunter2$$ONE$$", "hunter2$$ONE$$", "keeps its $$"),
+        ("hunter2$${x", "hunter2$${x", "keeps its $$"),
+        (r'"hunter2\$ONE\$"', r"hunter2\$ONE\$", "keeps the backslash"),
+        (r'"hunter2\${x"', r"hunter2\${x", "keeps the backslash"),
         ("hunter2${UNSET}", "hunter2", "uses UNSET, which is not set"),
     ],
 )
@@ -78,6 +86,15 @@ def test_an_ambiguous_dollar_sign_gets_one_warning_without_the_value(
     found, (message,) = read(tmp_path, monkeypatch, value)
     assert found == expected
     assert f"line 3: X {warning}" in message and "hunter2" not in message
+
+
+@pytest.mark.parametrize("quote", ["", '"'])
+def test_a_password_without_a_reference_is_read_as_before_or_refused(tmp_path, monkeypatch, quote):
+    for characters in product("$\\{a", repeat=3):
+        value = f"{quote}p{''.join(characters)}z{quote}"
+        with suppress(UsageError):
+            before = dotenv_values(stream=StringIO(f"X={value}"))["X"]
+            assert read(tmp_path, monkeypatch, value)[0] == before
 
 
 @pytest.mark.parametrize(

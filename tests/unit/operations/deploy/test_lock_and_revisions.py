@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.deploy_stack import StackDeploy
+from quorate.operations.deploy.planner import ComposeFiles, Planner
+from quorate.operations.deploy.preview import DeployPreview
 from quorate.operations.deploy.revisions import former_revision, read_revisions, record_revision
 from quorate.swarm.docker.client import EngineRefused
-from quorate.swarm.docker.stack_client import SwarmConfig
+from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState
@@ -150,3 +153,23 @@ def test_a_service_stays_a_migration_in_later_revisions_until_a_file_says_otherw
     for version, marks in enumerate([{"shop_job": True}, None, {"shop_job": False}]):
         record_revision(swarm, "shop", {"shop_job": {"v": version}}, {}, converged=True, migrations=marks)
     assert [bool(revision.migrations) for revision in read_revisions(swarm, "shop")] == [True, True, False]
+
+
+def test_a_rollback_after_an_interrupted_deployment_skips_a_newly_declared_migration(
+    swarm: Configs, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    job = {"Name": "shop_job", "Mode": {"ReplicatedJob": {}}, "TaskTemplate": {}}
+    swarm.stack = lambda _: StackState((SwarmService("1", 1, job),))
+    leader = SimpleNamespace(ask=lambda call: call(swarm), ask_once=lambda call: call(swarm))
+    prepared = SimpleNamespace(preview=DeployPreview((), (), {}, migrations={"shop_job": "run"}))
+    plan = Mock(return_value=prepared)
+    monkeypatch.setattr(StackEngine, "nodes", lambda _: ())
+    monkeypatch.setattr(Planner, "prepare", plan)
+    monkeypatch.setattr(StackDeploy, "_roll_out", Mock(side_effect=KeyboardInterrupt))
+    deploy = StackDeploy(leader, "shop", ComposeFiles([], None), False, Deadline(9), print)
+    with pytest.raises(KeyboardInterrupt):
+        deploy.run(lambda _: None)
+
+    StackDeploy(leader, "shop", deploy.outcome.former.number, False, Deadline(9), print).check()
+
+    assert plan.call_args.args[0].migrations == {"shop_job"}
