@@ -111,7 +111,9 @@ def test_quorate_deploy_writes_the_same_service_specs_as_docker_stack_deploy(swa
         result = swarm.plain(*files)
         assert result.returncode == 0, result.stderr
         expected.append(swarm.specs())
-    # The one documented difference: an autoscaled service keeps its count, within its new limits.
+    # The two documented differences: a job has no reservations, and an autoscaled service keeps its count.
+    for specs in expected:
+        specs["shop_job"]["TaskTemplate"]["Resources"].get("Reservations", {}).pop("MemoryBytes", None)
     count = max(int(specs["shop_scaled"]["Labels"]["quorate.scale.min"]) for specs in expected)
     expected[2]["shop_scaled"]["Mode"] = {"Replicated": {"Replicas": count}}
     swarm.clean()
