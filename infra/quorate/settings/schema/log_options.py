@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from urllib.parse import urlsplit
 
 from quorate.settings.problems import Problem
 
@@ -69,8 +70,9 @@ def log_value_problems(driver: str, options: Mapping[str, str]) -> Iterator[Prob
     """Check the options that `driver` supports. An address is not shown, because it may have a password."""
     for name in sorted(name for name in options.keys() & _FORMATS.keys() if options[name]):
         pattern, expected = _FORMATS[name]
-        if not re.fullmatch(pattern, options[name], re.ASCII):
-            value = "(not shown)" if name.endswith("-address") else options[name]
+        is_address = name.endswith("-address")
+        if not re.fullmatch(pattern, options[name], re.ASCII) or (is_address and not _parses(options[name])):
+            value = "(not shown)" if is_address else options[name]
             yield Problem(f"engine.logOptions.{name}", value, f"must be {expected}", _REASON)
     if "max-buffer-size" in options and options.get("mode") != "non-blocking":
         key = "engine.logOptions.max-buffer-size"
@@ -82,6 +84,15 @@ def log_value_problems(driver: str, options: Mapping[str, str]) -> Iterator[Prob
     # awslogs uses the tag only as the default for the stream's name.
     if not options.get("awslogs-stream"):
         yield from _tag_problems(driver, options.get("tag", ""))
+
+
+def _parses(address: str) -> bool:
+    """Return False if brackets enclose anything but an IPv6 address."""
+    try:
+        urlsplit(address if "://" in address else f"//{address}")
+    except ValueError:
+        return False
+    return True
 
 
 def _tag_problems(driver: str, tag: str) -> Iterator[Problem]:

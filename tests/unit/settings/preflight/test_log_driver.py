@@ -3,6 +3,7 @@
 import pytest
 
 from quorate.settings.preflight.check_log_driver import log_driver_findings
+from quorate.settings.problems import SettingsRefused
 
 from ..conftest import ACCEPTED
 
@@ -51,3 +52,11 @@ def test_preflight_refuses_a_log_driver_without_permission_or_a_route(
     findings = log_driver_findings(configured, "us-east-1", has_log_group=None)
 
     assert [finding.key for finding in findings if finding.blocking] == failed
+
+
+@pytest.mark.parametrize(
+    ("driver", "address"), [("syslog", "tcp://[fd00:1]:514"), ("syslog", "unix://[a"), ("fluentd", "[abc]")]
+)
+def test_an_address_that_preflight_could_not_parse_is_refused_earlier(settings, driver, address):
+    with pytest.raises(SettingsRefused, match=f"{driver}-address"):
+        settings(engine={"logDriver": driver, "logOptions": {f"{driver}-address": address}})
