@@ -1,0 +1,63 @@
+"""A deployment applies the rules for schedules, migrations and secrets to what it writes and prints."""
+
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.operations.cluster.logs.lines import LogLine
+from quorate.operations.cluster.logs.task_logs import TaskLogs
+from quorate.operations.deploy import planner, rollout
+from quorate.operations.deploy.convergence import ServiceProgress
+from quorate.operations.deploy.prepare import Prepared
+from quorate.operations.deploy.preview import DeployPreview
+from quorate.operations.deploy.revisions import Revision
+from quorate.operations.deploy.secret_sources import with_secret_values
+from quorate.swarm.state.stacks import StackState
+
+from ...job_swarm import job_spec
+from .test_secret_sources import specs as sourced_specs
+
+
+@pytest.fixture
+def roll_back(monkeypatch):
+    """Return a function that plans a rollback, without the checks that need an engine."""
+
+    def unchecked(_engine, *, specs, changes, **_):
+        return Prepared(specs, DeployPreview(tuple(changes), (), {}), list(specs.services), (), set())
+
+    monkeypatch.setattr(planner, "prepare", unchecked)
+    engine = Mock(nodes=list, services=lambda _label: [], count_job_orchestrators=lambda: 1)
+    unused = dict.fromkeys(["files", "pools", "pinning", "volume_facts", "read_secret", "role_names"])
+    planning = planner.Planner(
+        lambda call: call(engine),
+        print,
+        print,
+        "shop",
+        prune=False,
+        read_report=lambda: SimpleNamespace(runs_jobs=True),
+        **unused,
+    )
+    return lambda revision: planning.prepare(revision, StackState())
+
+
+def test_a_scheduled_job_is_written_without_completions(roll_back):
+    prepared = roll_back(Revision(1, {"report": job_spec(completions=1)}, {}))
+    assert prepared.specs.services["report"]["Mode"]["ReplicatedJob"]["TotalCompletions"] == 0
+
+
+def test_a_rollback_writes_every_service_except_its_migrations(roll_back):
+    specs = {name: job_spec(None, name, completions=1) for name in ("migrate", "other")}
+    prepared = roll_back(Revision(1, specs, {}, migrations=frozenset({"migrate"})))
+    assert (prepared.order, prepared.preview.migrations) == (["other"], {"migrate": "skip"})
+
+
+def test_a_failed_migrations_log_is_returned_without_secret_values(monkeypatch):
+    monkeypatch.setattr(rollout, "last_lines", lambda *_: TaskLogs([LogLine(1, "t", "pg://a:hunter2@db")]))
+    specs = with_secret_values(sourced_specs("ssm:/db"), lambda _: b"hunter2")
+    prepared = Prepared(specs, DeployPreview((), (), {}, migrations={"migrate": "run"}), (), (), set())
+    failed = rollout.Rollout(
+        Mock(), print, stack="shop", prepared=prepared, dependencies={}, before=StackState(), rollback=False
+    )
+    failed.services = [ServiceProgress("migrate", "failed", 0, 1)]
+    assert failed.migration_logs("unused") == {"migrate": ["pg://a:***@db"]}
