@@ -150,8 +150,8 @@ def test_a_killed_drill_ends_by_itself_and_a_new_node_in_the_zone_costs_no_insta
 
     eventually(lambda: states() == {"ready"}, pause=1)
     assert time.monotonic() - killed_at > SECONDS
-    cluster.client.wait_for_commit(not_on=holder)
     eventually(lambda: record(cluster) is None, pause=3)
+    cluster.client.wait_for_commit()  # on either worker, as Swarm chooses
 
     after, nodes_after, sizes, _ = identity(cluster)
     assert (instances < after, members < nodes_after, sizes[group]) == (True, True, 4)
