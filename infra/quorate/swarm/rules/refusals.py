@@ -50,7 +50,12 @@ def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:
     """Return the first reason code and all messages, so that one retry can address every refusal."""
     # A client retries while replicas are unhealthy, so any other code takes precedence.
     ordered = sorted(refusals, key=lambda refusal: _code(refusal) is ReasonCode.REPLICAS_UNHEALTHY)
-    return _code(ordered[0]) if ordered else "", _SEPARATOR.join(dict.fromkeys(map(str, ordered)))
+    return _code(ordered[0]) if ordered else "", join_obstacles(map(str, ordered))
+
+
+def join_obstacles(texts: Iterable[str]) -> str:
+    """Return one reason, which `list_obstacles` splits into its distinct obstacles."""
+    return _SEPARATOR.join(dict.fromkeys(texts))
 
 
 def list_obstacles(heading: str, *summaries: str) -> str:

@@ -1,12 +1,13 @@
 """Messages name nodes by hostname, and commands accept any of a node's names."""
 
 import json
+from unittest.mock import Mock
 
 import boto3
 import pytest
 from moto import mock_aws
 
-from quorate.cli.cluster import access, events
+from quorate.cli.cluster import access, events, restore
 from quorate.contract.events import EVENTS_PREFIX, Event, write_history
 from quorate.contract.hostnames import with_hostnames
 from quorate.contract.node_list import NODE_LIST_ITEM, ListedNode, NodeList
@@ -111,3 +112,11 @@ def test_events_name_current_and_terminated_nodes_and_keep_their_subjects(table,
         (NEW, "ip-2"),
         (OLD, "ip-1"),
     ]
+
+
+def test_restore_gives_up_the_instance_of_a_hostname(table, monkeypatch):
+    find_active = Mock(side_effect=Failed("stop here"))
+    monkeypatch.setattr("quorate.operations.cluster.restore.run.find_active", find_active)
+    with pytest.raises(Failed, match="stop here"):
+        restore.run(["latest", "--check", "--give-up", "ip-1", "--give-up", NEW, "--give-up", "ip-2"])
+    assert find_active.call_args.args[1].give_up == (OLD, NEW, "ip-2")

@@ -241,3 +241,14 @@ def test_a_quorum_recovery_appears_in_the_event_history(cluster):
     assert [(event.action, event.subject, event.reason) for event in events] == [
         ("recover", cluster.ids[3], "requested")
     ]
+
+
+@pytest.mark.parametrize("schedulable", [False, True, None], ids=["drained", "schedulable", "no plan"])
+def test_quorum_recovery_warns_about_tasks_only_if_managers_may_run_some(
+    cluster, capsys, monkeypatch, schedulable
+):
+    plan = None if schedulable is None else Mock(managers_schedulable=schedulable)
+    monkeypatch.setattr(cluster.table, "plan", lambda: plan)
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+    recover.run(["--check", "--delete-volumes"])
+    assert ("Its tasks stop" in capsys.readouterr().out) == (schedulable is not False)

@@ -27,6 +27,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.operations.waiting import polls
 from quorate.swarm.cloud.table import when
+from quorate.swarm.rules.refusals import list_obstacles
 from quorate.timestamps import format_timestamp, parse_timestamp
 
 POLL_SECONDS = 0.5
@@ -110,7 +111,7 @@ class VolumeClient:
         if operation.state != DONE:
             self.acknowledge(request)
             notes = "".join(f"\nnote: {note}" for note in operation.notes)
-            raise Failed(f"{request.subject}: {operation.state}: {operation.reason}{notes}")
+            raise Failed(list_obstacles(f"{request.subject}: {operation.state}", operation.reason) + notes)
         return operation
 
     def wait(

@@ -408,6 +408,17 @@ def test_a_volume_move_that_cannot_create_the_copy_restarts_the_task_on_the_orig
     assert disk(world) is original
 
 
+def test_a_refused_volume_import_has_a_line_for_each_obstacle(operator):
+    command, _ = import_scenario(operator)
+    spec = operator.world.services["db"].spec
+    changes = {"UpdateConfig": {"Order": "start-first"}, "Labels": {"quorate.scale.max": "2"}}
+    operator.world.update("db", {**spec, **changes})
+    operator.set_local("i-manager", {"db"})
+    operator.world.run(2)
+    with pytest.raises(Failed, match=r"refused:\n.*start-first.*\n.*autoscaled.*\n.*with --node$"):
+        operator.run(command)
+
+
 def test_volume_import_needs_the_node_option_if_several_nodes_have_a_copy(operator):
     command, check = import_scenario(operator)
     source, other = operator.world.host_of(), "i-manager"

@@ -5,7 +5,7 @@ The local volume is removed by the operator's command, and only after a snapshot
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.volumes.operations.run import (
@@ -36,6 +36,7 @@ from quorate.contract.volume_grants import FROM_LOCAL, FROM_STREAM
 from quorate.contract.volume_options import DRIVER
 from quorate.contract.volume_requests import COPY_STEP, REMOVE_STEP
 from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.rules.refusals import join_obstacles
 from quorate.swarm.state.durable_mounts import other_volume_mounts
 from quorate.swarm.state.pins import starts_first, with_pin
 from quorate.swarm.state.services import Raw, SwarmService
@@ -44,6 +45,7 @@ from quorate.swarm.state.volumes import local_mounts
 
 NODE_ERROR_SECONDS = 10.0  # until an error that the copying node keeps reporting ends the import
 UNATTENDED_SECONDS = 60.0  # until `status` says that the import depends on the operator's command
+_MAX_OBSTACLES = 20  # the reason is stored in the volume registry's table item
 
 
 def _plan(run: Run) -> None:
@@ -57,10 +59,14 @@ def _plan(run: Run) -> None:
             run.note(f"a local volume {run.name} may remain. It is not imported: remove it if it is obsolete")
         return
     services = local_users(run)
-    for service in services:
-        _require_compatible(run, service, services)
-    source = _choose_source(run, services)
-    target = _choose_target(run, source, services)
+    obstacles = [text for service in services for text in _service_obstacles(run, service, services)]
+    try:
+        source = _choose_source(run, services)
+        target = _choose_target(run, source, services)
+    except Abort as obstacle:
+        obstacles.append(str(obstacle))
+    if obstacles:
+        raise Abort(join_obstacles(obstacles[:_MAX_OBSTACLES]))
     zone = target.labels[LABEL_ZONE]
     require_room(run, zone)
     aliases = (source.hostname_or_id, source.id)
@@ -81,21 +87,25 @@ def _plan(run: Run) -> None:
             run.note(f"{service.name} also has {', '.join(map(str, rest)):.200}, which stays on its node")
 
 
-def _require_compatible(run: Run, service: SwarmService, services: Sequence[SwarmService]) -> None:
-    require_restartable(run, service)
+def _service_obstacles(run: Run, service: SwarmService, services: Sequence[SwarmService]) -> Iterator[str]:
+    try:
+        require_restartable(run, service)
+    except Abort as obstacle:
+        yield str(obstacle)
     if run.name not in [mount.source for mount in other_volume_mounts(service.template)]:
-        raise Abort(
+        yield (
             f"{service.name} names its volumes with a template. Remove the service, import each volume, "
             "and deploy it with the driver"
         )
+        return
     obstacles = (
         (len(services) > 1, f"{' and '.join(user.name for user in services):.200} share it"),
         ((service.replicas or 0) > 1, f"{service.name} has {service.replicas} replicas"),
         (starts_first(service.spec), f"{service.name} updates start-first"),
         (scale_labels(service.labels), f"{service.name} is autoscaled"),
     )
-    if reason := next((reason for applies, reason in obstacles if applies), ""):
-        raise Abort(f"a durable volume serves one task at a time, but {reason}. Change that first")
+    for reason in (reason for applies, reason in obstacles if applies):
+        yield f"a durable volume serves one task at a time, but {reason}. Change that first"
 
 
 def _holders(run: Run) -> set[str]:
