@@ -4,6 +4,7 @@ import time
 
 import pytest
 
+from ..engine_api import ask
 from ..waiting import eventually
 from .restoring import running_site
 
@@ -17,6 +18,9 @@ def test_a_restore_does_not_make_up_a_run_that_started_after_the_backup():
         def runs():
             return site.lab.exec(worker.name, ["cat", "/var/lib/docker/volumes/ledger/_data/runs"]).stdout
 
+        def names():
+            return {service["Spec"]["Name"] for service in ask(site.manager(), "/services")}
+
         due = (int(time.time()) + 100) // 60 * 60
         schedule = f"--label=quorate.job.schedule={time.gmtime(due).tm_min} * * * *"
         options = ["--mode=replicated-job", "--replicas=0", "--mount=src=ledger,dst=/ledger", schedule]
@@ -29,7 +33,9 @@ def test_a_restore_does_not_make_up_a_run_that_started_after_the_backup():
         site.restore("latest", "--yes")
 
         site.lab.wait_healthy()
-        result = eventually(lambda: (run := site.operator.cluster("run", "hourly")).returncode == 0 and run)
-        # The restored swarm has no runs, so a repeated one would have taken this name.
-        assert "hourly-run-1  succeeded" in result.stderr
-        assert runs() == "run\nrun\n"
+        # Each poll of the jobs first removes leftover runs, so two removals prove a complete poll.
+        for _ in range(2):
+            labels = ["--label=quorate.job.name=gone", "--label=quorate.job.run=1"]
+            site.create_service("leftover", "--replicas=0", *labels)
+            eventually(lambda: "leftover" not in names())
+        assert (names(), runs()) == ({"db", "hourly"}, "run\n")
