@@ -5,11 +5,14 @@ import os
 import signal
 import subprocess
 import time
+from contextlib import closing
 from itertools import pairwise
 
 import pytest
 
 from quorate.agent.steward.reporting.job_warnings import count_job_orchestrators
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.stacks import LABEL_STACK
 from quorate_lab.hosts.fabric import ECR_HOST
 from quorate_lab.lab import Lab
 
@@ -123,6 +126,21 @@ def test_deployments_and_rollbacks_neither_start_nor_stop_a_scheduled_job(user, 
     user.shared.docker(user.shared.manager(), "service", "rm", "shop_report")
     eventually(lambda: not service_names(deployer))
     eventually(lambda: not any(name.startswith("quorate-job") for name in deployer.configs()))
+
+
+def test_a_slow_stack_rm_succeeds_although_the_steward_notices_the_removed_job(user, deployer):
+    deploy(deployer, report=job(deployer, LEAP_DAY))
+    assert user.cluster("run", "shop_report").returncode == 0
+    # Docker removes these between the services and the configs, which stands in for a slow connection.
+    with closing(StackEngine(user.shared.manager())) as engine:
+        for number in range(300):
+            spec = {"Name": f"shop_{number}", "Labels": {LABEL_STACK: "shop"}, "Data": "eA=="}
+            engine.create_object("secret", spec)
+
+    result = user.cluster("docker", "--", "stack", "rm", "shop")
+
+    assert result.returncode == 0, result.stderr
+    assert not service_names(deployer) and not deployer.configs()
 
 
 def test_a_failed_run_reaches_status_events_and_the_metric_until_one_succeeds(user, deployer):

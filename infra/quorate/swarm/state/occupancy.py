@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from quorate.contract.labels import LABEL_JOB_RUN, LABEL_ZONE
+from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import DRIVER
 from quorate.placement import NodeInfo, Occupancy, Service, Task
 from quorate.swarm.state.durable_mounts import durable_mounts
+from quorate.swarm.state.services import job_of_run
 
 Raw = Mapping[str, Any]
 
@@ -55,7 +56,7 @@ def read_service(raw: Raw) -> Service:
     return Service(
         id=raw["ID"],
         name=spec.get("Name", raw["ID"]),
-        replicas=0 if LABEL_JOB_RUN in (spec.get("Labels") or {}) else _replicas(spec.get("Mode") or {}),
+        replicas=0 if job_of_run(spec) else _replicas(spec.get("Mode") or {}),
         cpus=reserved.get("NanoCPUs", 0),
         memory=reserved.get("MemoryBytes", 0),
         constraints=tuple(placement.get("Constraints") or ()),

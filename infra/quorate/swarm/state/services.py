@@ -158,7 +158,7 @@ class SwarmService:
     @property
     def run_of(self) -> str:
         """The name of the job of which this service is one run, or an empty string. See `job_runs.py`."""
-        return self.labels.get(LABEL_JOB_NAME, "") if LABEL_JOB_RUN in self.labels else ""
+        return job_of_run(self.spec)
 
     @property
     def is_global(self) -> bool:
@@ -231,6 +231,13 @@ class Workload:
 
     def service(self, service: str) -> SwarmService:
         return next(other for other in self.services if other.id == service)
+
+
+def job_of_run(spec: Raw) -> str:
+    """See `SwarmService.run_of`. The steward removes runs, so a user's labels alone must not make one."""
+    labels = spec.get("Labels") or {}
+    is_run = LABEL_JOB_RUN in labels and spec.get("Name", "").endswith(f"-run-{labels[LABEL_JOB_RUN]}")
+    return str(labels.get(LABEL_JOB_NAME, "")) if is_run else ""
 
 
 def read_service(raw: Raw) -> SwarmService:

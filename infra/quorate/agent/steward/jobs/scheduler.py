@@ -27,6 +27,8 @@ from quorate.swarm.state.services import SwarmService
 QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
 BUSY_SECONDS = 5.0  # poll interval while a run is active or a write fails; Swarm emits no task events
 WARN_SECONDS = 30.0  # how long a job's writes may fail before that is reported
+_LEFTOVER_SECONDS = 30.0
+"""How long a removed job's runs and record stay. `docker stack rm` fails if one is removed under it."""
 
 
 @dataclass
@@ -48,6 +50,7 @@ class JobScheduler:
     _poll_at: float = -math.inf
     _has_jobs: bool = False
     _failing_since: dict[str, float] = field(default_factory=dict)
+    _removed_since: dict[str, float] = field(default_factory=dict)
 
     @property
     def next_step(self) -> float:
@@ -71,8 +74,9 @@ class JobScheduler:
     def _reconcile(self, services: Sequence[SwarmService]) -> float:
         """Apply every job's next step, and return the seconds until the next poll."""
         jobs, now = self._read_jobs(services), self.wall_clock()
-        self._has_jobs = bool(jobs)
-        poll_at, warnings = now + QUIET_SECONDS, list[ReportedWarning]()
+        self._has_jobs = bool(jobs or self._removed_since)
+        poll_at = now + (BUSY_SECONDS if self._removed_since else QUIET_SECONDS)
+        warnings = list[ReportedWarning]()
         failing, self._failing_since = self._failing_since, {}
         for job in jobs:
             name, step = job.service.name, next_step(job, now)
@@ -102,11 +106,14 @@ class JobScheduler:
             if schedule_of(service) or (service.name in names and not why_not_runnable(service))
         }
         records = self.store.load()
+        now, removed = self.clock(), {*records, *names} - {"", *jobs}
+        self._removed_since = {name: self._removed_since.get(name, now) for name in removed}
+        expired = {name for name, since in self._removed_since.items() if now - since >= _LEFTOVER_SECONDS}
         for name in records:
-            if name not in jobs or not schedule_of(jobs[name]):
+            if name in expired or (name in jobs and not schedule_of(jobs[name])):
                 self.store.remove(name)
         for service in services:
-            if service.run_of and service.run_of not in jobs:
+            if service.run_of in expired:
                 apply.remove_run(self.store.engine, service)
         ids = [service.id for service in services if service.name in jobs or service.run_of in jobs]
         tasks = self.engine.task_history(ids)

@@ -22,7 +22,8 @@ from quorate.swarm.state.volume_zone import excluding_constraints, with_volume_z
 
 def constrain_services(view: VolumeView, draft: VolumeDraft) -> None:
     """Write the missing and stale zone constraints, and warn about services that cannot have one."""
-    for service in view.services:
+    # A run cannot be changed, and its job gets the same warnings.
+    for service in (service for service in view.services if not service.run_of):
         with draft.isolated(f"service {service.name}"):
             if durable_mounts(service.template) or LABEL_ZONE_PIN in service.labels:
                 _constrain(view, draft, service, [task for task in view.tasks if task.service == service.id])

@@ -206,11 +206,33 @@ def test_a_job_without_a_schedule_runs_on_request_and_raises_no_alarm(swarm, ste
     assert steward.poll(3) == ["report-run-1"] and steward.codes == [] and not swarm._configs
 
 
-def test_the_runs_and_record_of_a_removed_job_are_removed(swarm, steward):
-    steward.poll(3)
+@pytest.mark.parametrize("hour", [2, 3], ids=["only a record", "with a run"])
+def test_a_removed_job_is_cleaned_up_only_after_stack_rm_has_had_time_to(swarm, lasting, hour):
+    runs = lasting.poll(0, hour)
     swarm.remove_service("report")
-    steward.poll(3.1)
+    lasting.poll(3.1, 3.101)
+    assert list(swarm.by_name) == runs and swarm._configs
+    lasting.changed = False
+    lasting.poll(3.11)
     assert not swarm.by_name and not swarm._configs
+
+
+def test_an_active_run_continues_while_a_deployment_recreates_its_job(swarm, lasting):
+    lasting.poll(0, 3)
+    for hour in (3.1, 3.2):
+        swarm.remove_service("report")
+        lasting.poll(hour)
+        swarm.deploy(job_spec())
+        lasting.poll(hour + 0.01)
+    assert sorted(swarm.by_name) == ["report", "report-run-1"]
+
+
+@pytest.mark.parametrize("job", ["report", "gone"])
+@pytest.mark.parametrize("number", ["nightly", "", "1"])
+def test_a_users_service_with_the_labels_of_a_run_is_left_alone(swarm, lasting, job, number):
+    labels = {"quorate.job.name": job, "quorate.job.run": number}
+    swarm.deploy({"Name": "mine", "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}})
+    assert lasting.poll(0, 1, 2) == [] and "mine" in swarm.by_name
 
 
 def test_a_malformed_record_is_replaced_and_repeats_no_run(swarm, steward):

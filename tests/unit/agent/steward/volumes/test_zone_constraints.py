@@ -7,6 +7,7 @@ from quorate.agent.steward.volumes.view import VolumeView
 from quorate.agent.steward.volumes.zone_constraints import constrain_services
 from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.labels import LABEL_ZONE
+from quorate.swarm.state.job_runs import run_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_zone import with_volume_zone
@@ -64,6 +65,11 @@ def test_a_job_with_a_stale_volume_zone_constraint_is_reported_and_not_updated()
     job = with_volume_zone(spec_of(Mode={"ReplicatedJob": {}}), ZONE_A)
     written, (warning,) = step(job, volume(zone=ZONE_B))
     assert not written and "Deploy that again" in warning
+
+
+def test_a_stale_volume_zone_constraint_is_not_reported_for_the_runs_of_a_job():
+    job = SwarmService("job", 1, with_volume_zone(spec_of(Mode={"ReplicatedJob": {}}), ZONE_A))
+    assert step(run_spec(job, 1), volume(zone=ZONE_B)) == ([], [])
 
 
 def test_an_automatic_rollback_cannot_remove_a_services_volume_zone_constraint():
