@@ -33,9 +33,8 @@ def test_a_restore_does_not_make_up_a_run_that_started_after_the_backup():
         site.restore("latest", "--yes")
 
         site.lab.wait_healthy()
-        # Each poll of the jobs first removes leftover runs, so two removals prove a complete poll.
-        for _ in range(2):
-            labels = ["--label=quorate.job.name=gone", "--label=quorate.job.run=1"]
-            site.create_service("leftover", "--replicas=0", *labels)
-            eventually(lambda: "leftover" not in names())
+        # The steward removes a leftover run only after it has polled the jobs several times.
+        labels = ["--label=quorate.job.name=gone", "--label=quorate.job.run=1"]
+        site.create_service("gone-run-1", "--replicas=0", *labels)
+        eventually(lambda: "gone-run-1" not in names(), pause=2)
         assert (names(), runs()) == ({"db", "hourly"}, "run\n")

@@ -159,9 +159,7 @@ def test_a_failed_run_reaches_status_events_and_the_metric_until_one_succeeds(us
     eventually(lambda: "shop_flaky-run-1 failed: task: non-zero exit (7)" in user.cluster("events").stdout)
     eventually(lambda: f'quorate_failed_jobs{{cluster="{CLUSTER}"}} 1' in metric(), seconds=90, pause=3)
     on_worker(user, f"touch {LEDGER}/fixed")
-    result = user.cluster("run", "shop_flaky")
-    print(result.stderr, user.cluster("services").stdout)
-    assert result.returncode == 0
+    assert user.cluster("run", "shop_flaky").returncode == 0
     eventually(lambda: ("job-failed", "shop_flaky") not in warnings(user), pause=3)
 
 
