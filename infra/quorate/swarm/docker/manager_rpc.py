@@ -6,7 +6,6 @@ Only a few small messages are needed, so nodes use `h2` instead of gRPC and prot
 from __future__ import annotations
 
 import socket
-import ssl
 from collections.abc import Iterator
 from io import BytesIO
 from pathlib import Path
@@ -23,7 +22,12 @@ from h2.events import (
 from h2.exceptions import H2Error
 
 from quorate.errors import Unknown
-from quorate.swarm.docker.node_tls import MANAGER_NAME, connect_to_manager, load_node_certificate
+from quorate.swarm.docker.node_tls import (
+    MANAGER_NAME,
+    client_context,
+    connect_to_manager,
+    load_node_certificate,
+)
 
 SECONDS = 3.0  # timeout for connecting, and for each read
 OK, NOT_FOUND = 0, 5
@@ -93,7 +97,7 @@ def _read_varint(stream: BytesIO) -> int:
 
 
 def _connect(address: str, root: Path, *, as_node: bool) -> socket.socket:
-    tls = ssl.create_default_context(cafile=str(root))
+    tls = client_context(root)
     tls.set_alpn_protocols(["h2"])
     if as_node:
         load_node_certificate(tls, root)

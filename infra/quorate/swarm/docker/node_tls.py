@@ -3,11 +3,32 @@
 from __future__ import annotations
 
 import os
+import re
 import socket
 import ssl
+from contextlib import suppress
 from pathlib import Path
 
 MANAGER_NAME = "swarm-manager"  # a name that only manager certificates contain
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?")
+
+
+def client_context(root: Path) -> ssl.SSLContext:
+    """Return a context that trusts only this swarm. Raises OSError."""
+    tls = ssl.create_default_context(cafile=root)
+    trust_next_root(tls, root)
+    return tls
+
+
+def trust_next_root(tls: ssl.SSLContext, root: Path) -> None:
+    """During a CA rotation, also trust the new CA, which follows this node's certificate. Raises OSError.
+
+    The old CA signs it, but both have the same name, so OpenSSL takes it for an unknown self-signed root.
+    """
+    with suppress(FileNotFoundError):
+        chain = root.with_name("swarm-node.crt").read_text("ascii", "ignore")
+        for certificate in _CERTIFICATE.findall(chain)[1:]:
+            tls.load_verify_locations(cadata=certificate)
 
 
 def load_node_certificate(tls: ssl.SSLContext, root: Path) -> None:

@@ -17,6 +17,7 @@ from quorate.agent.roles.endpoint.issuers import Issuers
 from quorate.agent.roles.issuer import server as server_module
 from quorate.agent.roles.issuer.server import IssuerServer
 from quorate.agent.roles.protocol import Credentials, Outcome
+from quorate.swarm.docker import manager_rpc
 
 TASK = "t" * 25
 PEM = serialization.Encoding.PEM
@@ -28,17 +29,24 @@ class Authority:
 
     def __init__(self, directory):
         self.directory, self.key = directory, ec.generate_private_key(ec.SECP256R1())
+        self.root, self.intermediate = self.certify(self.key), b""
+
+    def certify(self, key):
         usage = x509.KeyUsage(False, False, False, False, False, True, True, False, False)
-        self.root = self.sign("swarm-ca", self.key, x509.BasicConstraints(True, None), usage)
+        return self.sign("swarm-ca", key, x509.BasicConstraints(True, None), usage)
+
+    def start_rotation(self):
+        """Sign with a new key, which the old one certifies. Nodes keep the old root until the end."""
+        key = ec.generate_private_key(ec.SECP256R1())
+        self.intermediate, self.key = self.certify(key), key
 
     def sign(self, name, key, *extensions):
         now, day = datetime.datetime.now(datetime.UTC), datetime.timedelta(days=1)
         issuer, subject = (x509.Name.from_rfc4514_string(f"CN={text}") for text in ("swarm-ca", name))
         builder = x509.CertificateBuilder(issuer, subject, key.public_key(), 1, now - day, now + day)
-        identifiers = (
-            x509.SubjectKeyIdentifier.from_public_key(key.public_key()),
-            x509.AuthorityKeyIdentifier.from_issuer_public_key(self.key.public_key()),
-        )
+        identifiers = [x509.SubjectKeyIdentifier.from_public_key(key.public_key())]
+        if subject != issuer:  # as in Go's crypto/x509
+            identifiers.append(x509.AuthorityKeyIdentifier.from_issuer_public_key(self.key.public_key()))
         for extension in (*extensions, *identifiers):
             builder = builder.add_extension(extension, critical=isinstance(extension, x509.BasicConstraints))
         return builder.sign(self.key, hashes.SHA256()).public_bytes(PEM)
@@ -48,7 +56,7 @@ class Authority:
         folder, key = self.directory / name / "certificates", ec.generate_private_key(ec.SECP256R1())
         folder.mkdir(parents=True, exist_ok=True)
         names = x509.SubjectAlternativeName([x509.DNSName(f"swarm-{role}")])
-        (folder / "swarm-node.crt").write_bytes(self.sign(name, key, names))
+        (folder / "swarm-node.crt").write_bytes(self.sign(name, key, names) + self.intermediate)
         secret = key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
         (folder / "swarm-node.key").write_bytes(secret.replace(b"\n", b"\nkek-version: 0\n\n", 1))
         (folder / "swarm-root-ca.crt").write_bytes(self.root)
@@ -115,6 +123,28 @@ def test_a_node_trusts_an_issuer_only_once_it_has_a_manager_certificate(swarm, p
     assert not issuers.request(TASK).final and requests == []
     swarm.node("m1", "manager")
     assert issuers.request(TASK) == ISSUED
+
+
+@pytest.mark.filterwarnings("error::pytest.PytestUnhandledThreadExceptionWarning")
+def test_credentials_are_issued_while_a_ca_rotation_waits_for_another_node(swarm, port):
+    swarm.start_rotation()
+    swarm.node("m1", "manager")
+    root = swarm.node("w1")
+
+    assert Issuers(root, port).request(TASK) == ISSUED
+    manager_rpc._connect(f"127.0.0.1:{port}", root, as_node=True).close()
+
+    root.write_bytes(swarm.certify(swarm.key))  # The rotation ends, and this node learns it first.
+    assert Issuers(root, port).request(TASK) == ISSUED
+
+
+def test_a_rotated_node_trusts_no_intermediate_but_its_own(swarm, port, requests, tmp_path):
+    other = Authority(tmp_path / "other")
+    other.start_rotation()
+    stranger = other.node("w1")
+    stranger.write_bytes(swarm.root)
+
+    assert not Issuers(stranger, port).request(TASK).final and requests == []
 
 
 @pytest.mark.parametrize("task", ["", "t" * 12, "../nodes/" + "t" * 16, "é" * 25, "t" * 1000])

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import random
-import ssl
 import time
 from pathlib import Path
 
@@ -12,7 +11,7 @@ import msgspec
 
 from quorate.agent.roles.protocol import MAX_OUTCOME_BYTES, Outcome
 from quorate.contract.port_numbers import CREDENTIALS_PORT
-from quorate.swarm.docker.node_tls import connect_to_manager, load_node_certificate
+from quorate.swarm.docker.node_tls import client_context, connect_to_manager, load_node_certificate
 
 _CONNECT_SECONDS = 2.0
 _RESPONSE_SECONDS = 20.0  # allows for the issuer's timeouts with its engine and with STS
@@ -48,7 +47,7 @@ class Issuers:
 
     def _ask(self, manager: str, task_id: str) -> Outcome:
         try:
-            tls = ssl.create_default_context(cafile=self._root)
+            tls = client_context(self._root)
             load_node_certificate(tls, self._root)
             with connect_to_manager(tls, manager, self._port, _CONNECT_SECONDS) as stream:
                 stream.settimeout(_RESPONSE_SECONDS)

@@ -16,7 +16,7 @@ import msgspec
 
 from quorate.agent.journal import Journal
 from quorate.agent.roles.protocol import MAX_REQUEST_BYTES, TASK_ID, Outcome
-from quorate.swarm.docker.node_tls import load_node_certificate
+from quorate.swarm.docker.node_tls import load_node_certificate, trust_next_root
 
 _CLIENT_SECONDS = 5.0
 _MAX_WAITING = 128
@@ -74,10 +74,10 @@ class IssuerServer:
         try:
             # TLS takes over the descriptor that it gets, and `serve` needs one to end the connection.
             with suppress(OSError), self._context().wrap_socket(connection.dup(), server_side=True) as stream:
+                certificate: Any = stream.getpeercert()  # OpenSSL forgets it if the client disconnects
                 with stream.makefile("rb") as reader:
                     request = reader.readline(MAX_REQUEST_BYTES)
                 self._stop_waiting(connection)
-                certificate: Any = stream.getpeercert()
                 node = dict(pair for names in certificate["subject"] for pair in names).get("commonName", "")
                 stream.sendall(msgspec.json.encode(self._respond(node, request)))
         finally:
@@ -94,6 +94,7 @@ class IssuerServer:
         tls.verify_mode, tls.minimum_version = ssl.CERT_REQUIRED, ssl.TLSVersion.TLSv1_3
         tls.num_tickets = 0
         tls.load_verify_locations(self._root)
+        trust_next_root(tls, self._root)
         load_node_certificate(tls, self._root)
         return tls
 
