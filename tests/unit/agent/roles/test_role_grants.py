@@ -3,7 +3,9 @@
 import json
 import socketserver
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from threading import Event
 from types import SimpleNamespace
 
 import pytest
@@ -146,3 +148,26 @@ def test_the_issuer_follows_the_plan_and_keeps_the_last_one_while_the_table_fail
     steps += [(100, None, "issued"), (200, {}, "refused")]
     for swarm.now, swarm.roles, expected in steps:
         assert swarm.ask() == expected
+
+
+def test_a_table_that_hangs_delays_only_the_request_that_reads_the_plan(swarm):
+    reading, responds, read_plan = Event(), Event(), swarm.read_plan
+
+    def slow_plan():
+        if swarm.now:
+            reading.set()
+            responds.wait()
+        return read_plan()
+
+    swarm.read_plan = slow_plan
+    swarm.restart_issuer()
+    swarm.ask()
+    swarm.now = 100
+    with ThreadPoolExecutor() as threads:
+        try:
+            threads.submit(swarm.ask)
+            assert reading.wait(10)
+
+            assert threads.submit(swarm.ask).result(10) == "issued"
+        finally:
+            responds.set()

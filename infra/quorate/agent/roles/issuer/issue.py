@@ -53,15 +53,21 @@ class Issuer:
 
     def _role_arn(self, role: str) -> str | None:
         """Return a role's ARN from the plan. While the table is unavailable, the last plan applies."""
+        known = self._known_arn(role)
+        if known and self._reading.locked():
+            return known  # A table that hangs must not hold every request.
         with self._reading:
-            known = self._plan and self._plan.role_arn(role)
             if self._clock() - self._read_at >= (_PLAN_SECONDS if known else _UNKNOWN_ROLE_SECONDS):
                 try:
                     self._plan, self._plan_error = self._read_plan(), ""
                 except QuorateError as error:
                     self._plan_error = str(error)
                 self._read_at = self._clock()
-            arn = self._plan.role_arn(role) if self._plan else None
+            arn = self._known_arn(role)
             if arn is None and self._plan_error:
                 raise Unknown(f"cannot read the plan: {self._plan_error}")
             return arn
+
+    def _known_arn(self, role: str) -> str | None:
+        plan = self._plan
+        return plan.role_arn(role) if plan else None
