@@ -54,12 +54,20 @@ class RoleContainers:
     def reconcile(self) -> None:
         """Serve the containers that started unnoticed, and delete leftover credentials. Raises Unknown."""
         running = self._tasks({"status": ["running", "paused"]})
-        for container in running.keys() - self._without_role - set(self._sessions):
-            found = self._ask(f"/containers/{container}/json")
+        unserved, locked = running.keys() - self._without_role - set(self._sessions), []
+        # Inspecting waits for a container that hangs, so those that already had credentials come first.
+        for container in sorted(unserved, key=lambda name: (not (self._directory / name).exists(), name)):
+            try:
+                found = self._ask(f"/containers/{container}/json")
+            except Unknown:
+                locked.append(running[container])
+                continue
             if found and selected_role(found["Config"]["Env"]):
                 self._serve(container, running[container], found["State"]["Pid"])
             else:
                 self._without_role.add(container)
+        if locked:
+            self._journal.warning("cannot inspect containers", once="inspect", tasks=",".join(locked))
         self._without_role &= running.keys()
         with self._lock:
             for file in self._directory.iterdir():
@@ -79,9 +87,10 @@ class RoleContainers:
             except (OSError, Failed) as error:
                 self._journal.warning(f"cannot serve credentials: {error}", once=task, task=task)
                 return None
-            session = self._sessions[container] = self._new_session(task, self._directory / container)
+            session = self._new_session(task, self._directory / container)
             with listener:
                 self._responder.open(container, listener, session.stored())
+            self._sessions[container] = session
             cleanup.pop_all()
         Thread(target=self._run, args=(container, session, process), daemon=True).start()
         return session
