@@ -15,10 +15,10 @@ from quorate.agent.journal import Journal
 from quorate.agent.roles.endpoint import containers as containers_module
 from quorate.agent.roles.endpoint.containers import RoleContainers
 from quorate.contract.service_roles import role_variables
-from quorate.errors import Failed
 
 from ..sampler.played_node import handler, serving
 
+CHECK_NAMESPACE = containers_module._check_namespace
 WITH_ROLE = [f"{name}={value}" for name, value in role_variables("uploads").items()]
 
 
@@ -34,7 +34,8 @@ class Node:
         self.responder = SimpleNamespace(
             open=lambda name, *_: self.served.append(name), update=lambda *_: None
         )
-        engine, journal = f"unix://{directory}/docker.sock", Journal("test", quiet=True)
+        engine, self.lines = f"unix://{directory}/docker.sock", []
+        journal = Journal("test", quiet=True, on_line=self.lines.append)
         self.containers = RoleContainers(engine, self.stored, self.responder, lambda *_: session, journal)
 
     def respond(self, path):
@@ -91,7 +92,12 @@ def test_a_container_is_served_later_if_the_responder_hangs_while_it_starts(node
     assert node.served == ["web"]
 
 
-@pytest.mark.parametrize(("container", "reason"), [("", "host network"), ("c" * 64, "has exited")])
-def test_the_namespace_of_the_host_or_of_a_reused_pid_is_refused(container, reason):
-    with Path("/proc/self/ns/net").open("rb") as namespace, pytest.raises(Failed, match=reason):
-        containers_module._check_namespace(namespace.fileno(), container, os.getpid())
+@pytest.mark.parametrize(("container", "reason"), [("/", "host network"), ("c" * 64, "has exited")])
+def test_the_namespace_of_the_host_or_of_a_reused_pid_gets_no_listener(node, monkeypatch, container, reason):
+    """Every cgroup's path contains a slash, so a container with that ID appears to own this process."""
+    monkeypatch.setattr(containers_module, "_check_namespace", CHECK_NAMESPACE)
+    node.environments = {container: WITH_ROLE}
+
+    node.containers.hold(container, os.getpid())
+
+    assert node.served == [] and reason in str(node.lines)

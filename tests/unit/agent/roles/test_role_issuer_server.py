@@ -19,6 +19,8 @@ from quorate.agent.roles.issuer.server import IssuerServer
 from quorate.agent.roles.protocol import Credentials, Outcome
 from quorate.swarm.docker import manager_rpc
 
+pytestmark = pytest.mark.filterwarnings("error::pytest.PytestUnhandledThreadExceptionWarning")
+
 TASK = "t" * 25
 PEM = serialization.Encoding.PEM
 ISSUED = Outcome(Credentials("key", "secret", "token", 0.0, 3600.0))
@@ -125,7 +127,6 @@ def test_a_node_trusts_an_issuer_only_once_it_has_a_manager_certificate(swarm, p
     assert issuers.request(TASK) == ISSUED
 
 
-@pytest.mark.filterwarnings("error::pytest.PytestUnhandledThreadExceptionWarning")
 def test_credentials_are_issued_while_a_ca_rotation_waits_for_another_node(swarm, port):
     swarm.start_rotation()
     swarm.node("m1", "manager")
@@ -161,6 +162,17 @@ def test_a_node_that_exceeds_its_rate_limit_does_not_affect_another(swarm, port,
 
     assert outcomes[:3] == [ISSUED] * 3 and "too many requests" in outcomes[3].reason
     assert Issuers(swarm.node("w2"), port).request(TASK) == ISSUED
+
+
+@pytest.fixture
+def small_total(monkeypatch):
+    monkeypatch.setattr(server_module, "_TOTAL_LIMIT", (0.001, 2))
+
+
+def test_all_nodes_together_cannot_exceed_the_issuers_rate_limit(swarm, small_total, port):
+    outcomes = [Issuers(swarm.node(f"w{number}"), port).request(TASK) for number in range(3)]
+
+    assert outcomes[:2] == [ISSUED] * 2 and "too many requests" in outcomes[2].reason
 
 
 def test_idle_connections_are_closed_oldest_first_and_block_no_node(swarm, port, monkeypatch):

@@ -7,6 +7,7 @@ import threading
 import time
 from contextlib import ExitStack
 
+import msgspec
 import pytest
 from botocore.credentials import ContainerProvider
 
@@ -121,3 +122,10 @@ def test_a_session_keeps_its_credentials_through_failures_until_the_task_exits(t
     assert served == stored == (None, *[first.credentials] * 3, second.credentials)
     assert ready == (False, False, True, True, True)
     assert list(tmp_path.iterdir()) == []
+
+
+def test_a_restarted_session_keeps_its_stored_credentials_while_no_manager_responds(tmp_path):
+    stored = issued("stored").credentials
+    (tmp_path / "c").write_bytes(msgspec.json.encode(stored))
+
+    assert run_session(tmp_path / "c", [Outcome(reason="no manager")]) == [(stored, True, stored)]
