@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -11,6 +12,7 @@ from quorate_lab.vms.nfs import serve_file_system
 from ...lab.docker_cli import docker
 from ...lab.example_stacks import deploy_stack
 from .vm_cluster import VmCluster, vm_cluster, wait
+from .vm_verify import verify_vms
 
 PORT = 8090
 
@@ -51,6 +53,10 @@ def test_a_drain_is_refused_for_a_local_volume_and_names_its_zone(cluster: VmClu
         assert cluster.wait_running("db", 1)[0]["ID"] == before[0]["ID"]
     finally:
         docker(cluster.engine, "service", "rm", "db")
+
+
+def test_cluster_verify_reads_an_efs_file_in_both_zones(cluster: VmCluster, tmp_path: Path) -> None:
+    assert verify_vms(cluster, tmp_path, "efs") == dict.fromkeys(("probes", "efs", "cleanup"), "ok")
 
 
 def test_a_task_keeps_its_efs_file_after_a_drain_moves_it_to_another_zone(
