@@ -32,13 +32,15 @@ def use_stack_credentials(stack: Stack) -> None:
         Failed: The environment and the stack select different accounts.
         Unknown: One of the two accounts could not be determined.
     """
+    if os.environ.get("AWS_PROFILE"):
+        os.environ.pop("AWS_DEFAULT_PROFILE", None)  # Only boto3 would prefer it.
     profile = stack.profile
     overrides = [name for name in _KEY_VARIABLES if os.environ.get(name)]
     overrides += [name for name in _PROFILE_VARIABLES if os.environ.get(name, profile) not in ("", profile)]
     if profile and overrides and not _profile_exists(profile):
         profile = None  # An operator or a pipeline need not have the profile that runs `pulumi up`.
     if profile:
-        os.environ["AWS_PROFILE"] = os.environ.get("AWS_PROFILE") or profile
+        os.environ["AWS_PROFILE"] = next(filter(None, map(os.environ.get, _PROFILE_VARIABLES)), profile)
     source = " and ".join(overrides) or (f"profile {profile}" if profile else "your default credentials")
 
     if declared := _declared_accounts(stack):
@@ -49,8 +51,9 @@ def use_stack_credentials(stack: Stack) -> None:
             if set(overrides) & set(_KEY_VARIABLES):
                 step += ", and unset the exported credentials"
             raise Failed(_mismatch(stack, " or ".join(expected), key, actual, source) + step)
-    if profile and overrides and not _assumed_role(stack):
-        selected = _account(stack, profile, f"aws:profile {profile}")
+        if len(expected) == 1:
+            return  # Pulumi can act on no other account, so the stack's profile need not be logged in.
+    if profile and overrides and (selected := _profile_account(stack, profile)):
         actual = _account(stack, None, source)
         if actual != selected:
             message = _mismatch(stack, selected, f"aws:profile {profile}", actual, source)
@@ -83,7 +86,19 @@ def _account(stack: Stack, profile: str | None, source: str) -> str:
         with translate_aws_errors("sts GetCallerIdentity"):
             return caller_account(stack.region, profile)[0]
     except Unknown as error:
-        raise Unknown(f"cannot compare the account of {source} with stack {stack.name}: {error}") from None
+        raise Unknown(f"cannot compare the account of {source} with stack {stack.name}: {error}") from error
+
+
+def _profile_account(stack: Stack, profile: str) -> str | None:
+    """Return None for a profile that has only settings, as when a tool such as aws-vault holds its keys."""
+    from botocore.exceptions import NoCredentialsError
+
+    try:
+        return _account(stack, profile, f"aws:profile {profile}")
+    except Unknown as error:
+        if error.__cause__ and isinstance(error.__cause__.__cause__, NoCredentialsError):
+            return None
+        raise
 
 
 def _profile_exists(profile: str) -> bool:
@@ -97,9 +112,14 @@ def _declared_accounts(stack: Stack) -> tuple[str, list[str]] | None:
     if role := _assumed_role(stack):
         return role[0], [role[1]]
     allowed = _structured(stack, "aws:allowedAccountIds")
-    if isinstance(allowed, list) and allowed and all(isinstance(entry, str) for entry in allowed):
-        return "aws:allowedAccountIds", allowed
+    if isinstance(allowed, list) and allowed and all(isinstance(entry, str | int) for entry in allowed):
+        return "aws:allowedAccountIds", [*map(_account_id, allowed)]
     return None
+
+
+def _account_id(entry: str | int) -> str:
+    """Restore an unquoted ID, as `pulumi config set --path` writes it. YAML reads a leading 0 as octal."""
+    return entry if isinstance(entry, str) else format(entry, "012o" if entry < 8**11 else "012")
 
 
 def _assumed_role(stack: Stack) -> tuple[str, str] | None:

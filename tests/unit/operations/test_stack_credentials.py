@@ -14,6 +14,7 @@ import pytest
 from quorate.cli import main
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.cluster.find_cluster import find_target
+from quorate.operations.credentials import caller_account
 
 PROD, OTHER = "111111111111", "222222222222"
 ACCOUNTS = {"prod": PROD, "operator": PROD, "other": OTHER}
@@ -164,3 +165,51 @@ def test_only_commands_that_change_something_name_the_account_and_region(command
     with pytest.raises(QuorateError):
         main.run(command.split())
     assert (f"account {PROD}, region eu-west-1" in capsys.readouterr().err) is announced
+
+
+@pytest.mark.parametrize("account", [PROD, "012345670123"])
+def test_an_allowed_account_that_yaml_reads_as_a_number_is_enforced(account, monkeypatch):
+    monkeypatch.setitem(ACCOUNTS, "prod", account)
+    Path("Pulumi.prod.yaml").write_text(
+        f"config: {{quorate:managers: 3, aws:allowedAccountIds: [{account}]}}"
+    )
+    export_key("other")
+    with pytest.raises(Failed, match=f"{account}.*{OTHER}"):
+        find_target(None, None)
+    export_key("prod")
+    assert find_target(None, None)[0] == "shop-prod"
+
+
+def test_aws_profile_overrides_aws_default_profile_as_in_pulumi():
+    configure({})
+    os.environ.update(AWS_PROFILE="prod", AWS_DEFAULT_PROFILE="other")
+    assert caller_account(find_target(None, None)[1])[0] == PROD
+
+
+def test_the_region_option_keeps_the_profile_of_a_stack_without_a_region():
+    configure({"aws:profile": "prod", "aws:region": None})
+    export_key("other")
+    with pytest.raises(Failed, match=f"{PROD}.*{OTHER}"):
+        find_target("shop-prod", "eu-west-1")
+
+
+@pytest.mark.parametrize(
+    ("profile", "keys"),
+    [("region=eu-west-1", {}), ("credential_process=/missing", {"aws:allowedAccountIds": [PROD]})],
+    ids=["no credentials", "one allowed account"],
+)
+def test_exported_keys_work_although_the_stacks_profile_cannot_log_in(profile, keys):
+    Path(".aws").mkdir()
+    Path(".aws/config").write_text(f"[profile deploy]\n{profile}\n")
+    configure({"aws:profile": "deploy", **keys})
+    export_key("operator")
+    assert caller_account(find_target(None, None)[1])[0] == PROD
+
+
+def test_stack_adopt_checks_only_the_state_if_the_stacks_profile_is_encrypted():
+    configure({"aws:profile": {"secure": "v1:abc"}})
+    export_key("prod")
+    assert main.run(["stack", "adopt", "--yes"]) == 0
+    export_key("other")
+    with pytest.raises(Failed, match=f"resources are in AWS account {PROD}"):
+        main.run(["stack", "adopt", "--yes"])

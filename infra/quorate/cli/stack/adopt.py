@@ -7,11 +7,12 @@ import json
 import shutil
 import tempfile
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
-from quorate.errors import EXIT_SUCCESS, Failed
+from quorate.errors import EXIT_SUCCESS, Failed, UsageError
 
 DESCRIPTION = """\
 Find the resources that a killed `pulumi up` created but did not record, and
@@ -86,6 +87,7 @@ def _use_credentials(name: str | None) -> None:
     from quorate.operations.credentials import use_stack_credentials
     from quorate.project import find_project
 
-    project = find_project()
-    if project and project.stacks():
-        use_stack_credentials(project.stack(name))
+    # A stack may have no file, or an encrypted profile. Its state is still compared with the credentials.
+    with suppress(UsageError):
+        if project := find_project():
+            use_stack_credentials(project.stack(name))

@@ -97,7 +97,7 @@ def _stack_of(cluster: str, region: str | None) -> Stack | None:
 def _is_in_region(stack: Stack, region: str) -> bool:
     """Return whether a stack is on AWS in `region`. --region is the way past an encrypted profile."""
     readable = isinstance(stack.config.get("aws:profile", ""), str)
-    return readable and not stack.is_lab and stack.region == region
+    return readable and not stack.is_lab and stack.region in {region, None}
 
 
 def _use_stack(stack: Stack) -> str:
