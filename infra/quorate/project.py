@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import subprocess
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -72,6 +72,7 @@ class Project:
     name: str
     stack_files: Mapping[str, Path]
     defaults: Mapping[str, Any]
+    runtime_options: Mapping[str, Any] = field(default_factory=dict)
 
     def stacks(self) -> list[str]:
         """Return the names of the stacks that have a configuration file."""
@@ -129,7 +130,8 @@ def _read_project(file: Path) -> Project:
         key: value.get("value", value.get("default")) if isinstance(value, dict) else value
         for key, value in _config(document, name, file).items()
     }
-    return Project(file.parent, name, stack_files, defaults)
+    options = runtime.get("options") if isinstance(runtime := document.get("runtime"), dict) else None
+    return Project(file.parent, name, stack_files, defaults, options if isinstance(options, dict) else {})
 
 
 def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, Any]:

@@ -252,6 +252,23 @@ def test_doctor_accepts_a_complete_virtual_environment(problems):
     assert "virtual environment" not in problems()
 
 
+def test_doctor_checks_the_virtual_environment_that_the_project_names(problems):
+    project = Path("Pulumi.yaml")
+    project.write_text(project.read_text().replace("virtualenv: .venv", "virtualenv: venv"))
+    for name in ("venv", ".venv"):
+        Path(name, "bin").mkdir(parents=True)
+        install(f"shop/{name}/bin/python", "exit 1")
+    found = problems()
+    assert "rm -r venv &&" in found and ".venv" not in found
+
+
+@pytest.mark.parametrize("runtime", ["python", "{name: python, options: {toolchain: uv, virtualenv: .venv}}"])
+def test_doctor_needs_no_ensurepip_if_pulumi_does_not_use_it(problems, runtime):
+    Path("Pulumi.yaml").write_text(f"name: shop\nruntime: {runtime}\n")
+    install("python3", '[ "$1" = --version ] && echo Python 3.11.2')
+    assert "virtual environment" not in problems()
+
+
 def test_doctor_reports_a_python_that_cannot_create_a_virtual_environment(problems):
     install("python3", '[ "$1" = --version ] && echo Python 3.11.2')
     assert "no ensurepip -> Install python3-venv" in problems()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from collections.abc import Generator, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -17,7 +18,7 @@ from quorate.operations.doctor.tools import PYTHON, check_tool, run_tool
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.variables import CONCERNS, own_variables, read_list, read_variables
 from quorate.operations.init.requirement import UNKNOWN_SOURCE
-from quorate.project import PROJECT_FILES, Stack
+from quorate.project import Stack, find_project
 from quorate.settings import Settings, SettingsRefused, config_namespace, parse
 
 
@@ -57,13 +58,17 @@ def check_environment(root: Path) -> Iterator[Check]:
     """Check the project's virtual environment, or that Pulumi can create it."""
     if not (root / "requirements.txt").is_file():
         return
-    yield from _check_toolchain(root)
-    if (root / ".venv/bin/python").exists():
-        yield _check_installation(root / ".venv/bin/python")
+    options = project.runtime_options if (project := find_project(root)) else {}
+    folder, toolchain = str(options.get("virtualenv") or ""), options.get("toolchain")
+    if not toolchain:
+        yield from _check_toolchain(root)
+    if folder and os.path.exists(root / folder / "bin/python"):  # noqa: PTH110 - never raises
+        yield _check_installation(root, folder)
         return
     python = os.environ.get("PULUMI_PYTHON_CMD") or PYTHON.name
     yield (found := check_tool(replace(PYTHON, name=python)))
-    if found.status is Status.OK and not run_tool([python, "-Ic", "import ensurepip"])[0]:
+    uses_venv = folder and toolchain in (None, "pip")
+    if uses_venv and found.status is Status.OK and not run_tool([python, "-Ic", "import ensurepip"])[0]:
         message = f"{python} cannot create a virtual environment, because it has no ensurepip"
         yield Check("virtual environment", Status.FAILED, message, "Install python3-venv")
     text = (root / "requirements.txt").read_text(encoding="utf-8-sig", errors="replace")
@@ -76,28 +81,24 @@ def check_environment(root: Path) -> Iterator[Check]:
             yield Check("requirements", Status.FAILED, f"{path} does not exist", fix)
 
 
-def _check_installation(python: Path) -> Check:
+def _check_installation(root: Path, folder: str) -> Check:
     """Pulumi installs the requirements only if `python` is missing, so it never repairs a failed attempt."""
-    name = "virtual environment"
+    name, python = "virtual environment", root / folder / "bin/python"
     script = "import importlib.metadata as m, pulumi, quorate._version as v; m.version('pulumi_aws'); "
     succeeded, version = run_tool([str(python), "-Ic", script + "print(v.__version__)"])
     if not succeeded:
-        fix = "Run `rm -r .venv && pulumi install`"
-        return Check(name, Status.FAILED, ".venv lacks Quorate or Pulumi's packages", fix)
+        fix = f"Run `rm -r {shlex.quote(folder)} && pulumi install`"
+        return Check(name, Status.FAILED, f"{folder} lacks Quorate or Pulumi's packages", fix)
     if version != __version__:
-        message = f".venv has Quorate {version:.40}, but this command is {__version__}"
+        message = f"{folder} has Quorate {version:.40}, but this command is {__version__}"
         return Check(name, Status.WARNING, message, "Update requirements.txt, then run `pulumi install`")
-    return Check(name, Status.OK, f".venv has Quorate {version}")
+    return Check(name, Status.OK, f"{folder} has Quorate {version}")
 
 
 def _check_toolchain(root: Path) -> Iterator[Check]:
     """Without `toolchain`, Pulumi uses uv or Poetry if any parent directory has that tool's lock file."""
     locks = (folder / name for folder in root.parents for name in ("uv.lock", "poetry.lock"))
-    lock = next((path for path in locks if os.path.lexists(path)), None)
-    texts = (path.read_bytes() for name in PROJECT_FILES if (path := root / name).is_file())
-    if lock and not any(
-        re.search(rb"(?m)^[^#\n]*\btoolchain\W*:", text.replace(b"\0", b"")) for text in texts
-    ):
+    if lock := next((path for path in locks if os.path.lexists(path)), None):
         message = f"Pulumi would install from {lock} instead of requirements.txt"
         fix = "Add `toolchain: pip` to runtime.options in Pulumi.yaml"
         yield Check("toolchain", Status.FAILED, message, fix)
