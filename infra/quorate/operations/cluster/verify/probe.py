@@ -147,6 +147,8 @@ def _isolated(_timeout: float, host: str, port: int, seconds: float) -> None:
             return
         if status.endswith(b" 200"):
             raise _Mismatch("exposed", f"the metadata service accepted {request.partition(' HTTP')[0]}")
+        if status[9:].startswith((b"429", b"5")):
+            raise _Mismatch("wrong-response", "the metadata service is reachable, but busy or failing")
 
 
 def _has_role(timeout: float, endpoint: str, region: str, role: str) -> None:

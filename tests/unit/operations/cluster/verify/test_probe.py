@@ -114,9 +114,10 @@ def test_egress_needs_a_tls_handshake_with_a_trusted_certificate(tmp_path, monke
         pytest.param({"GET": (401, ""), "PUT": (200, "token")}, "exposed", id="hop limit of 2"),
         pytest.param({"GET": (200, "iam/")}, "exposed", id="IMDSv1"),
         pytest.param({"GET": (403, ""), "PUT": (403, "")}, "", id="turned off"),
+        pytest.param({"GET": (401, ""), "PUT": (429, "")}, "wrong-response", id="throttled"),
     ],
 )
-def test_isolation_fails_only_if_the_metadata_service_accepts_a_request(responses, error):
+def test_isolation_passes_only_if_the_metadata_service_denies_access(responses, error):
     with http_server(lambda request: responses.get(request.command)) as metadata:
         assert outcome("isolated", HOST, metadata, 10)[0] == error
 
