@@ -117,6 +117,8 @@ def _test(arguments: argparse.Namespace) -> int:
 
 def _resume_cleanup(directory: Path) -> int:
     run = Run.load(directory)
+    with run.command_lock():  # A surviving `pulumi up` or image build would create more.
+        run = Run.load(directory)
     _require_account(run)
     if not run.account:
         lab.connect(run)

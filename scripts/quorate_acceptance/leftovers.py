@@ -76,7 +76,18 @@ def durable_volumes(run: Run) -> list[str]:
 
 
 def snapshots(run: Run) -> list[str]:
-    return _tagged(run, "quorate:data-of", "describe_snapshots", "Snapshots[].SnapshotId", OwnerIds=["self"])
+    """Return the snapshots of the run's durable volumes and of its deregistered images."""
+    call = ("describe_snapshots", "Snapshots[].SnapshotId")
+    found = _tagged(run, "quorate:data-of", *call, OwnerIds=["self"])
+    if run.image_snapshots:
+        filters = [{"Name": "snapshot-id", "Values": run.image_snapshots}]
+        found += _search(run, "ec2", *call, OwnerIds=["self"], Filters=filters)
+    return found
+
+
+def groups(run: Run) -> list[dict[str, Any]]:
+    filters = [{"Name": "tag:quorate:cluster", "Values": [run.cluster]}]
+    return _search(run, "autoscaling", "describe_auto_scaling_groups", "AutoScalingGroups", Filters=filters)
 
 
 def buckets(run: Run) -> list[str]:

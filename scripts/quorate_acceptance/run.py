@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
 import shlex
@@ -12,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 import boto3
 
@@ -41,6 +42,8 @@ class Run:
     region: str
     size: str
     steps: list[dict[str, Any]] = field(default_factory=list)
+    image_snapshots: list[str] = field(default_factory=list)
+    """Nothing else ties these to the run once their images are deregistered."""
     environment: dict[str, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -117,6 +120,17 @@ class Run:
                 raise StepFailed(f"`{shlex.join(argv)}` exited with {code}:\n{tail}")
             time.sleep(POLL_SECONDS)
 
+    @contextmanager
+    def command_lock(self) -> Iterator[IO[str]]:
+        """Wait until no command runs. Each inherits this lock, because it can outlive a killed script."""
+        with (self.directory / "command.lock").open("w") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                report(f"waiting for a command that is still running; its output is in {self.directory}/logs")
+                fcntl.flock(lock, fcntl.LOCK_EX)
+            yield lock
+
     def _execute(self, argv: list[str], cwd: Path) -> tuple[int, str, str]:
         """Run a command in its own session, so that it gets one interrupt and survives a killed script.
 
@@ -126,7 +140,11 @@ class Run:
         logs.mkdir(exist_ok=True)
         stem = logs / f"{len(list(logs.glob('*.out'))):03}"
         output, errors = stem.with_suffix(".out"), stem.with_suffix(".err")
-        with output.open("wb") as stdout, errors.open("wb", buffering=0) as stderr:
+        with (
+            self.command_lock() as lock,
+            output.open("wb") as stdout,
+            errors.open("wb", buffering=0) as stderr,
+        ):
             stderr.write(f"$ {shlex.join(argv)}\n".encode())
             try:
                 process = subprocess.Popen(
@@ -137,6 +155,7 @@ class Run:
                     stdout=stdout,
                     stderr=stderr,
                     start_new_session=True,
+                    pass_fds=[lock.fileno()],
                 )
             except OSError as error:
                 raise StepFailed(f"cannot run {argv[0]}: {error.strerror}") from None
@@ -147,6 +166,9 @@ class Run:
                 report(f"interrupted; waiting for {argv[0]} to stop")
                 process.wait()
                 raise
+            finally:
+                if process.poll() is not None:
+                    fcntl.flock(lock, fcntl.LOCK_UN)  # A daemon that it has started may keep the file open.
         texts = [path.read_text(errors="replace") for path in (output, errors)]
         return process.returncode, texts[0], texts[1].partition("\n")[2]
 

@@ -57,7 +57,8 @@ def _configure(run: Run) -> dict[str, Any]:
         "config"
     ]
     config["quorate:protect"] = False
-    config |= {"aws:allowedAccountIds": [run.account]} if run.account else lab.stack_keys(run)
+    # As JSON, because PyYAML leaves some IDs with a leading 0 unquoted, which Pulumi reads as numbers.
+    config |= {"aws:allowedAccountIds": json.dumps([run.account])} if run.account else lab.stack_keys(run)
     if run.size == "production":
         config["quorate:ingress"] = [LISTENER]
     file.write_text(yaml.safe_dump({"config": config}))

@@ -3,16 +3,19 @@
 import json
 import os
 import signal
+import subprocess
 import sys
 from pathlib import Path
 from unittest import mock
 
 import boto3
 import pytest
+from botocore.exceptions import EndpointConnectionError
 
+from quorate_acceptance import cleanup, steps
 from quorate_acceptance.__main__ import main
 from quorate_acceptance.leftovers import find_leftovers
-from quorate_acceptance.run import Run
+from quorate_acceptance.run import Run, StepFailed
 from quorate_lab.cloud import Cloud
 
 pytestmark = pytest.mark.slow
@@ -77,3 +80,93 @@ def test_the_acceptance_script_states_the_cost_and_needs_consent(tmp_path, capsy
     output, errors = capsys.readouterr()
     assert "costs about USD 0." in output and "--cleanup" in output and "Pass --yes" in errors
     assert not (tmp_path / "run").exists()
+
+
+def test_the_snapshot_of_a_deregistered_image_is_still_listed_and_removed(tmp_path, monkeypatch):
+    run = create_retained_resources(tmp_path, "accept-11111111")
+    ec2 = run.client("ec2")
+    (image,) = ec2.describe_images(Owners=["self"], Filters=[{"Name": "name", "Values": [run.name]}])[
+        "Images"
+    ]
+    snapshot = image["BlockDeviceMappings"][0]["Ebs"]["SnapshotId"]
+    with monkeypatch.context() as patch:
+        patch.setattr(ec2, "delete_snapshot", mock.Mock(side_effect=EndpointConnectionError(endpoint_url="")))
+        patch.setattr(Run, "client", lambda _, name: ec2 if name == "ec2" else boto3.client(name, run.region))
+        cleanup.clean_up(run)
+
+    assert f"snapshot {snapshot}" in find_leftovers(Run.load(tmp_path))
+    assert main(["--cleanup", str(tmp_path)]) == 0
+
+
+def test_a_failed_run_is_destroyed_without_its_outputs_a_leader_or_stack_adopt(tmp_path, monkeypatch):
+    run = Run(
+        tmp_path,
+        "accept-11111111",
+        ACCOUNT,
+        "us-east-1",
+        "trial",
+        [{"name": steps.CREATE, "status": "failed"}],
+    )
+    scaling, hooks_at_destroy = run.client("autoscaling"), []
+    template = run.client("ec2").create_launch_template(
+        LaunchTemplateName="node",
+        LaunchTemplateData={
+            "ImageId": run.client("ec2").register_image(Name="node")["ImageId"],
+            "InstanceType": "t3.small",
+        },
+    )
+    for cluster in (run.cluster, "shop"):
+        scaling.create_auto_scaling_group(
+            AutoScalingGroupName=cluster,
+            LaunchTemplate={"LaunchTemplateId": template["LaunchTemplate"]["LaunchTemplateId"]},
+            MinSize=0,
+            MaxSize=1,
+            AvailabilityZones=["us-east-1a"],
+            Tags=[{"Key": "quorate:cluster", "Value": cluster, "PropagateAtLaunch": True}],
+        )
+        scaling.put_lifecycle_hook(
+            AutoScalingGroupName=cluster,
+            LifecycleHookName="hold",
+            LifecycleTransition="autoscaling:EC2_INSTANCE_TERMINATING",
+        )
+
+    def execute(*command):
+        if "adopt" in command:
+            raise StepFailed("cannot adopt")
+        if "destroy" in command:
+            for group in (run.cluster, "shop"):
+                hooks = scaling.describe_lifecycle_hooks(AutoScalingGroupName=group)["LifecycleHooks"]
+                hooks_at_destroy.append(len(hooks))
+        return "[1]" if "ls" in command else "{}"
+
+    monkeypatch.setattr(run, "execute", execute)
+    cleanup.clean_up(run)
+
+    assert (hooks_at_destroy, run.status_of(cleanup.DESTROY)) == ([0, 1], "failed")
+
+
+def test_the_cleanup_waits_for_a_command_that_has_outlived_its_script(tmp_path, monkeypatch):
+    run = Run(tmp_path, "accept-11111111", ACCOUNT, "us-east-1", "trial")
+    run.save()
+    started = []
+    with monkeypatch.context() as patch:
+        patch.setattr(subprocess.Popen, "wait", lambda process: started.append(process) or sys.exit())
+        with pytest.raises(SystemExit):
+            run.execute(sys.executable, "-Sc", "import time; time.sleep(1); open('done', 'w')", cwd=tmp_path)
+    seen = []
+    monkeypatch.setattr(
+        "quorate_acceptance.__main__._finish", lambda _: seen.append((tmp_path / "done").exists())
+    )
+
+    main(["--cleanup", str(tmp_path)])
+
+    assert (started[0].wait(), seen) == (0, [True])
+
+
+def test_an_account_id_with_a_leading_zero_stays_text_in_the_stack_file(tmp_path):
+    """Pulumi reads an unquoted 012345678989 as the number 12345678989."""
+    run = Run(tmp_path, "accept-11111111", "012345678989", "us-east-1", "trial")
+    run.project.mkdir()
+    (file := run.project / "Pulumi.test.yaml").write_text("config: {}")
+    steps._configure(run)
+    assert '"012345678989"' in file.read_text()
