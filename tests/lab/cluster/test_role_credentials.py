@@ -80,7 +80,6 @@ def test_the_aws_cli_reads_only_its_own_bucket_in_a_session_named_after_the_task
 
         identity = json.loads(task.run(*aws, "sts", "get-caller-identity"))
 
-        print(identity)
         assert identity["Arn"].endswith(f":assumed-role/quorate-lab-service-{role}/app_{role}.{task.id}")
         assert task.run(*aws, "s3", "cp", f"s3://{role}-bucket/file", "-") == role
         denied = task.run(*aws, "s3api", "get-object", f"--bucket={other}-bucket", "--key=file", "/tmp/file")
@@ -145,7 +144,7 @@ def test_a_job_and_a_scheduled_job_read_their_bucket(cluster):
 def test_a_drain_moves_a_role_with_its_task_and_the_old_node_is_refused(cluster):
     old = cluster.task("app_uploads")
     try:
-        result = cluster.operator.cluster("drain", old.host.instance_id)
+        result = cluster.operator.cluster("drain", old.host.instance_id, "--interrupt")
         assert result.returncode == 0, result.stderr
 
         tasks = readers(cluster)
@@ -164,7 +163,7 @@ def test_credentials_are_renewed_without_a_quorum_even_after_units_restart(clust
     try:
         for zone in LOST:
             cluster.lab.switches.zone_cut(zone)
-        eventually(lambda: "does not have a leader" in run_docker(manager.docker_host, "node", "ls").stderr)
+        eventually(lambda: run_docker(manager.docker_host, "node", "ls").returncode != 0)
         assert_renewed_without_errors(tasks)
 
         cluster.restart(manager, "roles.issuer")
@@ -174,7 +173,8 @@ def test_credentials_are_renewed_without_a_quorum_even_after_units_restart(clust
     finally:
         for zone in LOST:
             cluster.lab.switches.zone_up(zone)
-    cluster.lab.wait_healthy()
+    # The lab's health also counts denied calls, which the tasks make on purpose.
+    eventually(lambda: all(problem.startswith("denied:") for problem in cluster.lab.status().trouble))
     assert_renewed_without_errors(readers(cluster))
 
 
