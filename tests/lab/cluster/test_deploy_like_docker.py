@@ -11,9 +11,11 @@ import pytest
 from quorate.errors import Failed
 from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
+from quorate.operations.deploy.jobs import plan_jobs
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.preview import replaces_tasks
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.stacks import StackState
 
 from .. import debian_13, engine_api
 from ..docker_cli import docker, run_docker
@@ -125,6 +127,7 @@ def test_quorate_deploy_writes_the_same_service_specs_as_docker_stack_deploy(swa
     wanted = swarm.leader.ask(
         lambda engine: convert(engine, "shop", steps[-1], options=(), variables={}, meanwhile=lambda: None)
     )
+    wanted = swarm.leader.ask(lambda engine: plan_jobs(engine, wanted, StackState(), rollback=False)).specs
     for name, raw in swarm.listed("service").items():
         assert not replaces_tasks(wanted.services[name], raw["Spec"], swarm.listed("network"))
 
