@@ -1,5 +1,6 @@
 """No node is cut off unless the steward's record outlasts the cut, whichever step fails."""
 
+import re
 import subprocess
 import time
 from contextlib import contextmanager
@@ -159,3 +160,13 @@ def test_a_node_refuses_a_cut_that_arrives_late_or_disagrees_with_its_clock(lead
     script = programs + cut.arm_script("10.0.0.4", ["10.0.0.5"], time.time() + lead, 180)
     done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False)
     assert (done.returncode == 0, '"ens5" timeout' in done.stdout) == (armed, armed)
+
+
+def test_every_rule_that_drops_packets_expires_at_the_end_of_the_cut():
+    programs = "ip() { echo '2: ens5 inet 10.0.0.4/24'; }\nsudo() { cat; }\ndate() { echo 0; }\n"
+    script = programs + cut.arm_script("10.0.0.4", ["10.0.0.5"], 15, 180)
+    rules = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=True).stdout
+    timeouts = dict(re.findall(r'set (\w+) .* elements = { "ens5" timeout (\d+)ms }', rules))
+    assert timeouts == {"waiting": "15000", "cut": "195000"}
+    drops = [line.strip() for line in rules.splitlines() if "drop" in line]
+    assert drops == ["iifname @cut drop", "oifname @cut drop"]

@@ -1,0 +1,46 @@
+"""What the cleanup of `quorate cluster verify` removes, and the exit code of an unknown result."""
+
+import base64
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.contract.verification import LABEL_VERIFY
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.verify.leftovers import find_leftovers
+from quorate.operations.cluster.verify.probe_engine import ProbeEngine
+from quorate.operations.cluster.verify.results import exit_code, passed, result_of_error, skipped
+
+OWNERS = {
+    "own": {LABEL_VERIFY: "own"},
+    "other": {LABEL_VERIFY: "other"},
+    f"{LABEL_VERIFY}-users": {"a": "own"},
+}
+
+
+def list_objects(filters=None):
+    """Apply a label filter as the engine does."""
+    key, has_value, value = (filters or {}).get("label", "").partition("=")
+    return [
+        {"Spec": {"Name": name, "Data": base64.b64encode(f'{{"run": "{name}"}}'.encode())}}
+        for name, labels in OWNERS.items()
+        if not key or (labels.get(key) == value if has_value else key in labels)
+    ]
+
+
+@pytest.mark.parametrize(("run", "owners"), [("own", ["own"]), ("", ["own", "other"])])
+def test_the_cleanup_selects_objects_only_by_the_label_of_a_run(run, owners, monkeypatch):
+    api = SimpleNamespace(**dict.fromkeys(("services", "networks", "configs"), list_objects))
+    monkeypatch.setattr(ProbeEngine, "_call", lambda _engine, _action, call: call(api))
+
+    found = find_leftovers(ProbeEngine("unix:///missing", 1), run)
+
+    assert found.names == [f"{kind} {name}" for kind in ("service", "network", "config") for name in owners]
+    assert [record.run for record in found.records] == owners
+
+
+def test_an_unknown_result_exits_with_3_unless_another_check_has_failed():
+    fine = [passed("dns", ""), skipped("efs", "disabled", "")]
+    unknown, failure = (result_of_error("logs", error("")) for error in (Unknown, Failed))
+
+    assert [exit_code([*fine, *more]) for more in ([], [unknown], [unknown, failure])] == [0, 3, 1]
