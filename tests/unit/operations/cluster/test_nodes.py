@@ -1,4 +1,4 @@
-"""`nodes` against a table, groups and instances in moto."""
+"""`nodes` against a table, groups and instances in the lab's cloud."""
 
 import json
 import time
@@ -6,7 +6,6 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from moto import mock_aws
 
 from quorate.cli.cluster import main
 from quorate.contract.inventory import LocalMount, MountKind
@@ -18,6 +17,9 @@ from quorate.operations.cluster import group_instances, node_overview
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
+from quorate_lab.cloud import Cloud
+
+from ....lab.waiting import eventually
 
 CLUSTER, REGION, GIB = "shop", "us-east-1", 2**30
 PLAN = Plan(
@@ -26,6 +28,11 @@ PLAN = Plan(
     token_key=None,
     pool_volumes=(PoolVolumes("general", disposable=("cache*",)),),
 )
+
+
+def are_in_service(scaling):
+    groups = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
+    return all([raw["LifecycleState"] for raw in group["Instances"]] == ["InService"] for group in groups)
 
 
 class Cluster:
@@ -40,16 +47,19 @@ class Cluster:
             AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
             BillingMode="PAY_PER_REQUEST",
         )
-        self.ec2.create_launch_template(LaunchTemplateName="node", LaunchTemplateData={"ImageId": "ami-1"})
+        template = {"ImageId": "ami-785db401", "InstanceType": "t3.small"}
+        self.ec2.create_launch_template(LaunchTemplateName="node", LaunchTemplateData=template)
+        subnets = {raw["AvailabilityZone"]: raw["SubnetId"] for raw in self.ec2.describe_subnets()["Subnets"]}
         for name, zone in (("manager-a-1", "us-east-1a"), ("worker-general", "us-east-1b")):
             scaling.create_auto_scaling_group(
                 AutoScalingGroupName=f"{CLUSTER}-{name}",
                 LaunchTemplate={"LaunchTemplateName": "node"},
                 MinSize=1,
                 MaxSize=1,
-                AvailabilityZones=[zone],
+                VPCZoneIdentifier=subnets[zone],
                 Tags=[{"Key": "quorate:cluster", "Value": CLUSTER, "PropagateAtLaunch": True}],
             )
+            eventually(lambda: are_in_service(scaling))
         zones = self.ec2.describe_availability_zones()["AvailabilityZones"]
         zone_ids = {zone["ZoneName"]: zone["ZoneId"] for zone in zones}
         manager, worker = (
@@ -86,8 +96,10 @@ class Cluster:
 
 @pytest.fixture(scope="module")
 def deployed():
-    with pytest.MonkeyPatch.context() as patch, mock_aws():
-        patch.delenv("AWS_ENDPOINT_URL", raising=False)
+    with pytest.MonkeyPatch.context() as patch, Cloud() as cloud:
+        patch.setenv("AWS_ENDPOINT_URL", cloud.endpoint)
+        patch.setenv("AWS_ACCESS_KEY_ID", "lab")
+        patch.setenv("AWS_SECRET_ACCESS_KEY", "lab")
         cluster = Cluster()
         # Each new session would load the service models again.
         patch.setattr(
