@@ -182,6 +182,11 @@ def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
             yield printable(
                 f"{service.name} restarts after the cut. If it changes nodes, its volume follows."
             )
+        if service.shares_data:
+            yield printable(
+                f"{service.name} can run twice on the same local data when the zone returns, until its old "
+                "task stops. If that is unsafe, stop the service first."
+            )
         if service.limits_restarts:
             yield printable(
                 f"{service.name} uses up a restart attempt. With none left, it loses those tasks."

@@ -33,6 +33,22 @@ def data_risks(survey: Survey) -> Iterator[str]:
                     yield f"{service.name} would restart without its {mount} on {node.hostname_or_id}"
 
 
+def may_share_data(survey: Survey, service: SwarmService) -> bool:
+    """Return whether a replacement can open local data that the original task still uses.
+
+    Swarm does not wait for a task on a down node to stop. Only durable volumes admit one task at a time.
+    """
+    nodes = [
+        survey.cut_nodes[task.node] for task in survey.tasks_of(service) if task.node in survey.cut_nodes
+    ]
+    return any(
+        _returns(survey, service, node, mount)
+        and marked_class(mount, service.spec) is not MountClass.DISPOSABLE
+        for node in nodes
+        for mount in local_mounts(service.spec)
+    )
+
+
 def _is_only_copy(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
     found, pool = marked_class(mount, service.spec), survey.plan.volumes_of(node.labels.get(LABEL_POOL))
     if found is MountClass.REPLICATED or (found is MountClass.DATA and matches(mount.name, pool.replicated)):

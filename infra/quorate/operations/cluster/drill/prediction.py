@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from quorate.operations.cluster.drill.data_risks import may_share_data
 from quorate.operations.cluster.drill.survey import Survey
 from quorate.placement.simulation import Simulation
 from quorate.swarm.state.durable_mounts import durable_mounts
@@ -26,6 +27,7 @@ class ServiceEffect:
     twice: int
     durable: bool = False
     limits_restarts: bool = False
+    shares_data: bool = False
 
 
 @dataclass(frozen=True)
@@ -53,8 +55,8 @@ class Prediction:
         return self.instances != confirmed.instances or not self._effects <= confirmed._effects
 
     @property
-    def _effects(self) -> set[tuple[str, bool, bool]]:
-        return {(service.id, not service.remaining, bool(service.twice)) for service in self.services}
+    def _effects(self) -> set[tuple[str, bool, bool, bool]]:
+        return {(each.id, not each.remaining, bool(each.twice), each.shares_data) for each in self.services}
 
 
 def predict(survey: Survey) -> Prediction:
@@ -100,4 +102,5 @@ def _effect(survey: Survey, service: SwarmService, unschedulable: int) -> Servic
         twice=twice,
         durable=bool(durable_mounts(service.template)),
         limits_restarts=service.limits_restarts,
+        shares_data=may_share_data(survey, service),
     )

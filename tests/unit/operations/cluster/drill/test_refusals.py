@@ -5,9 +5,11 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.cli.cluster.drill import _describe
 from quorate.contract.drills import Drill
 from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.plan import PlannedSlot, PoolVolumes
+from quorate.operations.cluster.drill.prediction import predict
 from quorate.operations.cluster.drill.refusals import require_quorum, require_safe
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.pools.group_states import GroupState
@@ -142,3 +144,12 @@ def test_a_drill_is_refused_if_a_task_would_restart_without_its_data(found):
 @pytest.mark.parametrize("found", SAFE.values(), ids=SAFE)
 def test_a_drill_is_allowed_if_each_task_returns_to_its_data_or_can_spare_it(found):
     assert refusal(found) is None
+
+
+def test_the_prediction_names_services_whose_replacement_can_share_their_data():
+    named = [
+        case
+        for case, found in SAFE.items()
+        if any("db can run twice on the same local data" in line for line in _describe(predict(found), 180))
+    ]
+    assert named == ["pinned", "global", "one task on each eligible node"]
