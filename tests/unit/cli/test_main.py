@@ -2,6 +2,7 @@
 
 import argparse
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -49,7 +50,11 @@ def test_every_command_has_a_version_option_and_an_example_in_its_help(commands,
 
 def test_the_help_examples_of_cluster_commands_are_valid(commands):
     lines = [line for command in commands.values() for line in (command.epilog or "").splitlines()]
-    examples = [shlex.split(line.split(" -- ")[0]) for line in lines if line.startswith("  quorate cluster ")]
+    examples = [
+        shlex.split(re.split(r" -- | \| ", line)[0])
+        for line in lines
+        if line.startswith("  quorate cluster ")
+    ]
     assert len(examples) > 30
     for _, _, *argv in examples:
         options, (name, *rest) = main.split_common_options(argv)

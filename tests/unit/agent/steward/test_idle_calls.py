@@ -46,7 +46,7 @@ def test_an_idle_cluster_makes_at_most_12_api_and_40_table_calls_a_minute() -> N
     assert 0 < sum(management.values()) <= 12 * MINUTES, management
     table = {name: count for name, count in calls.items() if name in DATA_EVENTS}
     assert 0 < sum(table.values()) <= 40 * MINUTES, table
-    assert table["put_item"] <= 2 * MINUTES, "while all is well only the report is written, after its proof"
+    assert table["put_item"] <= 3 * MINUTES, "an idle leader writes only its proof, report and node list"
 
 
 def test_the_leader_polls_spot_requests_every_five_seconds_only_if_it_has_spot_nodes() -> None:

@@ -17,7 +17,7 @@ from quorate.contract.requests import StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import CoordinationTable
-from quorate.swarm.cloud.errors import Absent, ConditionFailed, Denied
+from quorate.swarm.cloud.errors import Absent, ConditionFailed, Denied, Throttled
 from quorate.swarm.state.snapshot import Claim
 
 TABLE = "quorate-unit"
@@ -194,7 +194,7 @@ def test_a_spot_interruption_is_detected_from_the_spot_request_status(
         ("ExpiredToken", Denied),
         ("ParameterNotFound", Absent),
         ("ConditionalCheckFailedException", ConditionFailed),
-        ("ThrottlingException", Unknown),
+        ("ThrottlingException", Throttled),
         ("InternalFailure", Unknown),
     ],
 )

@@ -260,6 +260,7 @@ class ServedCluster:
             write_answer=self._write_answer, write_forecast=self._write_forecast, publish_addresses=bool
         )
         journal = SimpleNamespace(
+            hostnames={},
             event=lambda *_, **__: None,
             **dict.fromkeys(("say", "info", "warning", "error"), self._log),
             say_once=lambda topic, line: self._log(line, once=topic),
