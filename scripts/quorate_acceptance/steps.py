@@ -13,7 +13,7 @@ from quorate_acceptance.run import Run, StepFailed
 BOOT_SECONDS = 900
 TARGET_SECONDS = 600
 """New load balancer targets are reported to take about three minutes to become healthy."""
-LISTENER = {"name": "web", "port": 80, "target": 8080, "pools": ["general"]}
+LISTENER = {"name": "web", "port": 80, "target": 8080, "pools": ["general"], "health": {"port": 8080}}
 CREATE = "pulumi up"
 
 
