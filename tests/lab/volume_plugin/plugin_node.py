@@ -98,10 +98,23 @@ class PluginNode:
         self.driver.poll()
         return next(iter(self.items.mounts.volumes), None)
 
+    def wait_done(self, status):
+        """Step until the grant is complete, as the plugin does.
+
+        A mount namespace that another test creates copies this machine's mounts, and the kernel releases
+        that copy a moment after the unmount.
+        """
+        for _ in range(50):
+            if status.done:
+                break
+            time.sleep(0.1)
+            status = self.step()
+        assert status.done, status
+
     def in_use(self):
         """Attach, prepare and grant a volume, and return its device."""
         loop = self.attach()
-        assert self.grant("prepare").done
+        self.wait_done(self.grant("prepare"))
         self.grant("use")
         return loop
 

@@ -86,18 +86,17 @@ def test_volume_import_makes_an_exact_copy_of_a_local_volume_once_it_is_unused(n
     node.attach()
     assert not node.grant("prepare", source="local").done
     node.local_volumes["db"] = original
-    status = node.step()
-    assert status.done, status.error
+    node.wait_done(node.step())
 
     node.restart()
-    assert node.step().done
+    node.wait_done(node.step())
     assert_served(node, original)
 
 
 def test_volume_import_rejects_its_earlier_copy_after_the_original_has_changed(node, original):
     node.attach()
     node.local_volumes["db"] = original
-    assert node.grant("prepare", source="local").done
+    node.wait_done(node.grant("prepare", source="local"))
     (original / "hard").write_text("newer rows")
     status = node.grant("prepare", source="local")
     assert not status.done and "differs from the original" in status.error
@@ -111,7 +110,7 @@ def test_volume_import_reports_data_that_does_not_fit_and_succeeds_once_it_does(
     assert not status.done and "larger size" in status.error
 
     (original / "large").unlink()
-    assert node.step(SLOW_RETRY_SECONDS).done
+    node.wait_done(node.step(SLOW_RETRY_SECONDS))
     assert_served(node, original)
 
 
@@ -131,5 +130,5 @@ def test_volume_import_accepts_a_stream_only_if_complete_and_matching_its_checks
     for _ in range(2):
         assert receive(node, digest, stream).returncode == 0
     assert receive(node, "0" * 64, stream).returncode == 1
-    assert node.step().done
+    node.wait_done(node.step())
     assert_served(node, original)

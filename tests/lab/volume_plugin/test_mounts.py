@@ -28,7 +28,7 @@ def test_the_volume_plugin_formats_a_new_volume_as_ext4_and_never_reformats_it(n
     (path / "row").write_text("1")
     node.driver.unmount("db", "a")
 
-    assert node.grant("prepare").done
+    node.wait_done(node.grant("prepare"))
     assert node.mount("b") is None
     node.grant("use")
     assert (node.mount("b") / "row").read_text() == "1"
@@ -69,7 +69,7 @@ def test_the_volume_plugin_treats_garbage_with_the_ext4_magic_number_as_blank(no
     (node.directory / VOLUME).write_bytes(b"\x53\xef" * 2048)
     os.truncate(node.directory / VOLUME, 64 << 20)
     node.attach()
-    assert node.grant("prepare").done
+    node.wait_done(node.grant("prepare"))
 
 
 def test_the_volume_plugin_refuses_to_mount_a_blank_volume_instead_of_formatting_it(node):
@@ -85,7 +85,7 @@ def test_the_volume_plugin_refuses_to_mount_a_volume_without_its_data_directory(
     node.grant("use")
     with pytest.raises(Failed, match="no data directory"):
         node.mount("a")
-    assert node.grant("release").done
+    node.wait_done(node.grant("release"))
 
 
 def test_the_volume_plugin_refuses_to_mount_a_file_system_that_e2fsck_cannot_repair(node):
@@ -130,7 +130,7 @@ def test_docker_cp_does_not_unmount_a_running_containers_durable_volume(node):
 def test_the_volume_plugin_undoes_a_mount_that_succeeds_after_the_engine_gave_up(node):
     node.in_use()
     assert node.mount("a", polls=1) is None
-    assert node.grant("release").done
+    node.wait_done(node.grant("release"))
 
 
 def test_releasing_a_durable_volume_waits_for_its_container_but_not_for_other_ones(node):
@@ -155,12 +155,12 @@ def test_a_durable_volume_is_not_released_while_its_device_is_mounted_elsewhere(
     finally:
         run("umount", node.directory / "target")
         (node.directory / "target").rmdir()
-    assert node.step().done
+    node.wait_done(node.step())
 
 
 def test_a_released_durable_volume_is_not_mounted_after_a_plugin_restart_without_aws(node):
     node.in_use()
-    assert node.grant("release").done
+    node.wait_done(node.grant("release"))
     node.items.reachable = False
     node.restart()
     assert node.mount("a") is None
