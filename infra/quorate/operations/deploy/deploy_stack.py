@@ -5,6 +5,7 @@ Every step is idempotent, so a deployment can resume after an interruption or a 
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -20,7 +21,7 @@ from quorate.operations.deploy.dependencies import migrations_of
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.durable_zones import VolumeFacts
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.migrations import running_migrations
+from quorate.operations.deploy.migrations import running_migrations, unstarted_migrations
 from quorate.operations.deploy.pinning import Pinning
 from quorate.operations.deploy.planner import ComposeFiles, Planner, fingerprints_of, has_versions
 from quorate.operations.deploy.prepare import Prepared
@@ -44,6 +45,7 @@ from quorate.swarm.state.stacks import StackState
 
 T = TypeVar("T")
 
+_TASK_CREATION_SECONDS = 10.0
 POLLS = Backoff(first=0.25, most=1.5, factor=1.01)
 REGISTRATION_SECONDS = 30.0
 """How long nodes may be unknown to a new leader before it marks them as down."""
@@ -159,14 +161,19 @@ class StackDeploy:
     def _wait_until_idle(self) -> StackState:
         """Wait for drains, and for migrations that an interrupted deployment has left running."""
         snapshots: list[StackState] = []
+        migrations = migrations_of(self._planner.dependencies)
+        # Limit this wait: a task may be unschedulable, or deleted with its node.
+        tasks_due = time.monotonic() + _TASK_CREATION_SECONDS
 
         def obstacle() -> str | None:
             snapshots[:] = [self._look()]
             if names := moving_services(snapshots[0]):
                 return f"the steward to finish moving tasks of {', '.join(names)}"
-            if names := running_migrations(migrations_of(self._planner.dependencies), snapshots[0]):
+            if names := running_migrations(migrations, snapshots[0]):
                 abort = f"quorate cluster docker -- service rm {' '.join(names)}"
                 return f"an earlier run of {', '.join(names)} to finish (to abort it: `{abort}`)"
+            if time.monotonic() < tasks_due and (names := unstarted_migrations(migrations, snapshots[0])):
+                return f"an earlier run of {', '.join(names)} to start"
             return None
 
         self._wait(obstacle)

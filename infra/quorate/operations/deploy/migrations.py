@@ -13,7 +13,7 @@ from quorate.operations.deploy.preview import ServiceChange, replaces_tasks
 from quorate.operations.deploy.stack_specs import Problem, StackSpecs, with_force_update
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
 
 
@@ -79,6 +79,22 @@ def running_migrations(names: Collection[str], state: StackState) -> list[str]:
             for slot in service_state(service, state.tasks).slots
         )
     ]
+
+
+def unstarted_migrations(names: Collection[str], state: StackState) -> list[str]:
+    """Return the migrations whose task Swarm has yet to create or schedule, as just after a write."""
+    return [
+        service.name
+        for service in state.services
+        if service.name in names
+        and may_finish(service)
+        and service.replicas != 0
+        and _awaits_task([task for task in state.tasks_of(service) if task.id not in state.outdated])
+    ]
+
+
+def _awaits_task(tasks: Sequence[ServiceTask]) -> bool:
+    return not tasks or any(task.state in {"new", "pending"} and task.wanted != "shutdown" for task in tasks)
 
 
 def _run_once(spec: Raw) -> Raw:

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.operations.deploy.convergence import LOGIN_SECONDS, Convergence, ServiceProgress
 from quorate.operations.deploy.dependencies import Condition, Dependency
-from quorate.operations.deploy.migrations import plan_migrations, running_migrations
+from quorate.operations.deploy.migrations import plan_migrations, running_migrations, unstarted_migrations
 from quorate.operations.deploy.prepare import Prepared
 from quorate.operations.deploy.rollout_order import RolloutOrder, order_problems
 from quorate.operations.deploy.stack_specs import StackSpecs
@@ -88,6 +88,13 @@ def test_deploy_waits_for_a_running_migration_unless_it_keeps_failing():
         stack([server], task("t", server)),
     ]
     assert [bool(running_migrations(["migrate"], state)) for state in states] == [True] * 3 + [False] * 3
+
+
+def test_deploy_waits_for_a_migration_whose_task_swarm_has_not_scheduled_yet():
+    updated = service("migrate", RestartPolicy=ONCE, ForceUpdate=1)
+    states = [stack([MIGRATE]), stack([updated], task("t", MIGRATE)), stack([updated], task("t", updated))]
+    states.append(stack([updated], task("t", updated) | {"Status": {"State": "pending"}}))
+    assert [bool(unstarted_migrations(["migrate"], state)) for state in states] == [True, True, False, True]
 
 
 def follow(*polls):
