@@ -15,6 +15,7 @@ ORDERS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay", [0.0, 1.0, 10.0, 60.0, 400.0])
 @pytest.mark.parametrize("order", ORDERS, ids="-".join)
 def test_destroying_a_cluster_never_waits_for_a_lifecycle_hook_to_time_out(

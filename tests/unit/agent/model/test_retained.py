@@ -64,6 +64,7 @@ def test_a_cluster_with_a_leader_can_be_destroyed_although_aws_retains_its_manag
     assert world.troubles() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("image", ["engine fails", "no agent"])
 def test_repeated_launches_of_a_broken_image_leave_no_retained_instance(world: World, image: str) -> None:
     groups = [group for group in world.cloud.groups.values() if group.role == "manager"]

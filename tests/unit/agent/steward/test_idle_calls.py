@@ -6,6 +6,8 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
+import pytest
+
 from ..model.world import World
 
 MINUTES = 60
@@ -49,6 +51,7 @@ def test_an_idle_cluster_makes_at_most_12_api_and_40_table_calls_a_minute() -> N
     assert table["put_item"] <= 3 * MINUTES, "an idle leader writes only its proof, report and node list"
 
 
+@pytest.mark.slow
 def test_the_leader_polls_spot_requests_every_five_seconds_only_if_it_has_spot_nodes() -> None:
     operation = "describe_spot_instance_requests"
     assert calls_of_an_idle_hour()[operation] == 0

@@ -6,6 +6,7 @@ import contextlib
 import io
 import json
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -97,6 +98,7 @@ def refuse_constant(name: str) -> None:
     raise AssertionError(f"{name} in the answer")
 
 
+@pytest.mark.slow
 @given(arguments=calls())
 def test_any_planner_arguments_give_a_result_or_a_one_line_error(arguments: list[str]) -> None:
     stdout, stderr = io.StringIO(), io.StringIO()

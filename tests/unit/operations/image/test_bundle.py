@@ -73,6 +73,7 @@ def test_the_pulumi_program_is_not_bundled_in_the_node_image(node):
     assert not (node / "quorate/components").exists()
 
 
+@pytest.mark.slow
 def test_quorum_layout_on_a_node_offers_only_the_live_command_which_needs_the_engine(node):
     script = (ROOTFS / "agent/usr/local/bin/quorum-layout").read_text()
     script = script.replace("/run/", f"{node}/").replace("/opt/quorate/bin/python -I", f"{sys.executable} -S")
