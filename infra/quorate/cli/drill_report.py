@@ -18,7 +18,7 @@ def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
 
 
 def comparison_of(result: DrillResult, predicted: Mapping[str, str]) -> list[tuple[str, ...]]:
-    """Return a header row and one row per measure of one outage. `predicted` has a text for each measure."""
+    """Return a header row and one row per measure of one outage. `predicted` has one string per measure."""
     rows = zip(MEASURES, (predicted[measure] for measure in MEASURES), _measured(result), strict=True)
     return [("MEASURE", "PREDICTED", "MEASURED"), *rows]
 

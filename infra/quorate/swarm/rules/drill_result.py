@@ -44,7 +44,7 @@ class DrillResult:
 
     @property
     def mismatches(self) -> tuple[str, ...]:
-        """Each way in which the outcome differs from the prediction."""
+        """The differences between the outcome and the prediction."""
         if self.predicted != self.seen:
             return (f"predicted {self.predicted}, observed {self.seen}", *self.differences)
         if self.seen == LEADER and self.seconds_to_full_count is None and not self.is_short:

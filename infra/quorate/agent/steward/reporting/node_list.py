@@ -20,7 +20,7 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 _MIN_SECONDS = 1.0  # minimum interval between two writes
 _REFRESH_SECONDS = REPORT_SECONDS / 2
 _BYTES_PER_SECOND = 5000  # DynamoDB bills writes by size, so a longer list is written less often
-_MAX_CHARACTERS = 64  # of a text that a node reports about itself
+_MAX_CHARACTERS = 64  # of a string that a node reports about itself
 
 
 @dataclass
