@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
@@ -25,6 +26,8 @@ RESOLVE = "resolve:ssm:"
 """The prefix of an SSM parameter reference in a launch template's image ID."""
 LISTING_SECONDS = 60.0
 """How long to wait for EC2 to list an instance that Auto Scaling has launched."""
+_REUSE_SECONDS = 5.0
+"""How long to reuse EC2's description of an instance in service."""
 RETRY = Backoff(most=2.0)
 
 
@@ -62,6 +65,7 @@ class PoolGroup:
         self.cluster, self._session = cluster, session
         self._changes = RecentChanges()
         self._in_service: dict[str, Mapping[str, Any]] = {}
+        self._described_at = 0.0
         with translate_aws_errors(f"cluster {cluster}"):
             self._client = all_pages(session.client("autoscaling", config=CALLS))
             self._ec2 = all_pages(session.client("ec2", config=CALLS))
@@ -154,7 +158,11 @@ class PoolGroup:
         """Return EC2's descriptions of the group's instances, reusing those that are still in service.
 
         A roll lists the pool several times per batch, and a running instance keeps its address and image.
+        The reuse is brief, because EC2's error for a disrupted zone is what stops a roll during an outage.
         """
+        # The wall clock, because the monotonic clock stops while a laptop sleeps.
+        if abs(time.time() - self._described_at) > _REUSE_SECONDS:
+            self._in_service, self._described_at = {}, time.time()
         ids = {instance["InstanceId"] for instance in listed}
         in_service = {
             instance["InstanceId"] for instance in listed if instance["LifecycleState"] == "InService"
