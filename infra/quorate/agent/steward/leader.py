@@ -334,14 +334,14 @@ class Leader:
             if self._pending.update(nodes := self._engine.nodes()):
                 self._watch_change(events)
                 return
+            # The proof for a report is a node event too, but needs no further pass.
+            if notified and not same_nodes(snapshot.nodes, nodes):
+                time.sleep(min(seconds, BURST_SECONDS))
+                return
             if seconds <= ENDED_SECONDS and (dead := still_reachable(snapshot, self._memory)):
                 self._watch_dead(dead, nodes, seconds, events)
                 return
         except (Unknown, Failed):
-            return
-        # The proof for a report is a node event too, but needs no further pass.
-        if notified and not same_nodes(snapshot.nodes, nodes):
-            time.sleep(min(seconds, BURST_SECONDS))
             return
         end = time.monotonic() + seconds
         while (left := end - time.monotonic()) > 0 and not self._asked():
@@ -387,6 +387,7 @@ class Leader:
         end = time.monotonic() + seconds
         while dead <= {node.id for node in nodes if node.reachable} and (left := end - time.monotonic()) > 0:
             if events.wait(min(left, BURST_SECONDS)):
+                time.sleep(BURST_SECONDS)
                 return
             nodes = self._engine.nodes()
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from math import inf
 from types import SimpleNamespace
 
 import pytest
 
 from quorate.agent.steward import leader
-from quorate.agent.steward.pacing import PendingChanges, pause_after
+from quorate.agent.steward.pacing import BURST_SECONDS, PendingChanges, pause_after
 from quorate.agent.steward.state.actions import Demote, Label, Remove
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
@@ -77,21 +78,49 @@ def test_the_leader_polls_again_early_after_it_activates_a_new_node(availability
     assert pause_after(draft, draft.actions if succeeded else [], needs_pass=False) == pause
 
 
+@pytest.fixture
+def wait(monkeypatch):
+    """Provide a function that returns how long the leader waits after EC2 has reported n2 as terminated."""
+
+    def seconds_waited(seconds=0.25, *, detected_at=inf, event_at=inf, joined=(), asked=False):
+        sleeps, events = [], [event_at]
+
+        def nodes():
+            reachability = "reachable" if sum(sleeps) < detected_at else "unreachable"
+            return [node("n1"), node("n2", reachability=reachability), *joined]
+
+        def wait_for_event(timeout):
+            sleeps.append(timeout)
+            if arrived := bool(events) and sum(sleeps) >= events[0]:
+                events.clear()
+            return arrived
+
+        monkeypatch.setattr(
+            leader, "time", SimpleNamespace(monotonic=lambda: sum(sleeps), sleep=sleeps.append)
+        )
+        steward = object.__new__(leader.Leader)
+        steward._engine, steward._pending = SimpleNamespace(nodes=nodes), PendingChanges()
+        steward._memory = Memory(gone_since={"n2": 0.0})
+        steward._observer = SimpleNamespace(asked=lambda: asked)
+        snapshot = SimpleNamespace(nodes=[node("n1"), node("n2")])
+        steward._wait(seconds, SimpleNamespace(wait=wait_for_event), snapshot)
+        return sum(sleeps)
+
+    return seconds_waited
+
+
 @pytest.mark.parametrize(("detected_at", "waited"), [(0.0, 0.0), (0.08, 0.1), (9.0, 0.25)])
-def test_the_leader_polls_as_soon_as_swarm_detects_a_terminated_member(monkeypatch, detected_at, waited):
-    sleeps = []
+def test_the_leader_polls_as_soon_as_swarm_detects_a_terminated_member(wait, detected_at, waited):
+    assert wait(detected_at=detected_at) == pytest.approx(waited)
 
-    def nodes():
-        return [
-            node("n1"),
-            node("n2", reachability="reachable" if sum(sleeps) < detected_at else "unreachable"),
-        ]
 
-    monkeypatch.setattr(leader, "time", SimpleNamespace(monotonic=lambda: sum(sleeps)))
-    steward = object.__new__(leader.Leader)
-    steward._engine, steward._pending = SimpleNamespace(nodes=nodes), PendingChanges()
-    steward._memory = Memory(gone_since={"n2": 0.0})
+def test_watching_a_terminated_member_does_not_delay_a_change_during_the_pass(wait):
+    assert wait(event_at=0.0, joined=[node("n3", "worker", None)]) == pytest.approx(BURST_SECONDS)
 
-    steward._wait(0.25, SimpleNamespace(wait=sleeps.append), SimpleNamespace(nodes=[node("n1"), node("n2")]))
 
-    assert sum(sleeps) == pytest.approx(waited)
+def test_the_event_of_a_proof_does_not_end_the_watch_of_a_terminated_member(wait):
+    assert wait(event_at=0.0) == pytest.approx(0.25)
+
+
+def test_a_node_event_ends_the_watch_of_a_terminated_member_after_its_burst(wait):
+    assert wait(event_at=0.1) == pytest.approx(0.1 + BURST_SECONDS)
