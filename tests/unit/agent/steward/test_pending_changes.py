@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.agent.steward import leader
-from quorate.agent.steward.pacing import BURST_SECONDS, PendingChanges, pause_after
+from quorate.agent.steward.pacing import BURST_SECONDS, PendingChanges, pause_after, still_reachable
 from quorate.agent.steward.state.actions import Demote, Label, Remove
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
@@ -80,14 +80,14 @@ def test_the_leader_polls_again_early_after_it_activates_a_new_node(availability
 
 @pytest.fixture
 def wait(monkeypatch):
-    """Provide a function that returns how long the leader waits after EC2 has reported n2 as terminated."""
+    """Provide a function that returns how long the leader waits after n2 and n4 have been terminated."""
 
     def seconds_waited(seconds=0.25, *, detected_at=inf, event_at=inf, joined=(), asked=False):
         sleeps, events = [], [event_at]
 
         def nodes():
             reachability = "reachable" if sum(sleeps) < detected_at else "unreachable"
-            return [node("n1"), node("n2", reachability=reachability), *joined]
+            return [node("n1"), node("n2", reachability=reachability), node("n4"), *joined]
 
         def wait_for_event(timeout):
             sleeps.append(timeout)
@@ -100,9 +100,9 @@ def wait(monkeypatch):
         )
         steward = object.__new__(leader.Leader)
         steward._engine, steward._pending = SimpleNamespace(nodes=nodes), PendingChanges()
-        steward._memory = Memory(gone_since={"n2": 0.0})
+        steward._memory = Memory(gone_since={"n2": 0.0, "n4": 0.0})
         steward._observer = SimpleNamespace(asked=lambda: asked)
-        snapshot = SimpleNamespace(nodes=[node("n1"), node("n2")])
+        snapshot = SimpleNamespace(nodes=[node("n1"), node("n2"), node("n4")])
         steward._wait(seconds, SimpleNamespace(wait=wait_for_event), snapshot)
         return sum(sleeps)
 
@@ -124,3 +124,14 @@ def test_the_event_of_a_proof_does_not_end_the_watch_of_a_terminated_member(wait
 
 def test_a_node_event_ends_the_watch_of_a_terminated_member_after_its_burst(wait):
     assert wait(event_at=0.1) == pytest.approx(0.1 + BURST_SECONDS)
+
+
+def test_a_terminated_member_that_stays_reachable_does_not_delay_requests(wait):
+    assert wait(15.0, asked=True) == 0.0
+
+
+def test_only_terminated_members_that_are_still_reachable_are_watched():
+    snapshot = SimpleNamespace(nodes=[node("n1"), node("n2"), node("n3", reachability="unreachable")])
+
+    # Watching n3 would end every wait at once, so the leader would never pause.
+    assert still_reachable(snapshot, Memory(gone_since={"n2": 0.0, "n3": 0.0})) == {"n2"}
