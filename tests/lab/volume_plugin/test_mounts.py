@@ -75,7 +75,7 @@ def test_the_volume_plugin_treats_garbage_with_the_ext4_magic_number_as_blank(no
 def test_the_volume_plugin_refuses_to_mount_a_blank_volume_instead_of_formatting_it(node):
     node.attach()
     node.grant("use")
-    with pytest.raises(Failed, match=r"no ext4 file system.*volume restore db"):
+    with pytest.raises(Failed, match=r"no ext4 file system.*`quorate cluster volume restore db`"):
         node.mount("a")
     assert not is_formatted(node) and "no ext4" in node.step().error
 

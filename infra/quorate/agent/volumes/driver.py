@@ -132,7 +132,7 @@ class Driver:
             except Damaged as error:
                 raise Failed(
                     f"cannot mount {name} ({volume.id}): {error}. Repair it on this node, or run "
-                    f"`quorate cluster volume restore {name} --snapshot latest`"
+                    f"`quorate cluster volume restore {name}`"
                 ) from error
             finally:
                 volume.lock.release()
