@@ -20,7 +20,7 @@ PARTS = {
     "boots": "boots under faults, and configuration changes on a running cluster",
     "debian-12": "tests marked `every_engine`, on Debian 12's Docker Engine",
     "debian-13": "tests marked `every_engine`, on Debian 13's Docker Engine",
-    "deploy": "`deploy` compared with `docker stack deploy`",
+    "deploy": "`deploy` compared with `docker stack deploy` (needs micromamba)",
     "drains": "drains under traffic, with the steward killed at each step",
     "drill": "`cluster drill` under traffic, also when the command is killed",
     "engines": "tests marked `every_engine` on Docker Engine 28, mixed engines, and the agent on arm64",
