@@ -3,11 +3,23 @@
 from __future__ import annotations
 
 import os
+import platform
 import shutil
 import sys
 from collections.abc import Mapping
 
 from quorate.errors import QuorateError
+
+
+def _docker_cli_package() -> str:
+    """Debian packages the CLI separately since release 13. Testing and unstable have no VERSION_ID."""
+    try:
+        release = platform.freedesktop_os_release()
+    except OSError:
+        return "docker.io"
+    separate = release["ID"] == "debian" and release.get("VERSION_ID") not in {"11", "12"}
+    return "docker-cli" if separate else "docker.io"
+
 
 PACKAGES = {
     "dockerd": "docker.io",
@@ -25,7 +37,7 @@ PACKAGES = {
 """The Debian package that provides each required command."""
 
 ACCESS_PACKAGES = {
-    "docker": "docker.io",
+    "docker": _docker_cli_package(),
     "ssh": "openssh-client",
     "/usr/sbin/sshd": "openssh-server",
     "/usr/bin/python3": "python3",

@@ -95,3 +95,27 @@ def test_the_basic_setup_requires_only_the_lab_and_openssl(setup, tmp_path):
 
     assert missing("basic") == missing("system") | {"openssl"}
     assert missing("tests") >= missing("basic") | {"chromium", "packer", "awscli"}
+
+
+@pytest.mark.parametrize(
+    ("release", "separate_cli"),
+    [
+        ('ID=debian\nVERSION_ID="12"', False),
+        ('ID=debian\nVERSION_ID="13"', True),
+        ("ID=debian", True),
+        ('ID=ubuntu\nVERSION_ID="24.04"', False),
+        (None, False),
+    ],
+)
+def test_setup_requires_docker_cli_only_from_debian_13(setup, tmp_path, release, separate_cli):
+    for name in ("sort", "tr"):
+        (tmp_path / ".venv/bin" / name).symlink_to(shutil.which(name))
+    script, os_release = tmp_path / "scripts/setup", tmp_path / "os-release"
+    script.write_text(script.read_text().replace("/etc/os-release", str(os_release)))
+    if release:
+        os_release.write_text(release)
+
+    message = setup("check").stderr
+
+    assert message.startswith("setup: missing packages: ") and "docker.io" in message
+    assert ("docker-cli" in message) == separate_cli

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import runpy
+from unittest.mock import Mock
 
 import pytest
 
@@ -25,3 +27,19 @@ def test_the_lab_names_missing_commands_with_their_packages(monkeypatch):
 
     with pytest.raises(QuorateError, match=r"needs dockerd, busybox.*install .* docker.io busybox-static"):
         requirements.check_machine()
+
+
+@pytest.mark.parametrize(
+    ("release", "package"),
+    [
+        ({"ID": "debian", "VERSION_ID": "12"}, "docker.io"),
+        ({"ID": "debian", "VERSION_ID": "13"}, "docker-cli"),
+        ({"ID": "debian"}, "docker-cli"),
+        ({"ID": "ubuntu", "VERSION_ID": "24.04"}, "docker.io"),
+        (FileNotFoundError(), "docker.io"),
+    ],
+)
+def test_the_docker_cli_has_its_own_package_from_debian_13(monkeypatch, release, package):
+    monkeypatch.setattr("platform.freedesktop_os_release", Mock(side_effect=[release]))
+
+    assert runpy.run_path(requirements.__file__)["ACCESS_PACKAGES"]["docker"] == package
