@@ -151,6 +151,13 @@ def test_status_omits_the_fault_tolerance_if_the_leaders_report_is_stale(cluster
     assert found.code == 3 and "survives" not in found.text and "out of date" in found.text
 
 
+def test_a_stale_report_exits_with_3_even_if_ec2_shows_stopped_managers(cluster, voters, run):
+    cluster.report(voters, age=500)
+    cluster.terminate(*voters)
+    found = run("status")
+    assert found.code == 3 and found.text.startswith("shop: unhealthy: EC2 shows 3 of 3 managers")
+
+
 def test_a_manager_just_replaced_by_a_roll_is_not_reported_as_stopped(cluster, voters, run):
     old = cluster.launch("a0")
     cluster.report([old, *voters])
