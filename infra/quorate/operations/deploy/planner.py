@@ -28,7 +28,7 @@ from quorate.operations.deploy.preview import (
 from quorate.operations.deploy.replica_counts import present_counts
 from quorate.operations.deploy.revisions import Revision, read_revisions
 from quorate.operations.deploy.rollout_order import order_problems
-from quorate.operations.deploy.schedules import plan_schedules
+from quorate.operations.deploy.schedules import has_schedules, plan_schedules
 from quorate.operations.deploy.secret_sources import (
     SecretSource,
     sourced_secrets,
@@ -100,7 +100,9 @@ class Planner:
         for name, count in sorted(counts.items()):
             self.say(name, f"keeping the autoscaled replica count of {count}")
         specs = specs.with_counts(counts)
-        schedules = self.ask(partial(plan_schedules, specs=specs, read_report=self.read_report))
+        # Read outside `ask`, which would retry an AWS error as a failover.
+        report = self.read_report() if has_schedules(specs) else None
+        schedules = self.ask(partial(plan_schedules, specs=specs, report=report))
         for name, due in schedules.next_runs:
             self.say(name, f"scheduled; its next run is at {due}")
         jobs = self.ask(partial(plan_jobs, specs=schedules.specs, before=before, rollback=self.files is None))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE
@@ -29,15 +29,21 @@ class SchedulePlan:
     next_runs: tuple[tuple[str, str], ...] = ()
 
 
-def plan_schedules(
-    engine: StackEngine, specs: StackSpecs, read_report: Callable[[], Report | None]
-) -> SchedulePlan:
-    """Turn each scheduled job into a template. A stack without jobs causes no call."""
+def has_schedules(specs: StackSpecs) -> bool:
+    """Return whether any service is a scheduled job."""
+    return any(schedule_of(SwarmService(name, 0, spec)) for name, spec in specs.services.items())
+
+
+def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None) -> SchedulePlan:
+    """Turn each scheduled job into a template. A stack without jobs causes no call.
+
+    `report` is the leader's, and matters only if the stack has schedules.
+    """
     services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items())]
     scheduled = {job.name: (job, schedule) for job in services if (schedule := schedule_of(job))}
     problems = [problem for service in services for problem in _label_problems(service)]
     problems += _overlaps(engine, [job for job in services if job.is_job and job.name not in scheduled])
-    if scheduled and (reason := why_leader_runs_no_jobs(read_report())):
+    if scheduled and (reason := why_leader_runs_no_jobs(report)):
         name = next(iter(scheduled))
         problems.append(Problem("schedule-unsupported", name, f"{name} has a schedule, but {reason}"))
     templates = {name: template_spec(job) for name, (job, _) in scheduled.items()}

@@ -1,13 +1,15 @@
 """A deployment applies the rules for schedules, migrations and secrets to what it writes and prints."""
 
+from contextlib import nullcontext
 from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
 
+from quorate.errors import Unknown
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.task_logs import TaskLogs
-from quorate.operations.deploy import planner, rollout
+from quorate.operations.deploy import leader_calls, planner, rollout
 from quorate.operations.deploy.convergence import ServiceProgress
 from quorate.operations.deploy.prepare import Prepared
 from quorate.operations.deploy.preview import DeployPreview
@@ -29,16 +31,30 @@ def roll_back(monkeypatch):
     monkeypatch.setattr(planner, "prepare", unchecked)
     engine = Mock(nodes=list, services=lambda _label: [], count_job_orchestrators=lambda: 1)
     unused = dict.fromkeys(["files", "pools", "pinning", "volume_facts", "read_secret", "role_names"])
-    planning = planner.Planner(
-        lambda call: call(engine),
-        print,
-        print,
-        "shop",
-        prune=False,
-        read_report=lambda: SimpleNamespace(runs_jobs=True),
-        **unused,
-    )
-    return lambda revision: planning.prepare(revision, StackState())
+    monkeypatch.setattr(leader_calls, "StackEngine", lambda *_: engine)
+    monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.1)
+    leader = leader_calls.LeaderCalls(lambda: nullcontext(SimpleNamespace(docker_host="unused")), print)
+
+    def plan(revision, read_report=lambda: SimpleNamespace(runs_jobs=True)):
+        planning = planner.Planner(
+            leader.ask, print, print, "shop", prune=False, read_report=read_report, **unused
+        )
+        return planning.prepare(revision, StackState())
+
+    return plan
+
+
+def test_a_denied_table_read_fails_at_once_and_is_not_retried_as_a_failover(roll_back):
+    read_report = Mock(side_effect=Unknown("dynamodb GetItem: AWS returned AccessDeniedException"))
+    with pytest.raises(Unknown, match=r"^dynamodb GetItem: AWS returned AccessDeniedException$"):
+        roll_back(Revision(1, {"report": job_spec()}, {}), read_report)
+    read_report.assert_called_once()
+
+
+def test_a_stack_without_schedules_does_not_read_the_report(roll_back):
+    read_report = Mock()
+    roll_back(Revision(1, {"report": job_spec(None, completions=1)}, {}), read_report)
+    read_report.assert_not_called()
 
 
 def test_a_scheduled_job_is_written_without_completions(roll_back):

@@ -14,7 +14,7 @@ CURRENT = SimpleNamespace(runs_jobs=True)
 
 
 def plan(spec, report=CURRENT, swarm=None):
-    return plan_schedules(swarm or JobSwarm(), StackSpecs({"report": spec}), lambda: report)
+    return plan_schedules(swarm or JobSwarm(), StackSpecs({"report": spec}), report)
 
 
 def test_a_scheduled_job_is_deployed_without_completions_also_in_a_rollback():
