@@ -118,7 +118,7 @@ class DurableVolumes(pulumi.ComponentResource):
                             "interval": SNAPSHOT_SECONDS[schedule] // 3600,
                             "interval_unit": "HOURS",
                         },
-                        # By age, so that all but the last snapshot of a deleted volume expire.
+                        # Snapshots stop expiring when a retired or deleted volume loses its schedule tag.
                         "retain_rule": {"interval": days, "interval_unit": "DAYS"},
                     }
                 ],
