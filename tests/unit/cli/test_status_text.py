@@ -24,6 +24,7 @@ from quorate.operations.cluster.alarms import AlarmState
 from quorate.operations.cluster.backups import BackupState
 from quorate.operations.cluster.image_ages import ImageAge
 from quorate.operations.cluster.pools.group_states import GroupState
+from quorate.operations.cluster.stopped_voters import VoterStates
 
 NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)
 
@@ -96,6 +97,19 @@ def test_an_unhealthy_status_names_every_manager_whose_loss_breaks_the_quorum():
     assert f"          use1-az2  {third.name} (unreachable)" in lines
     assert lines[-1].startswith("risk: ") and first.name in lines[-1] and second.name in lines[-1]
     assert status_document(state)["verdict"] == "unhealthy"
+
+
+def test_an_error_that_fails_several_reads_is_shown_once():
+    error = "ec2 DescribeInstances: AWS returned Unavailable"
+    voters = VoterStates(unknown={"a1": error, "a2": error})
+    state = replace(
+        healthy(), voters=voters, images_unknown=error, outdated_unknown=error, scaling_unknown="denied"
+    )
+    assert [line for line in shown(state).splitlines() if line.startswith("cannot ")] == [
+        "cannot read the EC2 state of a1, a2, or read the age of the nodes' images, "
+        f"or check for outdated nodes: {error}",
+        "cannot read the autoscaling report: denied",
+    ]
 
 
 def warned(*warnings):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
@@ -90,6 +91,7 @@ def _notes(state: ClusterState) -> Iterator[str]:
 
 
 def _failed_reads(state: ClusterState) -> Iterator[str]:
+    """Yield each distinct error once. In a zone outage, several reads fail with the same EC2 error."""
     unverified = state.voters.unknown
     errors = {
         f"read the EC2 state of {', '.join(unverified)}": next(iter(unverified.values()), ""),
@@ -99,7 +101,10 @@ def _failed_reads(state: ClusterState) -> Iterator[str]:
         "check for outdated nodes": state.outdated_unknown,
         "check that the alarms have a subscriber": state.subscribers_unknown,
     }
-    return (f"cannot {action}: {error}" for action, error in errors.items() if error)
+    actions = defaultdict(list)
+    for action, error in errors.items():
+        actions[error].append(action)
+    return (f"cannot {', or '.join(failed)}: {error}" for error, failed in actions.items() if error)
 
 
 def _fitting(notes: list[str], height: int) -> list[str]:
