@@ -168,11 +168,14 @@ def test_the_scale_runbook_grows_a_pool_and_shrinks_it_again(five: OutageWitness
 def test_the_roll_runbook_replaces_every_node_of_a_pool(five: OutageWitness, operator: Operator) -> None:
     (roll,) = commands("Roll a pool")
     before = {host.instance_id for host in hosts(five, "worker")}
+    zones = sorted(host.zone for host in hosts(five, "worker"))
     five.lab.deploy({"quorate:workerImage": "ami-0900d0900d0900d09"})
     try:
         operator.run(roll)
         eventually(lambda: len(hosts(five, "worker")) == len(before))
         assert before.isdisjoint(host.instance_id for host in hosts(five, "worker"))
+        # Auto Scaling chooses the new nodes' zones. The leader balances an uneven pool after a minute.
+        eventually(lambda: sorted(host.zone for host in hosts(five, "worker")) == zones)
     finally:
         five.lab.deploy()
 
