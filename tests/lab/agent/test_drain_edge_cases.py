@@ -104,19 +104,17 @@ def settings_that_an_old_api_drops(swarm: Swarm) -> None:
     eventually(lambda: spec_of(swarm.cluster, "web") == before)
 
 
-def an_update_that_has_failed(swarm: Swarm) -> None:
+def an_update_that_has_failed(swarm: Swarm, restart: str, reason: str) -> None:
     """Any write to the service would resume its update, and replace its last good tasks."""
     swarm.serve()
-    update = (
-        "service update --detach --no-resolve-image --update-failure-action pause --restart-condition none"
-    )
+    update = "service update --detach --no-resolve-image --update-failure-action pause"
     # Without a delay Swarm may begin with a second task before it pauses, and that one stops seconds later.
-    swarm.docker(f"{update} --update-delay 1m --args false web")
+    swarm.docker(f"{update} --restart-condition {restart} --update-delay 1m --args false web")
     eventually(lambda: _last_update(swarm) == "paused")
     good, before = REPLICAS - 1, spec_of(swarm.cluster, "web")
     with fewest_tasks(swarm.cluster, good) as fewest:
         output = swarm.drain("--timeout 5")
-    assert output.startswith("failed") and "its last update failed" in output
+    assert output.startswith("failed") and reason in output
     assert (fewest.count, spec_of(swarm.cluster, "web")) == (good, before)
     assert swarm.availability() == "active"
 
@@ -294,7 +292,13 @@ def _moves(swarm: Swarm) -> int:
 TRAPS: dict[str, Callable[[Swarm], None]] = {
     "writes-to-the-node": writes_to_the_node,
     "settings-that-an-old-api-drops": settings_that_an_old_api_drops,
-    "an-update-that-has-failed": an_update_that_has_failed,
+    "an-update-that-has-failed": partial(
+        an_update_that_has_failed, restart="any", reason="its last update failed"
+    ),
+    # A failed task that Swarm does not restart counts as finished work.
+    "an-update-that-has-failed-without-restarts": partial(
+        an_update_that_has_failed, restart="none", reason="its tasks run to completion"
+    ),
     **{
         f"new-tasks-that-never-get-healthy-{action}": partial(
             new_tasks_that_never_get_healthy, failure_action=action
