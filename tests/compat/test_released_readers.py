@@ -4,6 +4,7 @@ import base64
 import dataclasses
 import enum
 import json
+import math
 import sys
 import types
 import typing
@@ -61,6 +62,8 @@ NESTED_DEFAULTS = {
     Report: ("fragile",),
     ScalingReport: ("services", "pools"),
 }
+NEW_TIMES = {"last_snapshot", "renewed", "waiting_since"}
+"""Fields that 0.2.0 ignores, so only today's readers reject NaN and infinity in them."""
 REJECTED = "rejected"
 each_format = pytest.mark.parametrize("name", FORMATS)
 
@@ -87,7 +90,10 @@ def values_of(kind):
     if dataclasses.is_dataclass(kind):
         hints = typing.get_type_hints(kind)
         names = {field.name for field in dataclasses.fields(kind)} - {"schema", "ignored_keys"}
-        return st.builds(kind, **{name: values_of(hints[name]) for name in sorted(names)})
+        fields = {name: values_of(hints[name]) for name in sorted(names)}
+        for name in names & NEW_TIMES:
+            fields[name] = fields[name].filter(lambda seconds: math.isfinite(seconds or 0))
+        return st.builds(kind, **fields)
     if origin in (types.UnionType, typing.Union):
         return st.one_of(*map(values_of, arguments))
     if origin in (Mapping, dict):
