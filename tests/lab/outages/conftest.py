@@ -187,12 +187,12 @@ class OutageWitness(Witness):
         def reached() -> bool:
             if state():
                 return True
-            for host in self.lost_by_swarm():
-                if host.zone in lost:
-                    continue
+            if host := next((host for host in self.lost_by_swarm() if host.zone not in lost), None):
                 warnings.warn(f"{host.name} is registered and listed as down: started again", stacklevel=1)
                 self.lab.switches.host_kill(host.instance_id)
                 self.lab.switches.host_start(host.instance_id)
+                # Restarting a second manager meanwhile could cost the quorum.
+                eventually(lambda: self._is_ready(host) or state(), seconds, retry_on=(AssertionError,))
             return False
 
         try:
@@ -203,6 +203,10 @@ class OutageWitness(Witness):
                 tasks = self._tasks_at(self.responsive_managers()[0][0])
             shown = "\n".join([*tasks, *dump_diagnostics(self.lab)])
             raise AssertionError(f"{failure} after {seconds:.0f} s\n{shown}") from None
+
+    def _is_ready(self, host: HostState) -> bool:
+        statuses = (node["Status"] for node in self.nodes_now())
+        return any(status["Addr"] == host.address and status["State"] == "ready" for status in statuses)
 
     def _tasks_at(self, engine: str) -> list[str]:
         """Lists every task with its node, its states and its error, as an engine has them."""
