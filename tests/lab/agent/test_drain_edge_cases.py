@@ -119,12 +119,12 @@ def an_update_that_has_failed(swarm: Swarm, restart: str, reason: str) -> None:
     assert swarm.availability() == "active"
 
 
-def new_tasks_that_never_get_healthy(swarm: Swarm, failure_action: str) -> None:
+def new_tasks_that_never_get_healthy(swarm: Swarm, failure_action: str, restart_delay: str = "5s") -> None:
     """By the service's own settings Swarm would replace all good tasks by failing ones."""
     own = f"--update-failure-action {failure_action} --update-max-failure-ratio 0.5 --update-parallelism 2"
     health = "--update-monitor 1s --health-interval 1s --health-retries 2 --health-cmd"
     only_there = f"[ $NODE = {swarm.left.hostname} ]"
-    swarm.serve(f"{own} {NODE_NAME} {health}", only_there, spread=False)
+    swarm.serve(f"{own} --restart-delay {restart_delay} {NODE_NAME} {health}", only_there, spread=False)
     before = spec_of(swarm.cluster, "web")
     with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
         output = swarm.drain()
@@ -306,6 +306,9 @@ TRAPS: dict[str, Callable[[Swarm], None]] = {
         )
         for action in ("continue", "rollback", "pause")
     },
+    "new-tasks-that-keep-restarting": partial(
+        new_tasks_that_never_get_healthy, failure_action="pause", restart_delay="1s"
+    ),
     "new-tasks-that-crash": new_tasks_that_crash,
     "a-stack-that-is-deployed": a_stack_that_is_deployed,
     "a-stack-that-is-deployed-while-a-pool-shrinks": a_stack_that_is_deployed_while_a_pool_shrinks,

@@ -267,9 +267,15 @@ class Moves:
         """Discard a cancelled move's replacements if none starts in time. Return the IDs to track."""
         tasks, now = self._tasks[service.id], self._draft.now
         stuck = abortable_replacements(service, tasks)
-        timed = [service.id] if is_aborted(service) else [task.id for task in stuck]
-        if not timed:
+        if is_aborted(service):
+            timed = [service.id]
+        elif not stuck:
             return []
+        elif service.update in HALTED:
+            # Swarm keeps restarting the failed replacements, so timing each task might never end.
+            timed = [f"{service.id}/halted"]
+        else:
+            timed = [task.id for task in stuck]
         self._draft.poll_within(MOVE_POLL_SECONDS)
         if all(now - self._draft.before.replacing_since.get(move, now) >= STUCK_SECONDS for move in timed):
             if is_aborted(service):

@@ -44,7 +44,7 @@ class Memory:
     zone_polled_at: Mapping[str, float] = field(default_factory=dict)
     """When each zone's instances were last read successfully."""
     replacing_since: Mapping[str, float] = field(default_factory=dict)
-    """Tasks that are replacing another task, by ID."""
+    """Replacements that delay the end of a move: by task, or by service if it is halted or aborted."""
     awaited_successors: Mapping[str, AwaitedSuccessor] | None = None
     """By pool; None until this leader's first complete poll."""
     kept_at: Mapping[str, float] = field(default_factory=dict)

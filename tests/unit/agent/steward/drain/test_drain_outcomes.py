@@ -51,6 +51,26 @@ def test_a_drain_names_a_stuck_replacement_task_and_keeps_the_original_running(c
     assert (cluster.swarm.available["n-w1"], service.tasks) == ("active", before)
 
 
+def test_a_failed_drain_is_rolled_back_while_its_replacements_keep_restarting():
+    cluster = Cluster(1)
+    service = add_service(cluster, 8)
+    service.hangs, before = True, list(service.tasks)
+    cluster.ask("drain", "w1")
+    while len(service.tasks) == len(before):
+        cluster.look()
+    service.halted = True
+
+    while not cluster.answer.finished:
+        for task in service.tasks:
+            if task not in before:
+                task.id += "+"  # No replacement lives for STUCK_SECONDS.
+        cluster.look()
+
+    assert cluster.answer.code == "task-failed"
+    assert (cluster.swarm.available["n-w1"], service.tasks) == ("active", before)
+    assert service.spec == cluster.wanted[service.id]
+
+
 @pytest.mark.parametrize("polls", [0, 1, 2])
 def test_a_drain_times_out_instead_of_treating_a_node_with_unreadable_tasks_as_empty(polls):
     cluster = Cluster(1)
