@@ -100,6 +100,10 @@ class _Replacement:
         elif first and _is_worker(view, host) and (reason := self._brake.reason_to_wait(host)):
             draft.waits(host.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
             self._pauses.add(reason)
+        elif first and _is_worker(view, host) and self._brake.awaits_reconnections:
+            draft.waits(
+                host.id, f"{text}: a new node has just joined, so it may still reconnect", Code.QUEUED
+            )
         elif reason := _reason_against_replacing(view, host):
             # It may still be alive, so the zone goal applies as well.
             draft.refuses(host.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)

@@ -4,6 +4,9 @@ A worker that is cut off from the managers looks like a dead one, but it still r
 replacement tells the two apart: after it, a pool waits until the successor is Ready. When more than
 MAX_UNRESPONSIVE_SHARE of all workers are affected, the cause is probably shared, and every pool waits.
 
+When a partition ends, the successor can join before the other workers have reconnected. No worker is
+therefore replaced for another RECONNECT_SECONDS.
+
 A new leader needs no stored state. A missing successor leaves its pool short of the desired capacity, so the
 new leader waits for a successor in every pool that it finds short.
 """
@@ -20,6 +23,7 @@ from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.plan import PlannedPool
 
 MAX_UNRESPONSIVE_SHARE = 0.2
+RECONNECT_SECONDS = 30.0  # an engine gives up on a session after 5 s, and waits up to 8 s before the next
 
 
 class ReplacementBrake:
@@ -38,6 +42,11 @@ class ReplacementBrake:
         self._joined = self._ready | {host.id for host in staying if host.listed.in_service}
         self._awaited = {pool.name: found for pool in view.plan.pools if (found := self._follow(pool))}
         self._remember()
+        resumed = dict.fromkeys((draft.before.awaited_successors or {}).keys() - self._awaited, draft.now)
+        recent = {
+            pool: at for pool, at in draft.before.resumed_at.items() if draft.now - at < RECONNECT_SECONDS
+        }
+        draft.record("resumed_at", recent | resumed)
 
         counted = {host.id for host in staying if host.listed.zone in view.answering_zones} & self._joined
         # A worker counts until it has a successor, so that replacing it does not release the brake.
@@ -58,6 +67,11 @@ class ReplacementBrake:
         reason = f"automatic replacement is paused until {successor} is Ready in pool {pool}"
         share = f"{self._affected} of {self._total} workers are unresponsive"
         return f"{reason} ({share}, the limit is {MAX_UNRESPONSIVE_SHARE:.0%})" if self._exceeded else reason
+
+    @property
+    def awaits_reconnections(self) -> bool:
+        """Whether a successor joined so recently that workers which were cut off may still return."""
+        return bool(self._draft.after.resumed_at)
 
     def record_replacement(self, worker: Assignment) -> None:
         """Start waiting for this worker's successor."""

@@ -138,7 +138,9 @@ class Draft:
         return since
 
     def record(
-        self, what: Literal["heartbeat_at", "marked_at", "zone_polled_at"], moments: Mapping[str, float]
+        self,
+        what: Literal["heartbeat_at", "marked_at", "resumed_at", "zone_polled_at"],
+        moments: Mapping[str, float],
     ) -> None:
         """Replace the timestamps stored in a memory field."""
         self._remember(what, dict(moments))

@@ -49,6 +49,8 @@ class Memory:
     """By pool; None until this leader's first complete poll."""
     kept_at: Mapping[str, float] = field(default_factory=dict)
     """When each former manager was last kept for its services, by instance."""
+    resumed_at: Mapping[str, float] = field(default_factory=dict)
+    """When each pool stopped waiting for a successor, if that was recent."""
 
 
 Since = Literal[

@@ -29,11 +29,11 @@ class Fleet:
         self.memory, self.protected, self.inventories = Memory(), set(), {}
         self.replaced_after()
 
-    def replaced_after(self, **hosts):
-        """Change hosts, poll for longer than the timeout, and return the hosts that were marked."""
+    def replaced_after(self, interval=50, **hosts):
+        """Change hosts, poll five times, by default beyond the timeout, and return the marked hosts."""
         self.scene, marked = changed(self.scene, {"hosts": hosts}), []
         for _ in range(5):
-            self.scene = replace(self.scene, at=self.scene.at + 50)
+            self.scene = replace(self.scene, at=self.scene.at + interval)
             decision = decide(self._snapshot(), self.memory)
             self.memory = decision.memory
             marked += [
@@ -86,6 +86,16 @@ def test_the_next_worker_replacement_waits_for_a_ready_successor(unresponsive, n
         assert fleet.replaced_after(**change) == []
         assert "is Ready in pool general" in fleet.warnings["replacement-paused"]
     assert fleet.replaced_after(w21={"node": "", "lifecycle": "InService"}) == ["w2"]
+
+
+def test_cut_off_workers_get_time_to_reconnect_once_a_successor_has_joined():
+    fleet = Fleet(4)
+    assert fleet.replaced_after(**down(4)) == ["w1"]
+    assert fleet.replaced_after(w1=None, w20=BOOTING) == []
+
+    assert fleet.replaced_after(interval=5, w20={"node": "", "lifecycle": "InService"}) == []
+
+    assert fleet.replaced_after(w2={"state": "ready"}, w3={"state": "ready"}) == ["w4"]
 
 
 def test_a_worker_that_recovers_is_not_mistaken_for_a_replaced_workers_successor():
