@@ -230,7 +230,7 @@ def a_worker_that_dies_while_its_pool_changes(swarm: Swarm) -> None:
             with start_scripts_cluster(swarm.cluster, "scale", f"general={size}") as command:
                 assert command.stderr is not None
                 shown = [command.stderr.readline(), command.stderr.readline()]
-                assert "scaling from" in shown[1], shown
+                assert b"scaling from" in shown[1], shown
                 swarm.cluster.terminate(str(dying.instance))
                 shown += command.stderr
             assert command.returncode == 0, shown
