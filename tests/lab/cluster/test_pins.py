@@ -226,7 +226,14 @@ def test_ecr_login_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tm
         await_renewal()
         ecr.docker("service", "update", "--detach", f"--constraint-rm={PIN}{home}", DB)
         eventually(lambda: shop.pinned_to() == home and shop.rows() == "rows")
-        await_renewal()
+        if shop.task()["Spec"]["Placement"].get("Constraints"):
+            await_renewal()
+        else:
+            # Swarm chose the home for the unpinned task, which a renewal would now restart.
+            task = shop.task()["ID"]
+            ecr.wait_until_present_tokens_end()
+            eventually(lambda: "its constraints have changed" in shop.run("status", "--json"), pause=1)
+            assert shop.task()["ID"] == task
         assert (shop.rows(), finished(), len(runs)) == ("rows", runs, 2)
 
 
