@@ -40,6 +40,8 @@ class ReplacementBrake:
         staying = [host for host in workers if host.stays]
         self._ready = {host.id for host in staying if any(node.ready for node in view.nodes_of(host))}
         self._joined = self._ready | {host.id for host in staying if host.listed.in_service}
+        # A zone that EC2 has only just failed to describe is not known to be out.
+        self._zones = {*view.answering_zones, *(draft.before.zone_polled_at.keys() - view.snapshot.zones)}
         self._awaited = {pool.name: found for pool in view.plan.pools if (found := self._follow(pool))}
         self._remember()
         resumed = dict.fromkeys((draft.before.awaited_successors or {}).keys() - self._awaited, draft.now)
@@ -92,7 +94,7 @@ class ReplacementBrake:
     def _follow(self, pool: PlannedPool) -> AwaitedSuccessor | None:
         """Return the successor that this pool is still waiting for."""
         group, joined = self._view.groups.get(pool.group), self._joined_in(pool.name)
-        if group is None or (group.zones and self._view.answering_zones.isdisjoint(group.zones)):
+        if group is None or (group.zones and self._zones.isdisjoint(group.zones)):
             return None
         before = self._draft.before.awaited_successors
         awaited = (before or {}).get(pool.name)

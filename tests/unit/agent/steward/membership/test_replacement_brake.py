@@ -27,6 +27,7 @@ class Fleet:
         desired = {"general": workers - len(batch), "batch": len(batch)}
         self.scene = changed(whole(workers=workers), {"hosts": hosts, "desired": desired})
         self.memory, self.protected, self.inventories = Memory(), set(), {}
+        self.zones = tuple(snapshot_of(self.scene).zones)
         self.replaced_after()
 
     def replaced_after(self, interval=50, **hosts):
@@ -51,7 +52,7 @@ class Fleet:
             listed = tuple(
                 replace(instance, protected=instance.id in self.protected) for instance in group.instances
             )
-            found.groups[name] = replace(group, instances=listed)
+            found.groups[name] = replace(group, instances=listed, zones=self.zones)
         pools = (*found.plan.pools, PlannedPool("batch", "q-batch", {"tier": "batch"}))
         inventories = replace(found.inventories, nodes={**found.inventories.nodes, **self.inventories})
         return replace(found, plan=replace(found.plan, pools=pools), inventories=inventories)
@@ -96,6 +97,26 @@ def test_cut_off_workers_get_time_to_reconnect_once_a_successor_has_joined():
     assert fleet.replaced_after(interval=5, w20={"node": "", "lifecycle": "InService"}) == []
 
     assert fleet.replaced_after(w2={"state": "ready"}, w3={"state": "ready"}) == ["w4"]
+
+
+def test_workers_that_may_still_reconnect_do_not_delay_a_manager_replacement():
+    fleet = Fleet(4)
+    fleet.replaced_after(**down(4))
+    assert fleet.replaced_after(interval=26, w1=None, w20=BOOTING, b2=HUNG) == []
+
+    assert fleet.replaced_after(interval=5, w20={"node": "", "lifecycle": "InService"}) == ["b2"]
+
+
+def test_a_failed_ec2_read_does_not_resume_paused_worker_replacements():
+    fleet = Fleet(4)
+    fleet.replaced_after(**down(4))
+    assert fleet.replaced_after(w1=None, w20=BOOTING) == []
+
+    fleet.scene = replace(fleet.scene, unknown_zones=("a", "b", "c"))
+    assert fleet.replaced_after(interval=1) == []
+    fleet.scene = replace(fleet.scene, unknown_zones=())
+
+    assert fleet.replaced_after() == []
 
 
 def test_a_worker_that_recovers_is_not_mistaken_for_a_replaced_workers_successor():
