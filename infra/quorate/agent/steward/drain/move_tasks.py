@@ -19,6 +19,7 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.agent.steward.ingress.targets_view import TARGET_POLL_SECONDS, TargetsView, left_at
@@ -55,6 +56,7 @@ MAX_MOVES = 5  # attempts to move a service whose moves another client keeps rev
 MOVE_POLL_SECONDS = 1.0  # poll interval during a move; `task_watch.py` notices its end sooner
 CLOCK_SECONDS = 5.0  # clock skew tolerated before a node's deadline is rewritten
 STUCK_SECONDS = 10.0  # grace period for a replacement task to start after its move is cancelled
+WRITE_SECONDS = 2.0  # allowance for the time between a poll and the service update that follows it
 LAST_MOVE_SECONDS = 40.0  # tasks that serve listeners move this long before a termination deadline
 
 
@@ -249,7 +251,7 @@ class Moves:
     def _restore(self, service: SwarmService) -> list[str]:
         """Restore the service's own spec once that is safe; return the IDs of the tasks that delay it."""
         tasks = self._tasks[service.id]
-        if in_flight(tasks):
+        if in_flight(tasks) or self._replacements(service):
             return self._abort_if_stuck(service)
         if (
             service.id not in self._widened
@@ -263,10 +265,22 @@ class Moves:
             self._draft.do(RestoreService(service.id))
         return []
 
+    def _replacements(self, service: SwarmService) -> list[ServiceTask]:
+        """Return the move's replacements, including any whose restart delay may end before our update.
+
+        Swarm could otherwise keep such a task and stop the healthy one in its slot.
+        """
+        due = self._utc + WRITE_SECONDS - service.restart_delay
+        tasks = [
+            replace(task, wanted="running") if task.wanted == "ready" and task.created <= due else task
+            for task in self._tasks[service.id]
+        ]
+        return abortable_replacements(service, tasks)
+
     def _abort_if_stuck(self, service: SwarmService) -> list[str]:
         """Discard a cancelled move's replacements if none starts in time. Return the IDs to track."""
         tasks, now = self._tasks[service.id], self._draft.now
-        stuck = abortable_replacements(service, tasks)
+        stuck = self._replacements(service)
         if is_aborted(service):
             timed = [service.id]
         elif not stuck:

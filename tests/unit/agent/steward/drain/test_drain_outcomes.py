@@ -8,7 +8,7 @@ import pytest
 
 from quorate.contract.requests import Request, read_request
 from quorate.swarm.state.services import SwarmService, Workload, fate_on_drain
-from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.state.start_first import is_aborted, moved_spec, restored_spec, widened_spec
 
 from .test_drains import Cluster, forecast
 
@@ -69,6 +69,78 @@ def test_a_failed_drain_is_rolled_back_while_its_replacements_keep_restarting():
     assert cluster.answer.code == "task-failed"
     assert (cluster.swarm.available["n-w1"], service.tasks) == ("active", before)
     assert service.spec == cluster.wanted[service.id]
+
+
+def halted_drain():
+    """Return a cluster whose drain has just failed, its service, and two replacements on different nodes."""
+    cluster = Cluster(1)
+    service = add_service(cluster, 8)
+    service.hangs, service.tasks[1].node = True, "n-w1"
+    cluster.ask("drain", "w1")
+    while len(service.tasks) == 8:
+        cluster.look()
+    service.halted = True
+    first, second = service.tasks[8:]
+    first.node, second.node = "n-w2", "n-w3"
+    return cluster, service, (first, second)
+
+
+def report_tasks(cluster, tasks, **fields):
+    """Make every poll report these fields for the tasks."""
+    read, ids = cluster.swarm.workload, {task.id for task in tasks}
+
+    def workload():
+        found = read()
+        listed = (replace(task, **fields) if task.id in ids else task for task in found.tasks)
+        return replace(found, tasks=tuple(listed))
+
+    cluster.swarm.workload = workload
+
+
+@pytest.mark.parametrize("restarting", [1, 2])
+def test_a_rollback_keeps_the_original_if_its_replacement_restarts_after_a_poll(restarting):
+    cluster, service, replacements = halted_drain()
+    originals = service.tasks[:8]
+    # The poll sees a restart delay that ends before the steward's write arrives.
+    report_tasks(cluster, replacements[:restarting], state="ready", wanted="ready")
+
+    assert cluster.finish(60).code == "task-failed"
+    assert service.tasks == originals
+
+
+def test_a_rollback_does_not_wait_for_a_restart_delay_that_has_just_begun():
+    cluster, service, replacements = halted_drain()
+    report_tasks(cluster, replacements, state="ready", wanted="ready", created=cluster.snapshot().utc)
+
+    for _ in range(3):
+        cluster.look()
+
+    assert service.spec == cluster.wanted[service.id]
+
+
+def test_a_rollback_waits_for_swarm_to_discard_a_halted_moves_replacements():
+    cluster, service, _ = halted_drain()
+    tasks = list(service.tasks)
+    while not is_aborted(cluster.swarm.workload().service(service.id)):
+        cluster.look()
+    aborted = service.version
+
+    for _ in range(4):
+        service.tasks = list(tasks)  # Swarm has not acted on the abort yet.
+        cluster.look()
+
+    assert service.version == aborted
+
+
+def test_a_rollback_leaves_a_users_halted_update_alone():
+    cluster, service, replacements = halted_drain()
+    report_tasks(cluster, replacements, template={"ContainerSpec": {"Image": "web:2"}})
+    version = service.version
+
+    while cluster.now < 15:
+        cluster.look()
+
+    assert service.version == version
 
 
 @pytest.mark.parametrize("polls", [0, 1, 2])

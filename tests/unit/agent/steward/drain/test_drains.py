@@ -394,7 +394,11 @@ def test_a_rebalance_dry_run_reports_how_many_tasks_would_move() -> None:
 
 
 MUTANTS = {
-    "writes while a task is being replaced": (move_tasks, "in_flight", lambda tasks: False),
+    "writes while a task is being replaced": (
+        move_tasks.Moves,
+        "_abort_if_stuck",
+        lambda moves, service: moves._draft.do(RestoreService(service.id)) or [],
+    ),
     "replaces tasks by stopping them first": (start_first, "replacement_order", lambda service: "stop-first"),
     "leaves its constraint on the service": (move_tasks, "_leaves", lambda service, nodes: True),
     "drains at once": (move_tasks.Moves, "_reasons_to_wait", lambda moves, node: []),
