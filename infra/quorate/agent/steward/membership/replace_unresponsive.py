@@ -101,9 +101,7 @@ class _Replacement:
             draft.waits(host.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
             self._pauses.add(reason)
         elif first and _is_worker(view, host) and self._brake.awaits_reconnections:
-            draft.waits(
-                host.id, f"{text}: a new node has just joined, so it may still reconnect", Code.QUEUED
-            )
+            draft.waits(host.id, f"{text}: waiting briefly in case it reconnects", Code.QUEUED)
         elif reason := _reason_against_replacing(view, host):
             # It may still be alive, so the zone goal applies as well.
             draft.refuses(host.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
