@@ -11,7 +11,10 @@ from contextlib import closing, contextmanager, suppress
 from itertools import count, pairwise
 
 from quorate.errors import QuorateError
+from quorate.swarm.backup.archive import WAL
+from quorate.swarm.backup.wal import last_entry
 from quorate.swarm.docker.local_socket import UnixHTTPConnection
+from quorate_lab.status import CERTIFICATE
 
 MAX_GAP_SECONDS = 30.0
 """Longer than an election, which begins 10 to 20 seconds after the leader fails."""
@@ -37,6 +40,13 @@ def write(engine, size, timeout=TIMEOUT_SECONDS):
             connection.request("DELETE", f"/configs/{name}")
             connection.getresponse().read()
     return confirmed
+
+
+def log_indexes(lab):
+    """Return the index of the last entry in each running manager's Raft log."""
+    managers = [host.instance_id for host in lab.hosts() if host.role == "manager" and host.docker_host]
+    swarms = [(lab.names.hosts / instance / CERTIFICATE).parents[1] for instance in managers]
+    return [last_entry(swarm / WAL)[1] for swarm in swarms]
 
 
 class WriteStream:

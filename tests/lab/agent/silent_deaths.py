@@ -3,9 +3,6 @@
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
-from quorate.swarm.backup.archive import WAL
-from quorate.swarm.backup.wal import last_entry
-
 from ..write_stream import LARGE_BYTES, write
 from .manual_layout import CLUSTER
 
@@ -32,12 +29,6 @@ def run_on(cluster, instance, *command):
     result = cluster.lab.exec(instance, command)
     assert result.returncode == 0, result.stderr
     return result.stdout
-
-
-def log_indexes(cluster):
-    """Return the index of the last entry in each running manager's Raft log."""
-    swarms = [cluster.certificate(host).parents[1] for host in cluster.managers() if host.docker_host]
-    return [last_entry(swarm / WAL)[1] for swarm in swarms]
 
 
 def kill_silently(cluster, instances):

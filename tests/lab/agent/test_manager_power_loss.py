@@ -13,14 +13,13 @@ from quorate_lab.hosts.engines import IMAGE_ENGINE
 
 from ..cluster.released_agents import install_released_agent
 from ..waiting import eventually
-from ..write_stream import MAX_GAP_SECONDS, SMALL_BYTES, steady_writes, write
+from ..write_stream import MAX_GAP_SECONDS, SMALL_BYTES, log_indexes, steady_writes, write
 from .silent_deaths import (
     CLOSE_SECONDS,
     form_managers,
     instance_of,
     kill_silently,
     launches_suspended,
-    log_indexes,
     run_on,
 )
 
@@ -88,8 +87,8 @@ def repair_under_writes(cluster, deaths):
 
         def wait_for_logs():
             """A repair ends when the successor holds the log. Until then, it is not a working voter."""
-            newest = max(log_indexes(cluster))
-            wait(lambda: min(log_indexes(cluster)) > newest)
+            newest = max(log_indexes(cluster.lab))
+            wait(lambda: min(log_indexes(cluster.lab)) > newest)
 
         for number, death in enumerate(deaths, 1):
             wait_for_logs()

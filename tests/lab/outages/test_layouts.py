@@ -14,7 +14,7 @@ from quorate_lab.lab import Lab
 
 from ..cluster.conftest import folder
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
+from ..write_stream import SPLIT_VOTE_SECONDS, log_indexes, steady_writes
 from .conftest import CHANGES, QUICK, OutageWitness
 
 pytestmark = [pytest.mark.part("outages"), pytest.mark.timeout(1800)]
@@ -77,6 +77,9 @@ def test_three_managers_in_three_zones_survive_the_loss_of_any_zone():
             led_and_served(witness, zone)
             witness.lab.switches.zone_up(zone)
             witness.wait_recovered()
+            # Swarm lists the manager as reachable before it has caught up (docs/reference/limits.md).
+            newest = max(log_indexes(witness.lab))
+            eventually(lambda newest=newest: min(log_indexes(witness.lab)) > newest)
         witness.regains(before)
 
 
