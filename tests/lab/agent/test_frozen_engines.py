@@ -5,7 +5,8 @@ import time
 
 import pytest
 
-from quorate.agent.watchdog.goroutines import blocked_raft_loop, parse_dump
+from quorate.agent.watchdog.goroutines import blocked_raft_loop, dump_goroutines, parse_dump
+from quorate.agent.watchdog.monitor import DISCONNECT_DUMPS, POLL_SECONDS, QUIET_SECONDS
 
 from .. import engine_api
 from ..timers import shorten_timers
@@ -52,6 +53,24 @@ def freeze_leader(cluster):
 def frozen_events(cluster):
     events = json.loads(scripts_cluster(cluster, "events", "--json").stdout)["events"]
     return [(event["action"], event["subject"]) for event in events if event["reason"] == "engine-frozen"]
+
+
+def assert_no_sign_of_a_freeze(cluster, host, seconds):
+    """Watch a manager without a leader, and check both of the watchdog's conditions for a freeze.
+
+    Each election that it starts writes to its Raft log, so the watchdog itself never takes a dump.
+    """
+    newest_write = "stat --format=%Y /var/lib/docker/swarm/raft/wal-*/*.wal | sort --numeric-sort | tail -n 1"
+    deadline = time.monotonic() + seconds
+    blocked_dumps = 0
+    while time.monotonic() < deadline:
+        assert time.time() - int(run_on(cluster, host.instance_id, "sh", "-c", newest_write)) < QUIET_SECONDS
+        blocked = blocked_raft_loop(parse_dump(dump_goroutines(host.docker_host)))
+        blocked_dumps = blocked_dumps + 1 if blocked else 0
+        assert blocked_dumps < DISCONNECT_DUMPS
+        time.sleep(POLL_SECONDS)
+    assert "watchdog: started" in cluster.log(host.instance_id, "watchdog")
+    assert "ERROR" not in cluster.said("watchdog")
 
 
 def test_closing_its_connections_releases_a_frozen_leader_without_a_restart(cluster):
@@ -102,11 +121,9 @@ def test_a_leader_that_is_cut_off_for_ten_minutes_keeps_its_engine_and_tasks(clu
 
     with steady_writes(cluster.lab):
         cluster.lab.switches.zone_cut(host.zone)
-        time.sleep(CUT_OFF_SECONDS)
+        assert_no_sign_of_a_freeze(cluster, host, CUT_OFF_SECONDS)
 
     assert processes(cluster, host) == before
-    assert "is frozen" not in cluster.said("watchdog")
-    assert "the engine is not frozen" in cluster.log(host.instance_id, "watchdog")
     cluster.lab.switches.zone_up(host.zone)
     eventually(cluster.is_whole)
     assert processes(cluster, host)[0] == before[0]
@@ -119,8 +136,6 @@ def test_a_manager_without_a_quorum_keeps_its_engine_and_tasks(cluster):
 
     for host in others:
         cluster.lab.switches.host_kill(host.instance_id)
-    time.sleep(RECOVERY_SECONDS / 2)
+    assert_no_sign_of_a_freeze(cluster, survivor, RECOVERY_SECONDS / 2)
 
     assert processes(cluster, survivor) == before
-    assert "is frozen" not in cluster.said("watchdog")
-    assert "the engine is not frozen" in cluster.log(survivor.instance_id, "watchdog")
