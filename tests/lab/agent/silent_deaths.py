@@ -32,11 +32,13 @@ def run_on(cluster, instance, *command):
 
 
 def kill_silently(cluster, instances):
-    """Cut these managers off, send a large write through each of the others, and then cut their power."""
-    for instance in instances:
-        run_on(cluster, instance, "iptables", "-I", "INPUT", "-j", "DROP")
+    """Cut these managers off, send a large write through each of the others, and then cut their power.
+
+    The write must follow within SwarmKit's send timeout of 2 s. After that, the leader only probes a manager.
+    """
     engines = [h.docker_host for h in cluster.managers() if h.docker_host and h.instance_id not in instances]
-    with ThreadPoolExecutor(len(engines)) as pool:
+    with ThreadPoolExecutor(len(engines) + len(instances)) as pool:
+        list(pool.map(lambda name: run_on(cluster, name, "iptables", "-I", "INPUT", "-j", "DROP"), instances))
         list(pool.map(lambda engine: write(engine, LARGE_BYTES, timeout=1), engines))
     for instance in instances:
         cluster.lab.switches.host_kill(instance)
