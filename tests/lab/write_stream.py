@@ -18,7 +18,9 @@ from quorate_lab.status import CERTIFICATE
 
 MAX_GAP_SECONDS = 30.0
 """Longer than an election, which begins 10 to 20 seconds after the leader fails."""
-SPLIT_VOTE_SECONDS = 50.0
+ELECTION_SECONDS = 20.0
+"""The longest time that an election without a winner adds."""
+SPLIT_VOTE_SECONDS = MAX_GAP_SECONDS + ELECTION_SECONDS
 """Longer than two elections. Tests that share the CPU and fail the leader allow for a split vote."""
 INTERVAL_SECONDS = 0.3
 TIMEOUT_SECONDS = 5.0
@@ -42,11 +44,20 @@ def write(engine, size, timeout=TIMEOUT_SECONDS):
     return confirmed
 
 
-def log_indexes(lab):
-    """Return the index of the last entry in each running manager's Raft log."""
+def _last_entries(lab):
+    """Return the term and index of the last entry in each running manager's Raft log."""
     managers = [host.instance_id for host in lab.hosts() if host.role == "manager" and host.docker_host]
     swarms = [(lab.names.hosts / instance / CERTIFICATE).parents[1] for instance in managers]
-    return [last_entry(swarm / WAL)[1] for swarm in swarms]
+    return [last_entry(swarm / WAL) for swarm in swarms]
+
+
+def log_indexes(lab):
+    return [index for _, index in _last_entries(lab)]
+
+
+def raft_term(lab):
+    """Return the current leader's term, which grows by one with each election, won or not."""
+    return max(term for term, _ in _last_entries(lab))
 
 
 class WriteStream:

@@ -1,4 +1,4 @@
-"""Repairing managers that died silently never interrupts writes for longer than an election."""
+"""Repairing managers that died silently interrupts writes only for the elections after a leader's death."""
 
 import re
 import time
@@ -12,8 +12,16 @@ from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts.engines import IMAGE_ENGINE
 
 from ..cluster.released_agents import install_released_agent
-from ..waiting import eventually
-from ..write_stream import MAX_GAP_SECONDS, SMALL_BYTES, log_indexes, steady_writes, write
+from ..waiting import PATIENCE, eventually
+from ..write_stream import (
+    ELECTION_SECONDS,
+    MAX_GAP_SECONDS,
+    SMALL_BYTES,
+    log_indexes,
+    raft_term,
+    steady_writes,
+    write,
+)
 from .silent_deaths import (
     CLOSE_SECONDS,
     form_managers,
@@ -72,12 +80,23 @@ DEATHS = (followers_of_a_zone, follower_demoted_by_an_operator, leader, successo
 
 
 def repair_under_writes(cluster, deaths):
-    with steady_writes(cluster.lab) as writes:
+    elected = 0.0
+    with steady_writes(cluster.lab, PATIENCE) as writes:
 
         def wait(condition):
-            found = eventually(lambda: writes.longest_gap() >= MAX_GAP_SECONDS or condition())
-            assert writes.longest_gap() < MAX_GAP_SECONDS, f"no write succeeded for {MAX_GAP_SECONDS:.0f} s"
+            found = eventually(lambda: writes.longest_gap(since=elected) >= MAX_GAP_SECONDS or condition())
+            gap = writes.longest_gap(since=elected)
+            assert gap < MAX_GAP_SECONDS, f"no write succeeded for {MAX_GAP_SECONDS:.0f} s"
             return found
+
+        def wait_for_election(began, term):
+            """Allow for each election that was held. A follower that lacks the last write loses its own."""
+            killed = time.monotonic()
+            eventually(lambda: writes.resumed_after(killed) and raft_term(cluster.lab) > term)
+            elections = raft_term(cluster.lab) - term
+            print(f"elections: {elections}")
+            assert writes.longest_gap(since=began) < MAX_GAP_SECONDS + (elections - 1) * ELECTION_SECONDS
+            return time.monotonic()
 
         def remove(victim):
             cluster.terminate(instance_of(victim))
@@ -92,9 +111,11 @@ def repair_under_writes(cluster, deaths):
 
         for number, death in enumerate(deaths, 1):
             wait_for_logs()
-            began = time.monotonic()
+            began, term = time.monotonic(), raft_term(cluster.lab)
             victims = death(cluster, wait)
             with launches_suspended(cluster, victims):
+                if death is leader:
+                    elected = wait_for_election(began, term)
                 for victim in victims:
                     remove(victim)
             wait(cluster.is_whole)
