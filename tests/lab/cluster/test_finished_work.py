@@ -115,6 +115,27 @@ def test_repeatedly_deployed_jobs_with_reservations_evict_no_running_task(cluste
     assert "keeps its reservations" not in cluster.status()
 
 
+def test_the_finished_tasks_of_a_removed_job_release_their_reservations(cluster):
+    """Engine 20.10 itself keeps them until the next election."""
+    create = ("service", "create", "--detach", "--mode", "replicated-job", "--reserve-cpu", "0.1")
+    removed, kept = (
+        cluster.docker(cluster.manager(), *create, cluster.lab.image(), "true").strip() for _ in range(2)
+    )
+
+    def finished():
+        tasks = cluster.ask("/tasks")
+        return {task["ServiceID"] for task in tasks if task["Status"]["State"] == "complete"} & {
+            removed,
+            kept,
+        }
+
+    eventually(lambda: finished() == {removed, kept})
+
+    cluster.docker(cluster.manager(), "service", "rm", removed)
+
+    eventually(lambda: finished() == {kept}, seconds=90, pause=1)
+
+
 def test_swarm_keeps_the_reservations_of_finished_jobs_but_not_of_finished_services(cluster):
     """If this fails on a new engine, update `quorate.swarm.state.job_reservations`."""
     image, whole = cluster.lab.image(), cluster.reserving(1)["reservations"]["cpus"]

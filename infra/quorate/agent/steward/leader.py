@@ -44,6 +44,7 @@ from quorate.agent.steward.pacing import (
 )
 from quorate.agent.steward.pins.keeper import PinKeeper
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
+from quorate.agent.steward.removed_jobs import RemovedJobs
 from quorate.agent.steward.reporting.job_warnings import JobWarnings
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
@@ -107,6 +108,7 @@ class Leader:
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
         root, reader = environment.root_certificate, StackEngine(docker)
         self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
+        self._removed_jobs = RemovedJobs(self._engine, identity.address, root, journal, time.monotonic)
         self._run_logins = RunLogins(aws, identity.address, root)
         self._scheduler = JobScheduler(
             self._engine,
@@ -213,6 +215,7 @@ class Leader:
         self._renew_logins(snapshot)
         self._run_jobs(snapshot)
         self._isolation.run("task history", self._history.step)
+        self._isolation.run("removed jobs", lambda: self._removed_jobs.step(snapshot.nodes))
         self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
         draft.notes += self._logins.notes
         draft.warnings += self._scheduler.warnings
