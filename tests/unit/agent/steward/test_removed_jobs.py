@@ -30,7 +30,7 @@ def removed(monkeypatch):
 
 
 @pytest.fixture
-def jobs():
+def jobs(removed):
     engine = create_autospec(Engine, instance=True)
     engine.tasks.return_value = [LEFT_OVER]
     engine.services.return_value = [SwarmService("kept", 1)]
@@ -85,3 +85,33 @@ def test_the_leader_looks_for_removed_jobs_every_thirty_seconds(jobs, removed):
         jobs.step(managers())
 
     assert jobs.engine.tasks.call_count == 3
+
+
+def test_the_poll_asks_the_engine_only_for_the_tasks_of_jobs(jobs, removed):
+    jobs.step(managers())
+
+    jobs.engine.tasks.assert_called_once_with(wanted="complete")
+
+
+@pytest.mark.parametrize(("count", "call_seconds"), [(2000, 0.05), (10, 2.5)])
+def test_a_backlog_of_tasks_is_removed_over_several_short_passes(jobs, monkeypatch, count, call_seconds):
+    left = {str(number): replace(LEFT_OVER, id=str(number)) for number in range(count)}
+
+    def list_slowly(wanted):
+        jobs.clock.return_value += 2
+        return list(left.values())
+
+    def remove_slowly(address, root, task_id):
+        jobs.clock.return_value += call_seconds
+        del left[task_id]
+
+    jobs.engine.tasks.side_effect = list_slowly
+    monkeypatch.setattr(apply, "remove_task", remove_slowly)
+
+    for _ in range(110):
+        began = jobs.clock()
+        jobs.step(managers())
+        assert jobs.clock() - began < 5
+        jobs.clock.return_value += 5
+
+    assert left == {}
