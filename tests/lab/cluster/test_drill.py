@@ -164,6 +164,10 @@ def test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instanc
     eventually(
         lambda: sum(node.ready and node.labels.get("quorate.zone") == ZONE for node in nodes(cluster)) == 3
     )
+    # An earlier drill has moved this service out of the zone, and Swarm spreads only new tasks.
+    for replicas in (0, 3):
+        cluster.docker(cluster.manager(), "service", "scale", "--detach", f"web_web={replicas}")
+        wait_running(cluster.manager(), "web_web", replicas)
     move_leader_into_the_zone(cluster)
     holder, before = cluster.client.wait_for_commit(), identity(cluster)
     via = shlex.join(
