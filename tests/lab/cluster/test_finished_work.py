@@ -3,6 +3,8 @@
 import pytest
 
 from quorate.operations.deploy import convergence
+from quorate.swarm.state.job_reservations import holds_reservations
+from quorate.swarm.state.services import read_task
 
 from ..waiting import eventually
 from .aging_lab import STACK, aging_lab, recording, sleeping
@@ -24,6 +26,10 @@ def cluster(started, monkeypatch):
     for kind in ("service", "config"):
         if names := started.docker(started.manager(), kind, "ls", "-q").split():
             started.docker(started.manager(), kind, "rm", *names)
+    # On Engine 20.10, a removed job's tasks keep their reservations until the steward removes them.
+    eventually(
+        lambda: not any(holds_reservations(read_task(task)) for task in started.ask("/tasks")), pause=1
+    )
 
 
 def test_ecr_login_renewals_and_a_leader_change_rerun_no_finished_or_periodic_task(cluster):
