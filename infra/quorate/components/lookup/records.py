@@ -7,6 +7,7 @@ stack that has never been updated.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Generator, Mapping
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -16,10 +17,11 @@ from pulumi.runtime.settings import get_root_resource
 
 from quorate.components.lookup.invokes import invoke_aws
 from quorate.components.program_end import refuse
-from quorate.errors import UsageError
+from quorate.errors import Unknown, UsageError
 
 OWN_OUTPUTS = "pulumi:pulumi:readStackOutputs"
 """A built-in function of the Pulumi engine (pkg/resource/deploy/builtins.go)."""
+_READ_PAUSES = (0.1, 0.2, 0.5, 1.0)
 OUTPUT_PREFIX = "quorate_cluster_"
 RECORDED = (
     *("cluster", "region", "zones", "layout", "groups", "efs", "ingress", "durableVolumes"),
@@ -94,10 +96,24 @@ def stack_records() -> StackRecords:
     if root is None:
         raise UsageError("a cluster can only be declared in a Pulumi program; run `pulumi up`")
     if root not in _RUNS:
-        name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-        result = invoke_aws("the stack outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
-        _RUNS[root] = StackRecords((result.value or {}).get("outputs") or {})
+        _RUNS[root] = StackRecords(_previous_outputs())
     return _RUNS[root]
+
+
+def _previous_outputs() -> Mapping[str, Any]:
+    """Read the stack's outputs. With a file backend, a read can fail while the engine saves the state."""
+    name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
+
+    def read() -> Mapping[str, Any]:
+        result = invoke_aws("the stack outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
+        return (result.value or {}).get("outputs") or {}
+
+    for pause in _READ_PAUSES:
+        try:
+            return read()
+        except Unknown:
+            time.sleep(pause)
+    return read()
 
 
 def _is_record(value: object) -> bool:

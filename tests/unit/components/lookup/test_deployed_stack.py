@@ -83,6 +83,30 @@ def test_without_a_plan_in_the_table_a_zone_change_is_checked_against_stack_outp
     assert "no recent report" in message
 
 
+def unreadable_state(deployed, failures):
+    """Fail as a file backend does while the engine writes the stack's checkpoint."""
+    errors = [InvokeRefused("failed to load checkpoint: EOF")] * failures
+
+    class Writing(type(deployed)):
+        def call(self, args):
+            if "readStackOutputs" in args.token and errors:
+                raise errors.pop()
+            return super().call(args)
+
+    return Writing(outputs=deployed._outputs, documents=deployed._documents)
+
+
+def test_pulumi_up_reads_the_stack_outputs_again_if_the_engine_was_writing_them(deployed, refusal):
+    message, _ = refusal(answers=unreadable_state(deployed, failures=2), cluster="renamed")
+    assert "must stay quorate-lab" in message
+
+
+def test_stack_outputs_that_stay_unreadable_stop_pulumi_up_before_any_change(deployed, refusal):
+    message, recorded = refusal(answers=unreadable_state(deployed, failures=100))
+    assert "could not read the stack outputs" in message and "failed to load checkpoint" in message
+    assert recorded.resources == []
+
+
 def test_an_unreadable_table_stops_pulumi_up_before_any_change(refusal: Any, deployed: Any) -> None:
     class Silent(type(deployed)):  # type: ignore[misc]
         def call(self, args: MockCallArgs) -> Any:
