@@ -14,15 +14,20 @@ from quorate.swarm.retry import Backoff
 class SlowEngine:
     """Lists the given ingress subnets in turn, and rejects the first creation because the name is taken."""
 
-    def __init__(self, *subnets):
-        self.subnets, self.writes = list(subnets), []
+    def __init__(self, *subnets, setup_polls=0):
+        self.subnets, self.writes, self.setup_polls = list(subnets), [], setup_polls
+
+    def peers(self, _network):
+        """The node becomes a peer once it has set up its own copy of the network."""
+        self.setup_polls -= 1
+        return frozenset() if self.setup_polls >= 0 else frozenset({"10.0.0.1"})
 
     def ingress(self):
         subnet = self.subnets.pop(0)
         return None if subnet is None else NetworkUse("n", "ingress", subnet, 0, ingress=True)
 
     def remove(self, _network):
-        self.writes.append("remove")
+        self.writes.append("remove" if self.setup_polls < 0 else "remove during set-up")
 
     def create_ingress(self, _subnet):
         self.writes.append("create")
@@ -35,6 +40,17 @@ def test_enlarging_the_ingress_network_waits_for_allocation_and_retries_a_taken_
     engine = SlowEngine("", "10.128.0.0/24", None, None, "", "10.128.0.0/16")
     ingress_network.enlarge_ingress(engine, "10.128.0.0/12")
     assert (engine.writes, engine.subnets) == (["remove", "create", "create"], [])
+
+
+@pytest.mark.parametrize(("seconds", "removal"), [(10, "remove"), (0, "remove during set-up")])
+def test_the_default_ingress_network_is_removed_after_its_setup_or_a_time_limit(
+    monkeypatch, seconds, removal
+):
+    monkeypatch.setattr(ingress_network, "Backoff", partial(Backoff, sleep=lambda _: None))
+    monkeypatch.setattr(ingress_network, "SETUP_SECONDS", seconds)
+    engine = SlowEngine("10.128.0.0/24", None, None, "10.128.0.0/16", setup_polls=3)
+    ingress_network.enlarge_ingress(engine, "10.128.0.0/12")
+    assert engine.writes == [removal, "create", "create"]
 
 
 def test_enlarging_the_ingress_network_fails_if_swarm_never_allocates_the_new_one(monkeypatch):

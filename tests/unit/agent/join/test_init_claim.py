@@ -134,6 +134,9 @@ class Node:
         ingress = {"Id": "n", "Name": "ingress", "Scope": "swarm", "Ingress": True, "IPAM": pools}
         return [ingress] if self.ingress else []
 
+    def inspect_network(self, network: str) -> dict[str, Any]:
+        return {"Peers": [{"IP": "10.0.0.1"}]}
+
     def remove_network(self, network: str) -> None:
         self.fuse.burn(lambda: setattr(self, "ingress", None))
 

@@ -245,6 +245,12 @@ class Host:
         pools = {"Config": [{"Subnet": swarm.ingress}]}
         return [{**ingress, "Id": swarm.ingress, "IPAM": pools}] if swarm.ingress else []
 
+    def inspect_network(self, network: str) -> dict[str, Any]:
+        swarm, _, _ = self._led()
+        if network != swarm.ingress:
+            raise EngineError(404, f"network {network} not found")
+        return {"Peers": [{"IP": "10.0.0.1"}]}
+
     def remove_network(self, network: str) -> None:
         swarm, _, _ = self._led()
         if network != swarm.ingress:
