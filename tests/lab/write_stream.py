@@ -16,12 +16,12 @@ from quorate.swarm.backup.wal import last_entry
 from quorate.swarm.docker.local_socket import UnixHTTPConnection
 from quorate_lab.status import CERTIFICATE
 
+from .waiting import PATIENCE
+
 MAX_GAP_SECONDS = 30.0
 """Longer than an election, which begins 10 to 20 seconds after the leader fails."""
 ELECTION_SECONDS = 20.0
 """The longest time that an election without a winner adds."""
-SPLIT_VOTE_SECONDS = MAX_GAP_SECONDS + ELECTION_SECONDS
-"""Longer than two elections. Tests that share the CPU and fail the leader allow for a split vote."""
 INTERVAL_SECONDS = 0.3
 TIMEOUT_SECONDS = 5.0
 SMALL_BYTES, LARGE_BYTES = 100, 400_000
@@ -57,7 +57,7 @@ def log_indexes(lab):
 
 def raft_term(lab):
     """Return the current leader's term, which grows by one with each election, won or not."""
-    return max(term for term, _ in _last_entries(lab))
+    return max((term for term, _ in _last_entries(lab)), default=0)
 
 
 class WriteStream:
@@ -66,7 +66,22 @@ class WriteStream:
     def __init__(self, lab):
         self._lab = lab
         self._confirmed = [time.monotonic()]
+        self._term, self._lock = raft_term(lab), threading.Lock()
         self.large_writes = 0
+        self.elections = {}
+        """The number of elections during each long gap, by the time at which the gap ended."""
+
+    def longest_gap_without_lost_elections(self):
+        """Return the longest gap, less the time for each election without a winner, and for at least one."""
+        times = [*sorted(self._confirmed), time.monotonic()]
+        return max(
+            end - start - ELECTION_SECONDS * max(self._elections_between(start, end) - 1, 1)
+            for start, end in pairwise(times)
+        )
+
+    def _elections_between(self, start, end):
+        # The writes overlap, so the one that counted the elections may have been confirmed just after `end`.
+        return sum(n for at, n in self.elections.items() if start < at <= end + TIMEOUT_SECONDS)
 
     def longest_gap(self, since=0.0):
         """Return the longest time without a write, among the gaps that ended after `since` or are open."""
@@ -92,26 +107,38 @@ class WriteStream:
 
     def _write(self, engine, size):
         if confirmed := write(engine, size):
-            self._confirmed.append(confirmed)
+            with self._lock:
+                if confirmed - max(self._confirmed) > TIMEOUT_SECONDS:
+                    self._count_elections(confirmed)
+                self._confirmed.append(confirmed)
             self.large_writes += size == LARGE_BYTES
+
+    def _count_elections(self, now):
+        with suppress(OSError, QuorateError):
+            term = raft_term(self._lab)
+            self.elections[now], self._term = term - self._term, term
 
 
 @contextmanager
-def steady_writes(lab, max_gap=MAX_GAP_SECONDS):
-    """Write until the block has ended and writes succeed. Fail if none succeeded for `max_gap` seconds."""
+def steady_writes(lab, leader_fails=False):
+    """Write until the block has ended and writes succeed. Fail if none succeeded for MAX_GAP_SECONDS.
+
+    With `leader_fails`, allow for each lost election: a follower that lacks the last write cannot win.
+    """
     stream, stop = WriteStream(lab), threading.Event()
     thread = threading.Thread(target=stream.run, args=(stop,))
     thread.start()
     try:
         yield stream
         ended = time.monotonic()
-        while (
-            not (stream.resumed_after(ended) and stream.large_writes) and time.monotonic() - ended < max_gap
-        ):
+        deadline = ended + (PATIENCE if leader_fails else MAX_GAP_SECONDS)
+        while not (stream.resumed_after(ended) and stream.large_writes) and time.monotonic() < deadline:
             time.sleep(0.1)
         gap = stream.longest_gap()
+        unexplained = stream.longest_gap_without_lost_elections() if leader_fails else gap
     finally:
         stop.set()
         thread.join()
-    assert gap < max_gap, f"no write succeeded for {gap:.0f} s"
+    elections = list(stream.elections.values())
+    assert unexplained < MAX_GAP_SECONDS, f"no write succeeded for {gap:.0f} s; elections: {elections}"
     assert stream.large_writes, "no large write succeeded"

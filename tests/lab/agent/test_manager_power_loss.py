@@ -12,13 +12,11 @@ from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts.engines import IMAGE_ENGINE
 
 from ..cluster.released_agents import install_released_agent
-from ..waiting import PATIENCE, eventually
+from ..waiting import eventually
 from ..write_stream import (
-    ELECTION_SECONDS,
     MAX_GAP_SECONDS,
     SMALL_BYTES,
     log_indexes,
-    raft_term,
     steady_writes,
     write,
 )
@@ -81,7 +79,7 @@ DEATHS = (followers_of_a_zone, follower_demoted_by_an_operator, leader, successo
 
 def repair_under_writes(cluster, deaths):
     elected = 0.0
-    with steady_writes(cluster.lab, PATIENCE) as writes:
+    with steady_writes(cluster.lab, leader_fails=True) as writes:
 
         def wait(condition):
             found = eventually(lambda: writes.longest_gap(since=elected) >= MAX_GAP_SECONDS or condition())
@@ -89,13 +87,10 @@ def repair_under_writes(cluster, deaths):
             assert gap < MAX_GAP_SECONDS, f"no write succeeded for {MAX_GAP_SECONDS:.0f} s"
             return found
 
-        def wait_for_election(began, term):
-            """Allow for each election that was held. A follower that lacks the last write loses its own."""
+        def wait_for_election():
+            """Return when writes resumed. `steady_writes` checks this gap against the number of elections."""
             killed = time.monotonic()
-            eventually(lambda: writes.resumed_after(killed) and raft_term(cluster.lab) > term)
-            elections = raft_term(cluster.lab) - term
-            print(f"elections: {elections}")
-            assert writes.longest_gap(since=began) < MAX_GAP_SECONDS + (elections - 1) * ELECTION_SECONDS
+            eventually(lambda: writes.resumed_after(killed))
             return time.monotonic()
 
         def remove(victim):
@@ -111,11 +106,11 @@ def repair_under_writes(cluster, deaths):
 
         for number, death in enumerate(deaths, 1):
             wait_for_logs()
-            began, term = time.monotonic(), raft_term(cluster.lab)
+            began = time.monotonic()
             victims = death(cluster, wait)
             with launches_suspended(cluster, victims):
                 if death is leader:
-                    elected = wait_for_election(began, term)
+                    elected = wait_for_election()
                 for victim in victims:
                     remove(victim)
             wait(cluster.is_whole)

@@ -9,7 +9,7 @@ import pytest
 from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
+from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 
@@ -20,7 +20,7 @@ def test_terminated_managers_are_replaced_in_their_zones_without_losing_quorum(c
     before = cluster.form()
     follower = next(node for node in before if node.reachable and not node.leader)
     victims: list[Node] = []
-    with MemberWatch(cluster) as watch, steady_writes(cluster.lab, SPLIT_VOTE_SECONDS):
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab, leader_fails=True):
         for choose in (lambda: follower, cluster.leader):
             victims.append(eventually(choose))
             cluster.terminate(victims[-1].labels["quorate.instance"])

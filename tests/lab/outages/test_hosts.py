@@ -12,7 +12,7 @@ from quorate_lab.checkout import ROOT
 
 from ..cluster.conftest import IMAGE
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
+from ..write_stream import steady_writes
 from .conftest import OutageWitness
 
 
@@ -32,7 +32,7 @@ def test_a_powered_off_leader_is_succeeded_and_later_reboots_from_its_own_disk(f
     before = five.shape()
     old = eventually(five.led)
     host = five.lab.host(old)
-    with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
+    with steady_writes(five.lab, leader_fails=True):
         first = lab(five, "host", how, host.name)
     again = lab(five, "host", how, host.name)
     assert (first.returncode, again.returncode) == (0, 0)

@@ -14,7 +14,7 @@ from quorate_lab.lab import Lab
 
 from ..cluster.conftest import folder
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, log_indexes, steady_writes
+from ..write_stream import log_indexes, steady_writes
 from .conftest import CHANGES, QUICK, OutageWitness
 
 pytestmark = [pytest.mark.part("outages"), pytest.mark.timeout(1800)]
@@ -69,7 +69,7 @@ def drill(witness: OutageWitness, *arguments: str) -> dict[str, str]:
 def test_three_managers_in_three_zones_survive_the_loss_of_any_zone():
     with (
         managers_only(dict.fromkeys(FIVE_ZONES[:3], 1), "zone") as witness,
-        steady_writes(witness.lab, SPLIT_VOTE_SECONDS),
+        steady_writes(witness.lab, leader_fails=True),
     ):
         before = witness.shape()
         for zone in FIVE_ZONES[:3]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
+from ..write_stream import steady_writes
 from .conftest import CHANGES, ZONES, OutageWitness
 
 
@@ -15,7 +15,7 @@ def test_a_partitioned_leader_is_succeeded_and_a_lost_worker_is_replaced_once(
     clusters = five.cluster_ids()
     old = eventually(five.led)
     cut = five.zone_of(old)
-    with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
+    with steady_writes(five.lab, leader_fails=True):
         five.lab.switches.zone_cut(cut)
         new = eventually(lambda: five.led(cut))
     assert new != old

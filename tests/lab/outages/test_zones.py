@@ -9,14 +9,14 @@ from quorate_lab.drill.rehearse import drill
 from quorate_lab.progress_listener import SilentListener
 
 from ..waiting import eventually
-from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
+from ..write_stream import steady_writes
 from .conftest import ZONES, OutageWitness
 
 
 @pytest.mark.part("outages")
 def test_losing_a_second_zone_leaves_no_leader_until_the_first_returns(five: OutageWitness):
     first, second, _ = ZONES
-    with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
+    with steady_writes(five.lab, leader_fails=True):
         five.lab.switches.zone_down(first)
     lose_second_zone_then_restore_first(five, first, second)
 
