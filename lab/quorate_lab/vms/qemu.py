@@ -14,13 +14,13 @@ from quorate_lab.vms.nvme import NvmePorts
 
 # no_timer_check: a busy machine delivers timer interrupts late, which the kernel would treat as a fault.
 COMMAND_LINE = "root={root} rw console=ttyS0 net.ifnames=0 quiet loglevel=3 no_timer_check"
-EMULATED_CPU, EMULATED_KERNEL = "Nehalem,-cx16", "mitigations=off norandmaps"
+EMULATED_CPU, EMULATED_KERNEL = "Nehalem", "mitigations=off norandmaps clearcpuid=cx16"
 """The CPU model and kernel options for running without KVM.
 
 QEMU emulates newer instructions slowly, and retranslates a program for each address that it is loaded at.
 These options make dockerd, which re-executes itself for every container, start four times as fast.
-Without cx16 the kernel avoids cmpxchg16b, after which QEMU 7.2 was seen to corrupt the flags register and
-panic the guest.
+The kernel avoids cmpxchg16b, after which QEMU 7.2 was seen to corrupt the flags register and panic the guest.
+The CPU keeps the instruction, because HAProxy cannot run without it.
 """
 REBOOT_ON_PANIC = "panic=1"
 """With several emulated CPUs, QEMU 7.2 occasionally runs stale code while the booting kernel patches itself.
