@@ -16,6 +16,7 @@ from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs
 
 from .. import docker_cli
+from ..engine_log import missed_task_stops
 from ..waiting import eventually
 from . import http_traffic
 from .cluster import Cluster
@@ -28,6 +29,8 @@ LEFT_OUT = {"site-packages", "test", "__pycache__", "idlelib", "tkinter", "ensur
 HEALTHY = r"printf 'GET / HTTP/1.0\r\n\r\n' | nc -w 1 127.0.0.1 80 | grep -q 200"
 TRAFFIC = "/srv/http_traffic.py"
 POOL = f"{CLUSTER}-worker-general"
+LOST_PER_MISSED_STOP = 10
+"""A client's share of requests for one task, during the two seconds that its stale address may be used."""
 WHERE = "node.labels.quorate.pool==general"
 
 
@@ -165,13 +168,16 @@ def start_traffic(cluster: Cluster) -> Node:
 
 
 def assert_no_lost_requests(cluster: Cluster, home: Node) -> dict[str, list[int]]:
-    """Assert that no re-resolving client lost a request, and return the counts of all clients."""
+    """Assert that no re-resolving client lost a request, and return the counts of all clients.
+
+    The only exception is a task that the clients' engine kept in DNS, by its own log, until it exited.
+    """
     after = eventually(lambda: sent(cluster, home.hostname))  # its last line may be a client's error
     errors = logs(cluster, home.hostname, "all").stderr.splitlines()
-    print(f"lost of sent, by client: {after}")
-    assert {client: lost for client, (lost, _) in after.items() if client != "remembers"} == {
-        "resolves": 0,
-        "keeps": 0,
-        "proxy": 0,
-    }, [line for line in errors if not line.startswith("remembers")]
+    missed = missed_task_stops(cluster.lab, home.name)
+    print(f"lost of sent, by client: {after}; task stops that the engine missed: {missed}")
+    lost = max(after[client][0] for client in ("resolves", "keeps", "proxy"))
+    assert lost <= LOST_PER_MISSED_STOP * len(missed), [
+        line for line in errors if not line.startswith("remembers")
+    ]
     return after
