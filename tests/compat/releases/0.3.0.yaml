@@ -105,7 +105,7 @@ json: {'infra/quorate/cli/cluster/advise.py:186': advice command outcome service
     backup cluster complaints full groups images known nodes outdated outdated_managers report report_age_seconds
     request scaling stopped_managers tolerance unverified_managers warnings writable, 'infra/quorate/cli/cluster/render/replay.py:134': at
     before changes from labels name reason recorded_replica_hours replica_hours replicas seconds_above_target to,
-  'infra/quorate/cli/cluster/render/replay.py:30': --replay --svg nodes recorded_nodes services, 'infra/quorate/cli/cluster/render/status.py:29': problems
+  'infra/quorate/cli/cluster/render/replay.py:30': --replay --svg nodes recorded_nodes services, 'infra/quorate/cli/cluster/render/status.py:30': problems
     verdict, 'infra/quorate/cli/cluster/restore.py:133': age_seconds backup cluster_id counts engine_version restarts
     waiting_managers warnings workers, 'infra/quorate/cli/cluster/restore.py:61': check code reason state, 'infra/quorate/cli/cluster/run_job.py:107': error
     exit_code run service state, 'infra/quorate/cli/cluster/scaling.py:83': file reports, 'infra/quorate/cli/cluster/services.py:47': cluster
