@@ -10,11 +10,11 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.compose import stack_config
-from quorate.operations.deploy.convert import convert
-from quorate.operations.deploy.env_files import read_env_files
-from quorate.operations.deploy.ignored_keys import SERVICE_KEYS, is_repeated
-from quorate.operations.deploy.stack_file import read_stack_file
+from quorate.operations.deploy.read.compose import stack_config
+from quorate.operations.deploy.read.convert import convert
+from quorate.operations.deploy.read.env_files import read_env_files
+from quorate.operations.deploy.read.ignored_keys import SERVICE_KEYS, is_repeated
+from quorate.operations.deploy.read.stack_file import read_stack_file
 
 from ...conda_packages import conda_prefix
 from .. import debian_13

@@ -9,11 +9,11 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
-from quorate.operations.deploy.jobs import plan_jobs
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.preview import replaces_tasks
+from quorate.operations.deploy.plan.jobs import plan_jobs
+from quorate.operations.deploy.plan.preview import replaces_tasks
+from quorate.operations.deploy.read.convert import convert
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.stacks import StackState
 

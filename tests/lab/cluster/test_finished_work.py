@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.deploy import convergence
+from quorate.operations.deploy.follow import convergence
 from quorate.swarm.state.job_reservations import holds_reservations
 from quorate.swarm.state.services import read_task
 

@@ -11,8 +11,8 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.deploy import convergence
 from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
+from quorate.operations.deploy.follow import convergence
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline

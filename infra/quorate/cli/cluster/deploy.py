@@ -20,8 +20,8 @@ from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
 
 if TYPE_CHECKING:
     from quorate.operations.deploy.deploy_stack import DeployOutcome, StackDeploy
-    from quorate.operations.deploy.planner import ComposeFiles
-    from quorate.operations.deploy.preview import DeployPreview
+    from quorate.operations.deploy.plan.planner import ComposeFiles
+    from quorate.operations.deploy.plan.preview import DeployPreview
     from quorate.operations.deploy.revisions import Revision
 
 DESCRIPTION = """\
@@ -87,7 +87,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def deploy(arguments: argparse.Namespace) -> int:
-    from quorate.operations.deploy.compose import check_files, check_stack_name
+    from quorate.operations.deploy.read.compose import check_files, check_stack_name
 
     arguments = argparse.Namespace(**{"env_file": None, "content_names": False, **vars(arguments)})
     check_stack_name(arguments.stack)
@@ -105,13 +105,13 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
-    from quorate.operations.deploy.durable_zones import read_volume_facts
     from quorate.operations.deploy.leader_calls import LeaderCalls
-    from quorate.operations.deploy.pinning import read_pinning
-    from quorate.operations.deploy.pool_growth import read_offers
+    from quorate.operations.deploy.plan.durable_zones import read_volume_facts
+    from quorate.operations.deploy.plan.pinning import read_pinning
+    from quorate.operations.deploy.plan.service_roles import read_role_names
+    from quorate.operations.deploy.read.pool_growth import read_offers
+    from quorate.operations.deploy.read.secret_sources import AwsSecrets
     from quorate.operations.deploy.revisions import read_revisions
-    from quorate.operations.deploy.secret_sources import AwsSecrets
-    from quorate.operations.deploy.service_roles import read_role_names
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
@@ -146,10 +146,10 @@ def deploy(arguments: argparse.Namespace) -> int:
 
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     from quorate.operations.cluster.access.leader_engine import require_docker
-    from quorate.operations.deploy.compose import stack_config
-    from quorate.operations.deploy.compose_document import read_document
-    from quorate.operations.deploy.dependencies import read_dependencies
-    from quorate.operations.deploy.env_files import read_env_files
+    from quorate.operations.deploy.read.compose import stack_config
+    from quorate.operations.deploy.read.compose_document import read_document
+    from quorate.operations.deploy.read.dependencies import read_dependencies
+    from quorate.operations.deploy.read.env_files import read_env_files
 
     require_docker()
     warnings: list[str] = []
@@ -158,8 +158,8 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     # Report a mistake in `depends_on` before connecting.
     read_dependencies(arguments.stack, [read_document(name) for name in arguments.files], variables)
 
-    from quorate.operations.deploy.planner import ComposeFiles
-    from quorate.operations.deploy.stack_file import read_stack_file
+    from quorate.operations.deploy.plan.planner import ComposeFiles
+    from quorate.operations.deploy.read.stack_file import read_stack_file
 
     files = ComposeFiles(
         arguments.files,
@@ -192,7 +192,7 @@ def _execute(
     names: Callable[[str], str],
 ) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
-    from quorate.operations.deploy.convergence import with_probe_output
+    from quorate.operations.deploy.follow.convergence import with_probe_output
 
     outcome, error = job.outcome, None
     try:
@@ -228,7 +228,7 @@ def _execute(
 
 def _approve(preview: DeployPreview, arguments: argparse.Namespace, names: Callable[[str], str]) -> None:
     """Print the preview, with hostnames from `names`. Raises Failed if it has problems."""
-    from quorate.operations.deploy.capacity import describe
+    from quorate.operations.deploy.check.capacity import describe
 
     lines = [
         f"{change.service} {ACTIONS[change.action]}"
@@ -279,7 +279,7 @@ def _print_logs(outcome: DeployOutcome) -> None:
 
 
 def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
-    from quorate.operations.deploy.convergence import progress_text
+    from quorate.operations.deploy.follow.convergence import progress_text
 
     short = [progress for progress in outcome.services if progress.state != "converged"]
     held = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
@@ -348,7 +348,7 @@ def _document(
 
 
 def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) -> None:
-    from quorate.operations.deploy.preview import IMAGE
+    from quorate.operations.deploy.plan.preview import IMAGE
     from quorate.swarm.state.stacks import by_path
 
     listed = []

@@ -14,30 +14,30 @@ from typing import TypeVar
 
 from quorate.contract.reports import Report
 from quorate.errors import Failed, QuorateError, UsageError
-from quorate.operations.deploy.capacity import Offers
-from quorate.operations.deploy.content_names import unused_versions
-from quorate.operations.deploy.convergence import ServiceProgress, has_converged
-from quorate.operations.deploy.dependencies import migrations_of
+from quorate.operations.deploy.check.capacity import Offers
+from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_lock import DeployLock
-from quorate.operations.deploy.durable_zones import VolumeFacts
+from quorate.operations.deploy.follow.convergence import ServiceProgress, has_converged
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.migrations import running_migrations, unstarted_migrations
-from quorate.operations.deploy.pinning import Pinning
-from quorate.operations.deploy.planner import ComposeFiles, Planner, fingerprints_of, has_versions
-from quorate.operations.deploy.prepare import Prepared
-from quorate.operations.deploy.preview import (
+from quorate.operations.deploy.plan.content_names import unused_versions
+from quorate.operations.deploy.plan.durable_zones import VolumeFacts
+from quorate.operations.deploy.plan.migrations import running_migrations, unstarted_migrations
+from quorate.operations.deploy.plan.pinning import Pinning
+from quorate.operations.deploy.plan.planner import ComposeFiles, Planner, fingerprints_of, has_versions
+from quorate.operations.deploy.plan.preview import (
     DeployPreview,
 )
-from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
-from quorate.operations.deploy.rollout import Rollout
-from quorate.operations.deploy.rollout_order import moving_services
-from quorate.operations.deploy.secret_sources import (
+from quorate.operations.deploy.plan.service_roles import RoleNames
+from quorate.operations.deploy.read.dependencies import migrations_of
+from quorate.operations.deploy.read.secret_sources import (
     SecretSource,
     read_without_aws,
 )
-from quorate.operations.deploy.service_roles import RoleNames
-from quorate.operations.deploy.stack_file import Fingerprints
+from quorate.operations.deploy.read.stack_file import Fingerprints
+from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
 from quorate.operations.deploy.stack_specs import FILE_KINDS, StackSpecs
+from quorate.operations.deploy.write.rollout import Rollout
+from quorate.operations.deploy.write.rollout_order import moving_services
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.services import Raw

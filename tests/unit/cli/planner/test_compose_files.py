@@ -8,7 +8,7 @@ import pytest
 
 from quorate.cli.planner.inputs.engines import planned
 from quorate.errors import UsageError
-from quorate.operations.deploy.compose_edits import HIDDEN_KEYS
+from quorate.operations.deploy.read.compose_edits import HIDDEN_KEYS
 
 ROOT = Path(__file__).resolve().parents[4]
 POOL = "pool --zones 3 --compose base"

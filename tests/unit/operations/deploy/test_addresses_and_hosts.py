@@ -3,9 +3,9 @@
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.deploy.addresses import check_addresses
-from quorate.operations.deploy.capacity import check_capacity
-from quorate.operations.deploy.host_needs import resource_problems, sysctl_problems
+from quorate.operations.deploy.check.addresses import check_addresses
+from quorate.operations.deploy.check.capacity import check_capacity
+from quorate.operations.deploy.check.host_needs import resource_problems, sysctl_problems
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.placement.addresses import NetworkUse

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.operations.deploy.replica_counts import present_counts
+from quorate.operations.deploy.plan.replica_counts import present_counts
 
 NOON = 1_800_014_400.0  # 2027-01-15 12:00 UTC
 SEVEN = {"web": {"Mode": {"Replicated": {"Replicas": 7}}}}

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.deploy.capacity import check_capacity
+from quorate.operations.deploy.check.capacity import check_capacity
 from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.placement.offers import Offer
 from quorate.swarm.state.occupancy import read_service

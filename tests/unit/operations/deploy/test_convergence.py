@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from quorate.operations.deploy.convergence import Convergence, ServiceProgress, has_converged
+from quorate.operations.deploy.follow.convergence import Convergence, ServiceProgress, has_converged
 from quorate.swarm.state.stacks import StackState, read_stack
 
 NODES = [{"ID": "n1", "Description": {"Hostname": "ip-1"}}]

@@ -6,11 +6,11 @@ import pytest
 import yaml
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.compose import stack_config
-from quorate.operations.deploy.compose_document import read_document
-from quorate.operations.deploy.compose_edits import edited_texts
-from quorate.operations.deploy.dependencies import Condition, Dependency, read_dependencies
-from quorate.operations.deploy.ignored_keys import ignored_key_warnings, is_repeated
+from quorate.operations.deploy.read.compose import stack_config
+from quorate.operations.deploy.read.compose_document import read_document
+from quorate.operations.deploy.read.compose_edits import edited_texts
+from quorate.operations.deploy.read.dependencies import Condition, Dependency, read_dependencies
+from quorate.operations.deploy.read.ignored_keys import ignored_key_warnings, is_repeated
 from quorate.yaml_limits import MAX_BYTES
 
 STARTED = "{condition: service_started}"

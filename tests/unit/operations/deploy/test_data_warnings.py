@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from quorate.operations.deploy.data_warnings import data_warnings
+from quorate.operations.deploy.check.data_warnings import data_warnings
 
 NFS = {"DriverConfig": {"Options": {"type": "nfs"}}}
 MOUNTS = [

@@ -11,10 +11,10 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import DRIVER, VolumeOptions
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.errors import Unknown
-from quorate.operations.deploy.capacity import check_capacity
-from quorate.operations.deploy.durable_zones import VolumeFacts, plan_volumes, read_volume_facts
+from quorate.operations.deploy.check.capacity import check_capacity
+from quorate.operations.deploy.check.validation import label_warnings
+from quorate.operations.deploy.plan.durable_zones import VolumeFacts, plan_volumes, read_volume_facts
 from quorate.operations.deploy.stack_specs import StackSpecs
-from quorate.operations.deploy.validation import label_warnings
 from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service

@@ -8,7 +8,7 @@ import pytest
 from dotenv import dotenv_values
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.env_files import read_env_files
+from quorate.operations.deploy.read.env_files import read_env_files
 
 TEXT = "# note\n\nexport TAG = 1 # why\nIMAGE=\"web:${TAG}\"\nLITERAL='${TAG} #é'\nEMPTY=\nURL=a=b#c\n"
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.agent.steward.reporting import job_warnings
-from quorate.operations.deploy.jobs import plan_jobs
+from quorate.operations.deploy.plan.jobs import plan_jobs
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node

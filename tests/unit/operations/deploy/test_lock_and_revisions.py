@@ -11,8 +11,8 @@ import pytest
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.deploy_stack import StackDeploy
-from quorate.operations.deploy.planner import ComposeFiles, Planner
-from quorate.operations.deploy.preview import DeployPreview
+from quorate.operations.deploy.plan.planner import ComposeFiles, Planner
+from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.revisions import former_revision, read_revisions, record_revision
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig

@@ -4,12 +4,16 @@ from copy import deepcopy
 
 import pytest
 
-from quorate.operations.deploy.convergence import LOGIN_SECONDS, Convergence, ServiceProgress
-from quorate.operations.deploy.dependencies import Condition, Dependency
-from quorate.operations.deploy.migrations import plan_migrations, running_migrations, unstarted_migrations
-from quorate.operations.deploy.prepare import Prepared
-from quorate.operations.deploy.rollout_order import RolloutOrder, order_problems
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow.convergence import LOGIN_SECONDS, Convergence, ServiceProgress
+from quorate.operations.deploy.plan.migrations import (
+    plan_migrations,
+    running_migrations,
+    unstarted_migrations,
+)
+from quorate.operations.deploy.read.dependencies import Condition, Dependency
 from quorate.operations.deploy.stack_specs import StackSpecs
+from quorate.operations.deploy.write.rollout_order import RolloutOrder, order_problems
 from quorate.swarm.state.stacks import StackState, read_stack
 
 from .test_convergence import NODES, crashes, service, task

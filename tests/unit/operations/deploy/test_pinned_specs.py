@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.deploy.prepare import prepare
+from quorate.operations.deploy.check.prepare import prepare
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.pins import pin_of, with_respelled_pin
 

@@ -6,8 +6,8 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.deploy.data_warnings import data_warnings
-from quorate.operations.deploy.pinning import Pinning, plan_pins, read_pinning
+from quorate.operations.deploy.check.data_warnings import data_warnings
+from quorate.operations.deploy.plan.pinning import Pinning, plan_pins, read_pinning
 from quorate.swarm.state.pins import Pin, pin_of, with_pin
 from quorate.swarm.state.reduced_count import reduced_spec
 from quorate.swarm.state.services import SwarmService

@@ -9,12 +9,14 @@ import pytest
 from quorate.errors import Unknown
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.task_logs import TaskLogs
-from quorate.operations.deploy import leader_calls, planner, rollout
-from quorate.operations.deploy.convergence import ServiceProgress
-from quorate.operations.deploy.prepare import Prepared
-from quorate.operations.deploy.preview import DeployPreview
+from quorate.operations.deploy import leader_calls
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.plan import planner
+from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.secret_sources import with_secret_values
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.secret_sources import with_secret_values
+from quorate.operations.deploy.write import rollout
 from quorate.swarm.state.stacks import StackState
 
 from ...job_swarm import job_spec

@@ -2,9 +2,9 @@
 
 import pytest
 
-from quorate.operations.deploy.ports import port_problems
+from quorate.operations.deploy.check.ports import port_problems
+from quorate.operations.deploy.check.validation import label_warnings, network_warnings
 from quorate.operations.deploy.stack_specs import StackSpecs
-from quorate.operations.deploy.validation import label_warnings, network_warnings
 
 
 def endpoint(port, mode="ingress"):

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.operations.deploy.preview import change_by_file, change_by_spec, preview
+from quorate.operations.deploy.plan.preview import change_by_file, change_by_spec, preview
+from quorate.operations.deploy.read.stack_file import FileService, read_stack_file
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.stack_file import FileService, read_stack_file
 from quorate.placement import NodeInfo, Occupancy, Service, Task
 
 PRINTED = """\

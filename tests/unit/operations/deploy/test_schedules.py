@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.operations.deploy.schedules import plan_schedules
+from quorate.operations.deploy.plan.schedules import plan_schedules
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.job_runs import next_run_spec
 

@@ -10,7 +10,7 @@ import pytest
 from botocore.stub import Stubber
 
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations.deploy.secret_sources import AwsSecrets, mask_secrets, with_secret_values
+from quorate.operations.deploy.read.secret_sources import AwsSecrets, mask_secrets, with_secret_values
 from quorate.operations.deploy.stack_specs import StackSpecs
 
 ARN = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:rds!db-1-AbCdEf"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.deploy.service_roles import check_roles, with_role_variables
+from quorate.operations.deploy.plan.service_roles import check_roles, with_role_variables
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.placement import NodeInfo
 

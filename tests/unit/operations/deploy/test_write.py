@@ -6,7 +6,7 @@ from unittest.mock import Mock, patch
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.deploy.write import write_service
+from quorate.operations.deploy.write.stack_writes import write_service
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService

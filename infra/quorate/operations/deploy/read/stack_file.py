@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 import yaml
 
-from quorate.operations.deploy.compose_edits import HIDDEN_PREFIX
+from quorate.operations.deploy.read.compose_edits import HIDDEN_PREFIX
 from quorate.placement import Service
 from quorate.placement.compose import read_service
 from quorate.swarm.state.services import Raw

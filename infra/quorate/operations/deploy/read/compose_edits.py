@@ -12,7 +12,13 @@ from collections.abc import Iterator, Sequence
 from yaml import MappingNode
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.compose_document import ComposeDocument, entries, label_keys, pairs, scalar
+from quorate.operations.deploy.read.compose_document import (
+    ComposeDocument,
+    entries,
+    label_keys,
+    pairs,
+    scalar,
+)
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 
 HIDDEN_PREFIX = "x-quorate-"

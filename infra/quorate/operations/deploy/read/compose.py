@@ -14,8 +14,8 @@ from tempfile import TemporaryDirectory
 from typing import IO
 
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations.deploy.compose_document import read_document
-from quorate.operations.deploy.compose_edits import edited_texts
+from quorate.operations.deploy.read.compose_document import read_document
+from quorate.operations.deploy.read.compose_edits import edited_texts
 from quorate.yaml_limits import read_limited
 
 STACK_NAME = re.compile(r"[a-zA-Z0-9](?:[-_]*[a-zA-Z0-9])*")

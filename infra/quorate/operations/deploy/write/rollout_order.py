@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from quorate.operations.deploy.convergence import ServiceProgress
-from quorate.operations.deploy.dependencies import Condition, Dependencies, find_cycle, migrations_of
-from quorate.operations.deploy.ports import published
-from quorate.operations.deploy.prepare import Prepared
+from quorate.operations.deploy.check.ports import published
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.read.dependencies import Condition, Dependencies, find_cycle, migrations_of
 from quorate.operations.deploy.stack_specs import Problem, container_of
 from quorate.swarm.state.services import HALTED, Raw
 from quorate.swarm.state.stacks import StackState

@@ -15,7 +15,7 @@ from quorate.contract.labels import LABEL_INSTANCE
 from quorate.contract.plan import Plan
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.preview import replaces_tasks
+from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.stack_specs import Problem
 from quorate.placement import Occupancy, with_services
 from quorate.swarm.cloud.inventory_store import decode

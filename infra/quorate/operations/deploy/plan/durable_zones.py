@@ -17,7 +17,7 @@ from quorate.contract.plan import Plan
 from quorate.contract.volume_options import VolumeOptions, parse_options
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.durable_checks import (
+from quorate.operations.deploy.check.durable_checks import (
     KnownData,
     data_problems,
     driver_problems,

@@ -13,9 +13,9 @@ from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 
 from quorate.contract.labels import LABEL_PREFIX
-from quorate.operations.deploy.compose import PASSING, STACK_NAME
-from quorate.operations.deploy.host_needs import sysctl_problems
-from quorate.operations.deploy.ports import port_problems
+from quorate.operations.deploy.check.host_needs import sysctl_problems
+from quorate.operations.deploy.check.ports import port_problems
+from quorate.operations.deploy.read.compose import PASSING, STACK_NAME
 from quorate.operations.deploy.stack_specs import (
     FILE_KINDS,
     PREDEFINED_NETWORKS,

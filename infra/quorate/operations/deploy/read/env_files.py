@@ -13,7 +13,7 @@ from pathlib import Path
 from dotenv.parser import parse_stream
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.env_values import Expander, InvalidValue
+from quorate.operations.deploy.read.env_values import Expander, InvalidValue
 
 MAX_BYTES = 100_000
 """Keeps the variables within the operating system's limit for a process's environment."""

@@ -7,9 +7,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from quorate.operations.deploy.ports import published
+from quorate.operations.deploy.check.ports import published
+from quorate.operations.deploy.read.stack_file import FileService, Fingerprints
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.stack_file import FileService, Fingerprints
 from quorate.operations.deploy.stack_specs import (
     FILE_KINDS,
     PREDEFINED_NETWORKS,

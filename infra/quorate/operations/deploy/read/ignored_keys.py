@@ -6,8 +6,14 @@ from collections.abc import Iterator, Sequence
 
 from yaml import Node
 
-from quorate.operations.deploy.compose_document import ComposeDocument, entries, items, label_keys, scalar
-from quorate.operations.deploy.compose_edits import HIDDEN_KEYS
+from quorate.operations.deploy.read.compose_document import (
+    ComposeDocument,
+    entries,
+    items,
+    label_keys,
+    scalar,
+)
+from quorate.operations.deploy.read.compose_edits import HIDDEN_KEYS
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 
 SERVICE_KEYS = HIDDEN_KEYS | {

@@ -9,7 +9,7 @@ from quorate.contract.port_numbers import CREDENTIALS_PORT
 from quorate.contract.service_roles import LABEL_AWS_ROLE, ROLE_NAME, role_variables, serves_credentials
 from quorate.errors import QuorateError
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.ports import published
+from quorate.operations.deploy.check.ports import published
 from quorate.operations.deploy.stack_specs import Problem, StackSpecs, referenced, with_container
 from quorate.placement import NodeInfo
 from quorate.placement.filters import suits

@@ -12,16 +12,16 @@ from functools import partial
 from quorate.errors import QuorateError
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.task_logs import last_lines
-from quorate.operations.deploy.convergence import Convergence, ServiceProgress, progress_text
-from quorate.operations.deploy.dependencies import Dependencies, migrations_of
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow.convergence import Convergence, ServiceProgress, progress_text
 from quorate.operations.deploy.leader_calls import Ask
-from quorate.operations.deploy.prepare import Prepared
-from quorate.operations.deploy.preview import replaces_tasks
-from quorate.operations.deploy.replica_counts import present_counts
-from quorate.operations.deploy.rollout_order import RolloutOrder, moving_services
-from quorate.operations.deploy.secret_sources import mask_secrets
+from quorate.operations.deploy.plan.preview import replaces_tasks
+from quorate.operations.deploy.plan.replica_counts import present_counts
+from quorate.operations.deploy.read.dependencies import Dependencies, migrations_of
+from quorate.operations.deploy.read.secret_sources import mask_secrets
 from quorate.operations.deploy.stack_specs import with_force_update
-from quorate.operations.deploy.write import with_ids, write_objects, write_service
+from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
+from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 
-from quorate.operations.deploy.addresses import check_addresses
-from quorate.operations.deploy.capacity import Offers, check_capacity
-from quorate.operations.deploy.data_warnings import data_warnings
-from quorate.operations.deploy.durable_zones import StackVolumes
-from quorate.operations.deploy.host_needs import resource_problems
-from quorate.operations.deploy.pinning import StackPins
-from quorate.operations.deploy.ports import port_holders, write_order
-from quorate.operations.deploy.preview import DeployPreview, ServiceChange, preview, replaces_tasks
-from quorate.operations.deploy.service_roles import RoleNames, check_roles
+from quorate.operations.deploy.check.addresses import check_addresses
+from quorate.operations.deploy.check.capacity import Offers, check_capacity
+from quorate.operations.deploy.check.data_warnings import data_warnings
+from quorate.operations.deploy.check.host_needs import resource_problems
+from quorate.operations.deploy.check.ports import port_holders, write_order
+from quorate.operations.deploy.check.validation import find_problems, label_warnings, network_warnings
+from quorate.operations.deploy.plan.durable_zones import StackVolumes
+from quorate.operations.deploy.plan.pinning import StackPins
+from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview, replaces_tasks
+from quorate.operations.deploy.plan.service_roles import RoleNames, check_roles
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs
-from quorate.operations.deploy.validation import find_problems, label_warnings, network_warnings
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.pins import with_pin_as_in

@@ -21,7 +21,7 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from quorate.errors import Failed, QuorateError
-from quorate.operations.deploy.compose import stack_deploy
+from quorate.operations.deploy.read.compose import stack_deploy
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.operations.docker_cli import api_override
 from quorate.swarm.docker.stack_client import StackEngine

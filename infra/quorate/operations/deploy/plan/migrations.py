@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_SCHEDULE
-from quorate.operations.deploy.preview import ServiceChange, replaces_tasks
+from quorate.operations.deploy.plan.preview import ServiceChange, replaces_tasks
 from quorate.operations.deploy.stack_specs import Problem, StackSpecs, with_force_update
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state

@@ -12,9 +12,9 @@ from graphlib import CycleError, TopologicalSorter
 from yaml import MappingNode, Node
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.compose_document import ComposeDocument, entries, items, scalar
-from quorate.operations.deploy.env_files import MAX_BYTES
-from quorate.operations.deploy.env_values import Expander, InvalidValue
+from quorate.operations.deploy.read.compose_document import ComposeDocument, entries, items, scalar
+from quorate.operations.deploy.read.env_files import MAX_BYTES
+from quorate.operations.deploy.read.env_values import Expander, InvalidValue
 
 _KEYS = ("condition", "required", "restart")
 

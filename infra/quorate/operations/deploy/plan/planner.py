@@ -9,34 +9,39 @@ from functools import cached_property, partial
 
 from quorate.contract.reports import Report
 from quorate.errors import QuorateError
-from quorate.operations.deploy.capacity import Offers
-from quorate.operations.deploy.compose_document import ComposeDocument, read_document
-from quorate.operations.deploy.content_names import with_content_names
-from quorate.operations.deploy.convert import convert
-from quorate.operations.deploy.dependencies import Dependencies, migrations_of, read_dependencies
-from quorate.operations.deploy.durable_zones import StackVolumes, VolumeFacts, has_named_volumes, plan_volumes
-from quorate.operations.deploy.ignored_keys import ignored_key_warnings, is_repeated
-from quorate.operations.deploy.jobs import plan_jobs
+from quorate.operations.deploy.check.capacity import Offers
+from quorate.operations.deploy.check.prepare import Prepared, prepare
 from quorate.operations.deploy.leader_calls import Ask
-from quorate.operations.deploy.migrations import plan_migrations
-from quorate.operations.deploy.pinning import Pinning, plan_pins
-from quorate.operations.deploy.prepare import Prepared, prepare
-from quorate.operations.deploy.preview import (
+from quorate.operations.deploy.plan.content_names import with_content_names
+from quorate.operations.deploy.plan.durable_zones import (
+    StackVolumes,
+    VolumeFacts,
+    has_named_volumes,
+    plan_volumes,
+)
+from quorate.operations.deploy.plan.jobs import plan_jobs
+from quorate.operations.deploy.plan.migrations import plan_migrations
+from quorate.operations.deploy.plan.pinning import Pinning, plan_pins
+from quorate.operations.deploy.plan.preview import (
     change_by_spec,
     file_changes,
 )
-from quorate.operations.deploy.replica_counts import present_counts
-from quorate.operations.deploy.revisions import Revision, read_revisions
-from quorate.operations.deploy.rollout_order import order_problems
-from quorate.operations.deploy.schedules import has_schedules, plan_schedules
-from quorate.operations.deploy.secret_sources import (
+from quorate.operations.deploy.plan.replica_counts import present_counts
+from quorate.operations.deploy.plan.schedules import has_schedules, plan_schedules
+from quorate.operations.deploy.plan.service_roles import RoleNames, with_role_variables
+from quorate.operations.deploy.read.compose_document import ComposeDocument, read_document
+from quorate.operations.deploy.read.convert import convert
+from quorate.operations.deploy.read.dependencies import Dependencies, migrations_of, read_dependencies
+from quorate.operations.deploy.read.ignored_keys import ignored_key_warnings, is_repeated
+from quorate.operations.deploy.read.secret_sources import (
     SecretSource,
     sourced_secrets,
     with_secret_values,
 )
-from quorate.operations.deploy.service_roles import RoleNames, with_role_variables
-from quorate.operations.deploy.stack_file import FileService, Fingerprints
+from quorate.operations.deploy.read.stack_file import FileService, Fingerprints
+from quorate.operations.deploy.revisions import Revision, read_revisions
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs
+from quorate.operations.deploy.write.rollout_order import order_problems
 from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine

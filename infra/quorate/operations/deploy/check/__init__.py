@@ -1,0 +1,1 @@
+"""Find what cannot run, or would not run as the user meant."""

@@ -1,0 +1,1 @@
+"""Follow the tasks until each service has converged or failed."""

@@ -1,0 +1,1 @@
+"""Decide what to write. Nothing here changes the swarm."""

@@ -1,0 +1,1 @@
+"""Read the input: Compose files, variables and secrets."""

@@ -1,0 +1,1 @@
+"""Write the planned objects and services, in order."""
