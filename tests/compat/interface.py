@@ -1,8 +1,7 @@
-"""Describes the public interface: the documented Python API, flags, configuration keys and JSON fields.
+"""Describes the public interface: all public Python names, flags, configuration keys and JSON fields.
 
     .venv/bin/python tests/compat/interface.py > tests/compat/releases/VERSION.yaml
 
-Recordings up to 0.2.0 also list internal names.
 Never edit a recording to make a test pass. Add a row to a table in `quorate.compat` instead.
 """
 
@@ -10,6 +9,7 @@ import argparse
 import ast
 import contextlib
 import dataclasses
+import enum
 import functools
 import inspect
 import io
@@ -23,7 +23,9 @@ from pkgutil import resolve_name
 import yaml
 
 ROOT = Path(__file__).parents[2]
-COMMAND = "quorate.cli.main:parser"
+SIDE_EFFECTS = ("sitecustomize", "preloaded")
+"""Importing these modules changes the whole process, and they define nothing for callers."""
+PARSER_BUILDERS = {"parser", "build_parser"}
 JSON_PACKAGES = ("cli", "operations", "layout", "placement", "drill")
 """The packages of `quorate` and `quorate_lab` that build the output of `--json`."""
 PRINTED = {
@@ -73,6 +75,45 @@ def parameters(function):
         variadic = {one.VAR_POSITIONAL: "*args", one.VAR_KEYWORD: "**kwargs"}
         words.append(variadic.get(one.kind, one.name + ("" if one.default is one.empty else "=")))
     return " ".join(word for word in words if word != "self")
+
+
+def public_names(module):
+    """Map a module's functions, classes, class members and exports to their parameters."""
+    found = {}
+    exported = getattr(module, "__all__", ())
+    for name in sorted({*vars(module), *exported}):
+        value = getattr(module, name)
+        is_own = callable(value) and getattr(value, "__module__", None) == module.__name__
+        if name.startswith("_") or not (is_own or name in exported):
+            continue
+        if isinstance(value, enum.EnumMeta):
+            found |= dict.fromkeys([name, *(f"{name}.{member}" for member in value.__members__)])
+        else:
+            found[name] = parameters(value)
+        for member, raw in vars(value).items() if inspect.isclass(value) else ():
+            is_member = inspect.isroutine(raw) or isinstance(raw, property | functools.cached_property)
+            if is_member and not member.startswith("_"):
+                found[f"{name}.{member}"] = parameters(getattr(value, member))
+    return found
+
+
+def constants(module):
+    """Return the public names that a module assigns at its top level."""
+    targets = []
+    for statement in ast.parse(Path(module.__file__).read_text()).body:
+        if isinstance(statement, ast.Assign | ast.AnnAssign) and statement.value:
+            targets += statement.targets if isinstance(statement, ast.Assign) else [statement.target]
+    names = [node for target in targets for node in ast.walk(target) if isinstance(node, ast.Name)]
+    assigned = {node.id for node in names if isinstance(node.ctx, ast.Store)}
+    return {name for name in assigned if not name.startswith("_")} - {"TYPE_CHECKING"}
+
+
+def module_paths():
+    """Yield the import path of every module of the product and the lab."""
+    for root in (ROOT / "infra", ROOT / "lab"):
+        for file in sorted(root.glob("quorate*/**/*.py")):
+            if file.stem not in SIDE_EFFECTS:
+                yield ".".join(file.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
 
 
 def documented_names():
@@ -173,12 +214,20 @@ def record():
     def joined(groups):
         return {name: " ".join(sorted(words)) for name, words in groups.items()}
 
+    modules = {path: public_names(import_module(path)) for path in module_paths()}
+    assigned = {path: constants(import_module(path)) for path in modules}
+    builders = [
+        f"{path}:{name}" for path in modules for name in PARSER_BUILDERS & {*modules[path], *assigned[path]}
+    ]
+    for path, names in documented_names().items():  # adds inherited members
+        modules[path] |= names
     return {
         "config": " ".join(sorted(config_keys())),
-        "flags": {COMMAND: joined(flags(resolve_name(COMMAND)()))},
+        "constants": joined({path: names for path, names in assigned.items() if names}),
+        "flags": {builder: joined(flags(resolve_name(builder)())) for builder in builders},
         "json": joined(json_documents()),
         "layout_json": joined({call: layout_fields(call) for call in LAYOUT_CALLS}),
-        "modules": documented_names(),
+        "modules": modules,
     }
 
 

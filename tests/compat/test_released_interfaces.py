@@ -63,8 +63,12 @@ def test_released_modules_names_and_signatures_still_exist(release):
     assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
 
 
+def test_each_recording_covers_internal_modules_and_not_only_the_documented_ones(release):
+    assert {"quorate.agent.journal", "quorate.errors"} <= release["modules"].keys()
+
+
 def test_released_constants_can_still_be_imported(release):
-    recorded = release.get("constants", {})  # recorded for 0.1.0 and 0.2.0
+    recorded = release.get("constants", {})  # not recorded for the 0.1 preview
     assert not [
         one for path, names in recorded.items() for one in broken_names(path, dict.fromkeys(names.split()))
     ]
