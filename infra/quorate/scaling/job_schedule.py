@@ -11,9 +11,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import lru_cache
 
-from quorate.scaling.schedule import CronTimes, read_times
+from quorate.scaling.schedule import CronTimes, read_words, reject_dialect
 
-_EXAMPLE = "0 3 * * * Europe/Berlin"
 _MAX_LENGTH = 500
 _CLOCK_CHANGE = timedelta(hours=2)
 """The largest daylight saving change. Local times that are closer than this can occur in either order."""
@@ -51,10 +50,9 @@ class JobSchedule:
 
 @lru_cache(maxsize=1024)
 def read_job_schedule(text: str) -> JobSchedule:
-    """Parse five crontab(5) fields and an optional time zone, which defaults to UTC. Raises ValueError."""
+    """Parse five crontab(5) fields or a macro, and a time zone that defaults to UTC. Raises ValueError."""
     if len(text) > _MAX_LENGTH:
         raise ValueError(f"expected at most {_MAX_LENGTH} characters")
-    fields = text.split()
-    if len(fields) not in {5, 6}:
-        raise ValueError(f"expected five cron fields and an optional time zone, such as '{_EXAMPLE}'")
-    return JobSchedule(" ".join(fields), read_times(fields[:5], (*fields, "UTC")[5]))
+    words = text.split()
+    reject_dialect(words)
+    return JobSchedule(" ".join(words), read_words(words))

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from itertools import takewhile
 from zoneinfo import ZoneInfo
@@ -18,6 +18,8 @@ from zoneinfo import ZoneInfo
 from cronsim import CronSim, CronSimError
 
 from quorate.durations import parse_duration
+from quorate.scaling.cron_dialects import expand_macro, find_dialect
+from quorate.scaling.time_zones import find_zone
 
 EXAMPLE = "0 7 * * 1-5 Europe/Berlin min=5"
 MAX_ENTRIES = 20
@@ -26,7 +28,7 @@ LONGEST_SECONDS = 366 * 86_400  # maximum value of `for`
 DAYS_BACK = 8 * 366  # the longest gap between leap days
 _FIELDS = {"minute": "0 to 59", "hour": "0 to 23", "day": "1 to 31", "month": "1 to 12", "weekday": "0 to 7"}
 _VALUE = r"(?:[0-9]{1,2}|[a-z]{3})"
-_TERM = re.compile(rf"(?:\*|{_VALUE}(?:-{_VALUE})?)(?:/[1-9][0-9]?)?")
+_TERM = re.compile(rf"(?:\*|{_VALUE}(?:-{_VALUE})?)(?:/[1-9][0-9]{{0,4}})?")
 """Excludes cronsim's extensions (`L`, `LW`, `#`), which older agents reject."""
 _REFERENCE = datetime(2030, 1, 1, tzinfo=UTC)
 
@@ -36,6 +38,7 @@ class CronTimes:
     """The expanded fields of a cron expression in `zone`. Sunday is weekday 0.
 
     `either_day` is set if both the day of the month and the weekday are restricted, so either may match.
+    `words` are the times and any zone as they were written.
     """
 
     minutes: tuple[int, ...]
@@ -45,6 +48,7 @@ class CronTimes:
     weekdays: tuple[int, ...]
     either_day: bool
     zone: ZoneInfo
+    words: tuple[str, ...] = field(default=(), compare=False)
 
     def last(self, utc: float) -> float | None:
         """Return the latest matching Unix time at or before `utc`, or None.
@@ -113,12 +117,14 @@ def read_duration(text: str, least: int, most: int) -> int:
 
 
 def _read_entry(text: str) -> ScheduleEntry:
-    fields = text.split()
-    if len(fields) < 7:
+    words = text.split()
+    reject_dialect([words[0], *takewhile(lambda word: "=" not in word, words[1:])], default_zone="UTC")
+    options = expand_macro(words)[6:]
+    if not options:
         raise ValueError(f"expected five cron fields, a time zone and a limit, such as '{EXAMPLE}'")
-    times = read_times(fields[:5], fields[5])
+    times = read_words(words[: -len(options)])
     given: dict[str, int] = {}
-    for token in fields[6:]:
+    for token in options:
         key, _, value = token.partition("=")
         if key not in {"min", "max", "for"} or key in given:
             raise ValueError(f"invalid option {token!r:.40}: expected min=N, max=N or for=TIME, once each")
@@ -131,14 +137,30 @@ def _read_entry(text: str) -> ScheduleEntry:
     return ScheduleEntry(text, times, given.get("min"), given.get("max"), given.get("for"))
 
 
+def reject_dialect(words: Sequence[str], default_zone: str = "") -> None:
+    """Raise ValueError, with the five-field form, if the times are written as for another scheduler."""
+    if (dialect := find_dialect(expand_macro(words))) is None:
+        return
+    fields = [*dialect.fields, *([default_zone] if default_zone and len(dialect.fields) == 5 else [])]
+    advice = "Use five cron fields: minute, hour, day, month and weekday"
+    with suppress(ValueError):
+        read_words(fields)
+        advice = f"Write the times as '{' '.join(fields)}'"
+    raise ValueError(f"{dialect.reason}. {advice}")
+
+
+def read_words(words: Sequence[str]) -> CronTimes:
+    """Parse five cron fields or a macro, and a time zone that defaults to UTC. Raises ValueError."""
+    fields = expand_macro(words)
+    if len(fields) not in {5, 6}:
+        example = "0 3 * * * Europe/Berlin"
+        raise ValueError(f"expected five cron fields and an optional time zone, such as '{example}'")
+    return replace(read_times(fields[:5], (*fields, "UTC")[5]), words=tuple(words))
+
+
 def read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
     """Parse five cron fields and the name of a time zone. Raises ValueError for invalid input."""
-    try:
-        zone = ZoneInfo(zone_name)
-    except (KeyError, ValueError, OSError):
-        raise ValueError(
-            f"unknown time zone {zone_name!r:.40}: expected a name such as Europe/Berlin or UTC"
-        ) from None
+    zone = find_zone(zone_name)
     times = CronTimes(
         minutes=_read_field(fields[0], "minute"),
         hours=_read_field(fields[1], "hour"),
@@ -161,7 +183,7 @@ def _read_field(text: str, name: str) -> tuple[int, ...]:
 def _read_term(term: str, name: str) -> set[int]:
     if _TERM.fullmatch(term):
         # cronsim always reads `sun` as 0, so it would reject `fri-sun`.
-        expression = " ".join(term.replace("-sun", "-7") if field == name else "*" for field in _FIELDS)
+        expression = " ".join(term.replace("-sun", "-7") if other == name else "*" for other in _FIELDS)
         with suppress(CronSimError):
             return set(getattr(CronSim(expression, _REFERENCE), f"{name}s"))
     raise ValueError(f"invalid {name} {term!r:.40}: expected {_FIELDS[name]}, an ascending range, or *")

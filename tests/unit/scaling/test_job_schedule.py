@@ -54,9 +54,10 @@ def test_a_job_that_runs_in_every_hour_keeps_its_interval_through_clock_changes(
     ("text", "reason"),
     [
         ("", "five cron fields"),
-        ("@daily", "five cron fields"),
-        ("0 0 3 * * * UTC", "five cron fields"),
-        ("0 0 3 * * *", "unknown time zone"),
+        ("0 3 * * * UTC daily", "five cron fields"),
+        ("0 3 * * * ../UTC", "unknown time zone"),
+        ("0 3 * * * zone.tab", "unknown time zone"),
+        ("0 3 * * * __init__.py/x", "unknown time zone"),
         ("0 24 * * *", "invalid hour '24': expected 0 to 23"),
         ("0 3 30 2 *", "never occurs"),
         ("0 3 * * * Europe", "unknown time zone"),

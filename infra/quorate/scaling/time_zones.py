@@ -1,0 +1,62 @@
+"""Find time zones in the `tzdata` package, so that the CLI and the agent know the same names and rules.
+
+Operating systems differ: Debian 13 omits older names such as `US/Eastern`, which Debian 12 has.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from importlib.resources import files
+from zoneinfo import ZoneInfo
+
+_FIXED_OFFSET = re.compile(r"(Etc/)?(UTC|GMT)|Etc/GMT[+-][1-9][0-9]?")
+
+
+def find_zone(name: str) -> ZoneInfo:
+    """Return the zone with this name in any letter case. Raises ValueError if there is none.
+
+    A name that the package lacks, such as `localtime`, is looked up on this machine.
+    """
+    if key := _packaged_names().get(name.lower()):
+        return _packaged_zone(key)
+    try:
+        return ZoneInfo(name)
+    except (KeyError, ValueError, OSError, ImportError, TypeError):
+        raise ValueError(
+            f"unknown time zone {name!r:.40}: expected a name such as Europe/Berlin or UTC"
+        ) from None
+
+
+def is_packaged(zone: ZoneInfo) -> bool:
+    """Return whether the zone means the same on every machine."""
+    return zone.key.lower() in _packaged_names()
+
+
+def current_name(zone: ZoneInfo) -> str:
+    """Return the name under which every operating system has the zone: America/New_York for US/Eastern."""
+    if _FIXED_OFFSET.fullmatch(zone.key) or zone.key in _regional_names():
+        return zone.key
+    link = re.search(rf"^L (\S+) {re.escape(zone.key)}$", _read("zoneinfo/tzdata.zi"), re.MULTILINE)
+    return link[1] if link else zone.key
+
+
+@cache
+def _packaged_names() -> dict[str, str]:
+    return {name.lower(): name for name in _read("zones").split()}
+
+
+@cache
+def _regional_names() -> frozenset[str]:
+    rows = (line.split("\t") for line in _read("zoneinfo/zone.tab").splitlines() if not line.startswith("#"))
+    return frozenset(row[2] for row in rows)
+
+
+@cache
+def _packaged_zone(key: str) -> ZoneInfo:
+    with files("tzdata").joinpath(f"zoneinfo/{key}").open("rb") as file:
+        return ZoneInfo.from_file(file, key)
+
+
+def _read(path: str) -> str:
+    return files("tzdata").joinpath(path).read_text(encoding="utf-8")
