@@ -3,7 +3,7 @@
 from dataclasses import replace
 from itertools import count
 
-from quorate.contract.labels import LABEL_JOB_SCHEDULE
+from quorate.contract.labels import LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import SwarmConfig
 from quorate.swarm.state.services import ServiceTask, SwarmService
@@ -13,10 +13,11 @@ MIDNIGHT = parse_timestamp("2026-01-05T00:00:00Z").timestamp()
 HOUR = 3600.0
 
 
-def job_spec(schedule="0 3 * * *", name="report", completions=0, **container):
+def job_spec(schedule="0 3 * * *", name="report", completions=0, timeout=None, **container):
+    labels = {LABEL_JOB_SCHEDULE: schedule, LABEL_JOB_TIMEOUT: timeout}
     return {
         "Name": name,
-        "Labels": {LABEL_JOB_SCHEDULE: schedule} if schedule else {},
+        "Labels": {key: value for key, value in labels.items() if value},
         "Mode": {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": completions}},
         "TaskTemplate": {"ContainerSpec": {"Image": "shop", **container}},
     }
@@ -33,12 +34,13 @@ class JobSwarm:
         self.write_service(self.service(spec["Name"]), spec, "")
 
     def end(self, state="complete", error=""):
-        """End every task that is alive."""
+        """End every task that is alive. Swarm deletes those that it has been removing."""
         self.all_tasks = [
             replace(task, state=state, wanted="shutdown", error=error, changed=self.now)
             if task.alive
             else task
             for task in self.all_tasks
+            if task.wanted != "remove"
         ]
 
     def service(self, name):
@@ -67,7 +69,14 @@ class JobSwarm:
             raise EngineRefused("service update", 500, "update out of sequence")
         base = service or SwarmService(f"s{version}", 0, created=self.now)
         new = replace(base, version=version, spec=spec, former_spec=base.spec, updated=self.now)
+        new = replace(new, iteration=base.iteration + 1) if service and new.is_job else new
         self.by_name[name] = new
+        if not new.replicas:  # A task stays until its node has stopped it.
+            self.all_tasks = [
+                replace(task, wanted="remove") if task.service == new.id and task.alive else task
+                for task in self.all_tasks
+                if task.service != new.id or task.node
+            ]
         if new.replicas:
             self.started.append((name, login))
         for slot in range(1, (new.replicas or 0) + 1):

@@ -32,6 +32,7 @@ from quorate.contract.plan import Plan, read_plan
 from quorate.contract.samples import read_sample_query
 from quorate.contract.usage_periods import UsagePeriod, read_period
 from quorate.errors import QuorateError, Unknown
+from quorate.scaling.cron_dialects import find_dialect
 from quorate.scaling.job_schedule import read_job_schedule
 from quorate.scaling.recorded_load import read_range_query
 from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, InvalidLabel, read_rule
@@ -40,7 +41,7 @@ from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.homes import Home, read_home
 from quorate.swarm.state.inventories import NodeInventory
-from quorate.swarm.state.job_runs import JobRun
+from quorate.swarm.state.job_runs import JobRun, read_timeout
 from quorate.swarm.state.pins import Pin, has_pin, pin_of, with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService, fate_on_drain
@@ -173,6 +174,8 @@ PARSERS = {
     labels.LABEL_JOB_SCHEDULE: Parser(
         lambda text: read_job_schedule(text).next(1.7e9), "*/5 7 1,2 jan mon-fri Europe/Berlin", (ValueError,)
     ),
+    "cron dialect": Parser(lambda text: find_dialect(text.split()), "cron(0 3 ? * 2-6 *) UTC"),
+    labels.LABEL_JOB_TIMEOUT: Parser(read_timeout, "1h30m", (ValueError,)),
     labels.LABEL_JOB_DUE: Parser(
         lambda text: format_timestamp(JobRun(service_with(labels.LABEL_JOB_DUE, text), ()).due), "1700000000"
     ),

@@ -331,6 +331,11 @@ def start_run(engine: StackEngine, spec: Raw, login: str, request: SwarmService 
     engine.write_service(request, spec, login)
 
 
+def stop_run(engine: StackEngine, service: SwarmService, spec: Raw) -> None:
+    """Give a run, or a job that Docker has started, a spec without tasks. Fails if it has changed."""
+    engine.write_service(service, spec, "")
+
+
 def remove_run(engine: StackEngine, run: SwarmService) -> None:
     """Remove a job's run, with its tasks and their logs."""
     engine.remove_service(run.id)

@@ -10,6 +10,8 @@ from quorate.contract.labels import (
     LABEL_JOB_NAME,
     LABEL_JOB_RUN,
     LABEL_JOB_SCHEDULE,
+    LABEL_JOB_STOPPED,
+    LABEL_JOB_TIMEOUT,
     LABEL_MOVING,
     LABEL_PIN,
     LABEL_PREFIX,
@@ -21,23 +23,25 @@ from quorate.contract.service_roles import LABEL_AWS_ROLE
 from quorate.scaling.scale_labels import InvalidLabel
 from quorate.swarm.rules.service_load import rule_of
 from quorate.swarm.state.drain_labels import invalid_labels
-from quorate.swarm.state.job_runs import schedule_error
+from quorate.swarm.state.job_runs import schedule_error, timeout_error
 from quorate.swarm.state.services import SwarmService
 
 VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
 """Label families that have their own validation. data/warnings.py reports the volume labels."""
-_JOB_LABELS = frozenset({LABEL_JOB_SCHEDULE, LABEL_JOB_NAME, LABEL_JOB_RUN, LABEL_JOB_DUE})
+_JOB_LABELS = frozenset(
+    {LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL_JOB_NAME, LABEL_JOB_RUN, LABEL_JOB_DUE, LABEL_JOB_STOPPED}
+)
 _KNOWN = _JOB_LABELS | {LABEL_AWS_ROLE, LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_ZONE_PIN}
 _EXPECTED = (
-    "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.job.schedule, quorate.scale.* or "
-    "quorate.volumes.*"
+    "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.job.schedule, quorate.job.timeout, "
+    "quorate.scale.* or quorate.volumes.*"
 )
 
 
 def label_errors(service: SwarmService) -> Iterator[str]:
     """Describe the service's invalid `quorate.*` labels, except for volume labels."""
     yield from invalid_labels(service.labels)
-    yield from filter(None, [schedule_error(service)])
+    yield from filter(None, [schedule_error(service), timeout_error(service)])
     try:
         rule_of(service)
     except InvalidLabel as error:

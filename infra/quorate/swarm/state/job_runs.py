@@ -3,7 +3,7 @@
 Swarm's job mode cannot run work exactly once. It reruns a failed job at every election, never notices a dead
 node, and duplicates tasks once an engine has led twice (moby#53632). A scheduled job is therefore only a
 template: it is deployed with no completions, so that no update starts it. Each run is a copy in replicated
-mode that never restarts. Nothing updates a run after it has started, so Swarm never replaces its tasks.
+mode that never restarts. The only update of a started run scales it to zero, so Swarm never replaces a task.
 
 Runs are numbered, and Swarm's service names are unique. Of two writers that have both seen the previous run
 end, only one can create the next, and that single write also records the due time.
@@ -25,9 +25,12 @@ from quorate.contract.labels import (
     LABEL_JOB_NAME,
     LABEL_JOB_RUN,
     LABEL_JOB_SCHEDULE,
+    LABEL_JOB_STOPPED,
+    LABEL_JOB_TIMEOUT,
     LABEL_SCALE,
 )
 from quorate.scaling.job_schedule import JobSchedule, read_job_schedule
+from quorate.scaling.schedule import LONGEST_SECONDS, read_duration
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 REQUEST_SECONDS = 60.0
@@ -62,6 +65,11 @@ class JobRun:
         return _number(self.service, LABEL_JOB_DUE)
 
     @property
+    def stop_cause(self) -> str:
+        """Why the steward has stopped it, or an empty string."""
+        return _one_line(self.service.labels.get(LABEL_JOB_STOPPED, ""))
+
+    @property
     def phase(self) -> RunPhase:
         """A task on a down node counts as running until Swarm gives it up, because it may still be."""
         wanted = self.service.replicas or 0
@@ -79,6 +87,8 @@ class JobRun:
 
     @property
     def ended_at(self) -> float:
+        if self.stop_cause:  # Swarm deletes the tasks that it stops.
+            return self.service.updated
         return max((task.changed for task in self.tasks), default=self.service.updated)
 
     @property
@@ -90,6 +100,8 @@ class JobRun:
     @property
     def cause(self) -> str:
         """Why the run has failed or has not started, on one line, or an empty string."""
+        if self.stop_cause:
+            return self.stop_cause
         phase, task = self.phase, self.failed_task
         if phase is RunPhase.STARTING:
             task = next(filter(is_unfinished, self.tasks), None)
@@ -136,6 +148,30 @@ def schedule_error(service: SwarmService) -> str:
     return reason and f"invalid label {LABEL_JOB_SCHEDULE}={text!r:.60}: {reason}"
 
 
+def timeout_of(service: SwarmService) -> int | None:
+    """Return the seconds that each run may take, or None if there is no valid limit."""
+    if LABEL_JOB_TIMEOUT not in service.labels or timeout_error(service):
+        return None
+    return read_timeout(service.labels[LABEL_JOB_TIMEOUT])
+
+
+def timeout_error(service: SwarmService) -> str:
+    """Return why the service's timeout label is invalid, or an empty string."""
+    if (text := service.labels.get(LABEL_JOB_TIMEOUT)) is None:
+        return ""
+    try:
+        read_timeout(text)
+        reason = why_not_runnable(service)
+    except ValueError as error:
+        reason = str(error)
+    return reason and f"invalid label {LABEL_JOB_TIMEOUT}={text!r:.60}: {reason}"
+
+
+def read_timeout(text: str) -> int:
+    """Parse the timeout label into seconds. Raises ValueError, which states the limits."""
+    return read_duration(text.strip(), 1, LONGEST_SECONDS)
+
+
 def why_not_runnable(service: SwarmService) -> str:
     """Return why the service cannot be the template of a run, or an empty string."""
     if (mode := _job_mode(service)) is None:
@@ -170,7 +206,9 @@ def run_spec(job: SwarmService, number: int, due: float | None = None) -> Raw:
     labels = {
         key: value
         for key, value in job.labels.items()
-        if not key.startswith((LABEL_JOB_SCHEDULE, LABEL_SCALE, LABEL_DRAIN_RULE))
+        if not key.startswith(
+            (LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL_JOB_STOPPED, LABEL_SCALE, LABEL_DRAIN_RULE)
+        )
     }
     labels |= {LABEL_JOB_NAME: job.name, LABEL_JOB_RUN: str(number), LABEL_DRAIN_RULE: "hold"}
     container = _with_job_identity(job.template.get("ContainerSpec") or {}, job)
@@ -188,6 +226,12 @@ def run_spec(job: SwarmService, number: int, due: float | None = None) -> Raw:
             "Ports": [port for port in ports if port.get("PublishMode") == "host"],
         },
     }
+
+
+def stopped_spec(run: JobRun, cause: str) -> Raw:
+    """Return the spec that stops a run's tasks. The run then fails, whatever their exit codes."""
+    labels = {**run.service.labels, LABEL_JOB_STOPPED: cause}
+    return {**run.service.spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}}
 
 
 def _with_job_identity(container: Raw, job: SwarmService) -> dict[str, Any]:

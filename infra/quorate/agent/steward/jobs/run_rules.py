@@ -1,4 +1,4 @@
-"""Decide when a job runs, and which of its runs to remove. `scheduler.py` applies the decisions."""
+"""Decide when a job runs, and which of its runs to stop or remove. `scheduler.py` applies the decisions."""
 
 from __future__ import annotations
 
@@ -6,11 +6,22 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from quorate.agent.steward.jobs.limits import exceeded_limit
 from quorate.contract.job_records import JobRecord
 from quorate.contract.reports import ReportedWarning
 from quorate.scaling.job_schedule import JobSchedule
-from quorate.swarm.state.job_runs import REQUEST_SECONDS, JobRun, RunPhase, is_unfinished, schedule_of
-from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.job_runs import (
+    REQUEST_SECONDS,
+    JobRun,
+    RunPhase,
+    is_unfinished,
+    schedule_error,
+    schedule_of,
+    stopped_spec,
+    template_spec,
+    timeout_of,
+)
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.timestamps import format_timestamp
 
 MAKE_UP_SECONDS = 3600.0
@@ -52,8 +63,9 @@ class Job:
 
 @dataclass
 class JobStep:
-    """The writes for one job, in this order: `remove`, start a `request` or a run for `due`, and `record`.
+    """The writes for one job, in order: `stop`, `remove`, start a `request` or a run for `due`, `record`.
 
+    `stop` has each service whose tasks are overdue, with the spec that ends them.
     `events` are published once the record is stored, so that the next leader does not repeat them.
     """
 
@@ -62,11 +74,13 @@ class JobStep:
     due: float | None = None
     record: JobRecord | None = None
     events: list[JobEvent] = field(default_factory=list)
+    stop: list[tuple[SwarmService, Raw]] = field(default_factory=list)
 
 
 def next_step(job: Job, now: float) -> JobStep:
     """Return the writes that a job needs at the Unix time `now`."""
     step = JobStep(remove=job.ended[:-KEPT_RUNS])
+    _stop_overdue_run(job, now, step)
     for run in (run for run in job.runs if run.phase is RunPhase.REQUESTED):
         if job.busy or step.request or now - run.service.created > REQUEST_SECONDS:
             step.remove.append(run)
@@ -75,9 +89,30 @@ def next_step(job: Job, now: float) -> JobStep:
             step.events.append(JobEvent("run-job", "requested", f"started {run.service.name} on request"))
     if schedule := schedule_of(job.service):
         record = _with_result(job, _current_record(job, schedule), step)
+        record = _with_own_tasks_stopped(job, record, now, step)
         # A due time waits for the next poll, which sees whether the requested run has started.
         step.record = record if step.request else _with_due_time(job, record, schedule.last(now), now, step)
     return step
+
+
+def _stop_overdue_run(job: Job, now: float, step: JobStep) -> None:
+    if (run := job.active) is None or run.stop_cause:
+        return
+    if limit := exceeded_limit(run.service.created, run.tasks, timeout_of(job.service), now):
+        step.stop.append((run.service, stopped_spec(run, limit.cause)))
+        step.events.append(JobEvent("stop-job", limit.reason, f"stopped {run.service.name}: {limit.cause}"))
+
+
+def _with_own_tasks_stopped(job: Job, record: JobRecord, now: float, step: JobStep) -> JobRecord:
+    """Apply the same limits to the tasks that `docker stack deploy` starts, which also block the schedule."""
+    service = job.service
+    tasks = [task for task in job.tasks if task.iteration == service.iteration]
+    began = min((task.created for task in tasks if is_unfinished(task)), default=None)
+    if began is None or not (limit := exceeded_limit(began, tasks, timeout_of(service), now)):
+        return record
+    step.stop.append((service, template_spec(service)))
+    step.events.append(JobEvent("stop-job", limit.reason, f"stopped {service.name}: {limit.cause}"))
+    return replace(record, missed=began)
 
 
 def _current_record(job: Job, schedule: JobSchedule) -> JobRecord:
@@ -118,17 +153,27 @@ def _with_due_time(job: Job, record: JobRecord, due: float | None, now: float, s
     return replace(record, handled=due, missed=due)
 
 
+def schedule_warnings(services: Sequence[SwarmService]) -> Iterator[ReportedWarning]:
+    """Describe each schedule that starts no runs because it cannot be read. Each one raises the alarm."""
+    for service in services:
+        if error := schedule_error(service):
+            message = f"job {service.name} never runs, because it has an {error}"
+            yield ReportedWarning("job-unscheduled", service.name, message)
+
+
 def job_warnings(job: Job, now: float) -> Iterator[ReportedWarning]:
     """Describe what is wrong with a scheduled job. Each warning raises the alarm."""
     if job.record is None:
         return
     name, active, missed = job.service.name, job.active, job.record.missed
     if (ended := job.ended) and ended[-1].phase is RunPhase.FAILED:
+        last = ended[-1]
+        advice = "Fix the cause, then run" if last.stop_cause else f"Run `quorate cluster logs {name}`, then"
         yield ReportedWarning(
             "job-failed",
             name,
-            f"job {name} failed at {format_timestamp(ended[-1].ended_at)}: {ended[-1].cause}. Run "
-            f"`quorate cluster logs {name}`, then `quorate cluster run {name}`",
+            f"job {name} failed at {format_timestamp(last.ended_at)}: {last.cause}. {advice} "
+            f"`quorate cluster run {name}`",
         )
     if active and active.phase is RunPhase.STARTING and now - active.service.created > START_SECONDS:
         yield ReportedWarning(

@@ -1,4 +1,4 @@
-"""Start the runs that `run_rules.py` decides, and remove old ones.
+"""Start the runs that `run_rules.py` decides, stop overdue ones, and remove old ones.
 
 The scheduler also runs between reconciliation passes. It polls when a service changes, when a job is due and
 while a run is active. It needs AWS only for ECR credentials.
@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from quorate.agent.journal import Journal
 from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
-from quorate.agent.steward.jobs.run_rules import Job, JobStep, job_warnings, next_step
+from quorate.agent.steward.jobs.run_rules import Job, JobStep, job_warnings, next_step, schedule_warnings
 from quorate.contract.events import EventKind
 from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE
 from quorate.contract.reports import ReportedWarning
@@ -74,9 +74,9 @@ class JobScheduler:
     def _reconcile(self, services: Sequence[SwarmService]) -> float:
         """Apply every job's next step, and return the seconds until the next poll."""
         jobs, now = self._read_jobs(services), self.wall_clock()
-        self._has_jobs = bool(jobs or self._removed_since)
+        warnings = list(schedule_warnings(services))
+        self._has_jobs = bool(jobs or self._removed_since or warnings)
         poll_at = now + (BUSY_SECONDS if self._removed_since else QUIET_SECONDS)
-        warnings = list[ReportedWarning]()
         failing, self._failing_since = self._failing_since, {}
         for job in jobs:
             name, step = job.service.name, next_step(job, now)
@@ -129,6 +129,8 @@ class JobScheduler:
 
     def _apply(self, job: Job, step: JobStep, services: Sequence[SwarmService]) -> None:
         service, engine = job.service, self.store.engine
+        for overdue, stopped in step.stop:
+            apply.stop_run(engine, overdue, stopped)
         for run in step.remove:
             apply.remove_run(engine, run.service)
         if step.request or step.due:
