@@ -1,0 +1,98 @@
+"""What containers do: a registry of images, and the few shell commands that tests run in them."""
+
+import hashlib
+import math
+import shlex
+from dataclasses import dataclass, field
+
+
+@dataclass
+class Program:
+    """A container's behavior. `lines` has the second, the stream number and the text of its output."""
+
+    seconds: float = 0.0
+    exit_code: int = 0
+    lines: list = field(default_factory=list)
+    exits_cleanly_on_sigterm: bool = False
+
+
+def interpret(script, files=None):
+    """Read commands that are separated by semicolons. `files` has the content of each path for `cat`."""
+    program = Program()
+    for command in filter(str.strip, script.split(";")):
+        words = shlex.split(command.strip().removeprefix("exec "))
+        stream = 2 if words[-1] == ">&2" else 1
+        match words[: -1 if stream == 2 else None]:
+            case ["true" | "false" as name]:
+                program.exit_code = int(name == "false")
+            case ["exit", code]:
+                program.exit_code = int(code)
+                break
+            case ["sleep", seconds]:
+                program.seconds += math.inf if float(seconds) >= 9999 else float(seconds)
+            case ["echo", *text]:
+                program.lines.append((program.seconds, stream, " ".join(text)))
+            case ["cat", path]:
+                program.lines += [(program.seconds, stream, line) for line in files[path].splitlines()]
+            case ["trap", "exit 0", "TERM"]:
+                program.exits_cleanly_on_sigterm = True
+            case _:
+                raise AssertionError(f"the in-memory engine cannot run {command!r}")
+    return program
+
+
+def program_of(container, files):
+    """Return the behavior of a `ContainerSpec`. Anything but `sh -c SCRIPT` runs until it is stopped."""
+    match [*(container.get("Command") or ()), *(container.get("Args") or ())]:
+        case ["sh", "-c", script]:
+            return interpret(script, files)
+    return Program(math.inf)
+
+
+def health_check_of(container, image):
+    """Return the probe and its settings, or None. Each setting of the service overrides the image's."""
+    own = {key: value for key, value in (container.get("Healthcheck") or {}).items() if value}
+    check = {"Interval": 30e9, "Retries": 3, **(image.healthcheck or {}), **own}
+    match check.get("Test"):
+        case ["CMD-SHELL", script]:
+            return interpret(script), check
+        case ["CMD", *words]:
+            return interpret(shlex.join(words)), check
+    return None
+
+
+@dataclass(frozen=True)
+class Image:
+    """`healthcheck` is as in the Engine API. A `private` image needs credentials."""
+
+    digest: str
+    healthcheck: dict | None = None
+    private: bool = False
+
+
+class Registry:
+    """Has every image that is not in `missing`. `error` is the status and message of all digest lookups."""
+
+    def __init__(self):
+        self.missing, self.error, self._images, self._pushes = set(), None, {}, 0
+
+    def push(self, name, **settings):
+        """Give a tag new content."""
+        self._pushes += 1
+        self.missing -= {name, _tagged(name)}
+        self._images[_tagged(name)] = Image(_digest(f"{name} {self._pushes}"), **settings)
+
+    def find(self, name, login):
+        """Return the image, or None if it is missing or the credentials are."""
+        name = _tagged(name)
+        image = self._images.get(name) or Image(_digest(name))
+        return None if name in map(_tagged, self.missing) or (image.private and not login) else image
+
+
+def _tagged(name):
+    name = name.partition("@")[0].removeprefix("docker.io/").removeprefix("library/")
+    return name if ":" in name.rpartition("/")[2] else f"{name}:latest"
+
+
+def _digest(text):
+    return f"sha256:{hashlib.sha256(text.encode()).hexdigest()}"
