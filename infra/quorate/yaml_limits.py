@@ -3,15 +3,25 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import IO, Any
 
 import yaml
+from yaml.composer import Composer
 
 from quorate.errors import UsageError
 
 MAX_BYTES = 4_000_000
-"""The maximum size of a stack or Compose file. It is checked before parsing, which takes seconds per MB."""
+"""The maximum size of a stack or Compose file. It is checked before parsing."""
 MAX_VALUES = 200_000
 """The maximum number of keys and values in a document after its aliases are expanded."""
+MAX_CHARACTERS = 5 * MAX_BYTES
+"""Their maximum total length."""
+_UNCLOSED = MAX_VALUES, 0
+"""The size of a node that contains itself."""
+_MAX_DEPTH = 500
+_LONGEST_NUMBER = 1000
+_SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+"""PyYAML's wheels include LibYAML, whose parser is ten times faster, and is the origin of Docker's."""
 
 
 def read_limited(file: Path | str) -> bytes:
@@ -35,31 +45,59 @@ def check_size(content: bytes, name: str) -> None:
 
 
 class TooManyValues(yaml.MarkedYAMLError):  # type: ignore[misc]
-    """A document exceeds MAX_VALUES."""
+    """A document exceeds MAX_VALUES or MAX_CHARACTERS."""
 
 
-class LimitedLoader(yaml.SafeLoader):  # type: ignore[misc]
-    """A safe loader that enforces MAX_VALUES. It avoids the C loader, which crashes on deep nesting."""
-
-    def compose_document(self) -> yaml.Node | None:
-        root = super().compose_document()
-        if root is not None:
-            _expanded_size(root, {})
-        return root
+class _Composer(Composer):  # type: ignore[misc]
+    """Takes precedence over the C composer, whose methods cannot be overridden."""
 
 
-def _expanded_size(node: yaml.Node, sizes: dict[yaml.Node, int]) -> int:
-    if isinstance(node, yaml.ScalarNode):
-        return 1
-    if node not in sizes:
-        sizes[node] = MAX_VALUES  # A node that contains itself exceeds the limit.
-        children = (
-            node.value if isinstance(node, yaml.SequenceNode) else [n for pair in node.value for n in pair]
-        )
-        sizes[node] = 1 + sum(_expanded_size(child, sizes) for child in children)
-        if sizes[node] > MAX_VALUES:
+class LimitedLoader(_Composer, _SafeLoader):  # type: ignore[misc]
+    """A safe loader that checks the first document against the limits before it builds any node."""
+
+    def __init__(self, stream: str | bytes | IO[Any]) -> None:
+        if isinstance(stream, str | bytes):
+            _check_limits(_SafeLoader(stream))
+        else:
+            start = stream.tell()
+            _check_limits(_SafeLoader(stream))
+            stream.seek(start)
+        _SafeLoader.__init__(self, stream)
+        _Composer.__init__(self)
+
+    def resolve(self, kind: type[yaml.Node], value: str | None, implicit: object) -> str:
+        # Converting a number takes quadratic time.
+        if value is not None and len(value) > _LONGEST_NUMBER:
+            return str(self.DEFAULT_SCALAR_TAG)
+        return str(super().resolve(kind, value, implicit))
+
+
+def _check_limits(parser: Any) -> None:
+    """Raise TooManyValues or RecursionError at the first event that exceeds a limit."""
+    values = characters = 0
+    anchored: dict[str, tuple[int, int]] = {}
+    unclosed: list[tuple[str, int, int]] = []
+    while (event := parser.get_event()) and not isinstance(event, yaml.DocumentEndEvent):
+        if isinstance(event, yaml.ScalarEvent):
+            values, characters = values + 1, characters + len(event.value)
+            anchored[event.anchor] = 1, len(event.value)
+        elif isinstance(event, yaml.AliasEvent):
+            more_values, more_characters = anchored.get(event.anchor, (0, 0))
+            values, characters = values + max(more_values, 1), characters + more_characters
+        elif isinstance(event, yaml.CollectionStartEvent):
+            unclosed.append((event.anchor, values, characters))
+            anchored[event.anchor] = _UNCLOSED
+            values += 1
+            if len(unclosed) > _MAX_DEPTH:
+                raise RecursionError(f"more than {_MAX_DEPTH} levels of nesting")
+        elif isinstance(event, yaml.CollectionEndEvent):
+            anchor, values_before, characters_before = unclosed.pop()
+            # If a child has defined the anchor again, aliases refer to the child.
+            if anchored[anchor] == _UNCLOSED:
+                anchored[anchor] = values - values_before, characters - characters_before
+        if values > MAX_VALUES or characters > MAX_CHARACTERS:
+            limit = f"{MAX_VALUES:,} values" if values > MAX_VALUES else f"{MAX_CHARACTERS:,} characters"
             raise TooManyValues(
-                problem=f"more than {MAX_VALUES:,} values, counting each use of aliases; remove some",
-                problem_mark=node.start_mark,
+                problem=f"more than {limit}, counting each use of aliases; remove some",
+                problem_mark=event.start_mark,
             )
-    return sizes[node]

@@ -1,10 +1,13 @@
 """Stack and Compose files have one size limit, which is checked before they are parsed."""
 
 import pytest
+import yaml
 
+from quorate import yaml_limits
 from quorate.cli.planner.inputs.compose_files import read_services
 from quorate.errors import UsageError
-from quorate.yaml_limits import MAX_BYTES, read_limited
+from quorate.yaml_limits import MAX_BYTES, MAX_VALUES, LimitedLoader, TooManyValues, read_limited
+from quorate_lab.pulumi_engine.project import Project
 
 
 def test_a_file_of_exactly_the_size_limit_is_read(tmp_path):
@@ -24,3 +27,35 @@ def test_the_planner_refuses_an_oversized_compose_file_before_parsing_it(tmp_pat
     (tmp_path / "a").write_text(content)
     with pytest.raises(UsageError, match="4,000,000"):
         read_services(str(tmp_path / "a"))
+
+
+def test_reading_stops_at_the_first_value_beyond_the_limit(monkeypatch):
+    monkeypatch.setattr(yaml_limits, "MAX_VALUES", 100)
+    assert len(yaml.load("- a\n" * 99, LimitedLoader)) == 99
+    with pytest.raises(TooManyValues) as error:
+        yaml.load("- a\n" * 5000 + "]", LimitedLoader)
+    assert error.value.problem_mark.line + 1 == 100
+
+
+ALIASES = "  x:a0: &a0 [x]\n" + "".join(f"  x:a{n}: &a{n} [{f'*a{n - 1},' * 9}]\n" for n in range(1, 10))
+
+
+@pytest.mark.parametrize(
+    ("config", "cause"),
+    [
+        (ALIASES, f"{MAX_VALUES:,} values"),
+        ("  x:a: &a [*a]", f"{MAX_VALUES:,} values"),
+        (f"  x:a: &a {'x' * 100_000}\n  x:b: [{'*a,' * 1000}]", "20,000,000 characters"),
+        ("  x:a: " + "[" * 100_000 + "]" * 100_000, "nested too deeply"),
+        ("  x:a: !!binary eA==", "not a JSON value"),
+    ],
+    ids=["aliases", "cycle", "long-aliases", "deep", "binary"],
+)
+def test_the_lab_refuses_a_stack_file_beyond_the_limits(tmp_path, config, cause):
+    (tmp_path / "Pulumi.a.yaml").write_text(f"config:\n{config}")
+    with pytest.raises(UsageError, match=cause):
+        Project(tmp_path, "x", tmp_path, {}).configuration("a")
+
+
+def test_a_very_long_scalar_is_not_converted_to_a_number():
+    assert yaml.load(text := "1:" * 1000 + "1", LimitedLoader) == text

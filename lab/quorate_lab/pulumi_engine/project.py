@@ -11,7 +11,7 @@ from typing import Any, Final
 import yaml
 
 from quorate.errors import UsageError
-from quorate.yaml_limits import read_limited
+from quorate.yaml_limits import LimitedLoader, read_limited
 
 TYPES: Final[dict[str, tuple[type, ...]]] = {
     "string": (str, int, float, bool),
@@ -83,7 +83,7 @@ class Project:
             )
 
 
-class _Loader(yaml.SafeLoader):  # type: ignore[misc]
+class _Loader(LimitedLoader):
     """A YAML loader that keeps dates as text, because configuration reaches the Pulumi program as JSON."""
 
 
@@ -97,8 +97,10 @@ def _mapping(path: Path) -> dict[str, Any]:
         if path.exists():
             raise
         raise UsageError(f"{error}; use the directory that contains Pulumi.yaml") from None
-    except yaml.YAMLError as error:
-        raise UsageError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
+    except (yaml.YAMLError, ValueError) as error:
+        raise UsageError(f"{path}: invalid YAML: {' '.join(str(error).split()):.400}") from None
+    except RecursionError:
+        raise UsageError(f"{path} is nested too deeply; check that it is the right file") from None
     if document is None:
         return {}
     if not isinstance(document, dict):
@@ -113,7 +115,10 @@ def _text(path: Path, key: str, value: Any) -> str:
         raise UsageError(
             f"{path}: {key} is encrypted; remove it, because the lab has no passphrase and needs no secrets"
         )
-    return _flat(value)
+    try:
+        return _flat(value)
+    except (TypeError, RecursionError):
+        raise UsageError(f"{path}: {key} is nested too deeply, or is not a JSON value; correct it") from None
 
 
 def _flat(value: Any) -> str:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import codecs
 import contextlib
 import errno
+import io
 import os
 import stat
 from collections.abc import Mapping
@@ -30,8 +32,11 @@ MISNAMED = frozenset(
 def read_text(name: str, what: str, *, stdin: bool = False) -> str:
     """Read a text file or standard input. On failure, raise a UsageError that describes it as `what`."""
     try:
-        with open(0 if stdin else name, encoding="utf-8-sig", closefd=not stdin) as file:
-            content = file.read(LONGEST + 1)
+        with open(0 if stdin else name, "rb", closefd=not stdin) as file:
+            # Windows PowerShell redirects output as UTF-16.
+            is_utf16 = file.peek(2)[:2] in {codecs.BOM_LE, codecs.BOM_BE}
+            with io.TextIOWrapper(file, "utf-16" if is_utf16 else "utf-8-sig") as text:
+                content = text.read(LONGEST + 1)
     except OSError as error:
         raise UsageError(f"{what} {name[:80]!r} cannot be read: {error.strerror}") from None
     except ValueError:

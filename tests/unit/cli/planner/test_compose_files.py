@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate.cli.planner.inputs.compose_files import read_services
 from quorate.cli.planner.inputs.engines import planned
 from quorate.errors import UsageError
 from quorate.operations.deploy.read.compose_edits import HIDDEN_KEYS
@@ -90,7 +91,7 @@ MISTAKES = [
     ("services: {wep: {deploy: {replicas: 9}}}", 1, "did you mean 'web'"),
     ("include: [other.yaml]", 1, "cannot be counted"),
     ("services: &a {<<: *a}", 1, "aliases"),
-    (ALIASES + web(), 7, "200,000 values"),
+    (ALIASES + web(), 6, "200,000 values"),
 ]
 
 
@@ -111,3 +112,23 @@ def test_a_pulumi_stack_file_whose_yaml_aliases_expand_too_far_is_refused(tmp_pa
 def test_the_planner_accepts_the_current_compose_keys_that_deploy_accepts(planner):
     service = {"image": "a", "depends_on": {}, **dict.fromkeys(HIDDEN_KEYS, "a")}
     assert planner(POOL, base=json.dumps({"name": "shop", "services": {"web": service}}))["workers"]
+
+
+PLAIN = "services:\n  web:\n    image: busybox\n    deploy:\n      replicas: 3\n"
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        PLAIN.replace("\n", "\r\n").encode("utf-16"),
+        PLAIN.replace(": ", ":\t").encode(),
+        PLAIN.replace("\n", "\t\n").encode(),
+        f"x-a: &a 1\nx-b: &a 3\n{PLAIN.replace('3', '*a')}".encode(),
+        f"{PLAIN}---\nservices: {{}}\n".encode(),
+    ],
+    ids=["utf-16", "tab-after-colon", "trailing-tab", "anchor-defined-twice", "second-document"],
+)
+def test_the_planner_reads_the_spellings_that_deploy_reads(tmp_path, content):
+    (tmp_path / "a").write_bytes(content)
+    (tmp_path / "b").write_text(PLAIN)
+    assert read_services(str(tmp_path / "a")) == read_services(str(tmp_path / "b"))

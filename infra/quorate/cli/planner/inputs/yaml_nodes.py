@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import io
 from collections.abc import Collection
 
 import yaml
@@ -10,8 +9,9 @@ from yaml import MappingNode, Node, ScalarNode, SequenceNode
 
 from quorate.cli.command import nearest
 from quorate.cli.planner.inputs.arguments import shortened
+from quorate.compose_yaml import compose_nodes
 from quorate.errors import UsageError
-from quorate.yaml_limits import LimitedLoader, check_size
+from quorate.yaml_limits import check_size
 
 NULL, MERGE = "tag:yaml.org,2002:null", "tag:yaml.org,2002:merge"
 
@@ -19,15 +19,14 @@ NULL, MERGE = "tag:yaml.org,2002:null", "tag:yaml.org,2002:merge"
 def parse(content: str, name: str) -> Node | None:
     """Return the root node, or None for an empty file. Raise UsageError if it is invalid or too large."""
     check_size(content.encode(), name)
-    stream = io.StringIO(content)
-    stream.name = name
     try:
-        root: Node | None = yaml.compose(stream, LimitedLoader)
+        root = compose_nodes(content, name)
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 1
         cause = ", ".join(filter(None, (error.context, error.problem)))
     except yaml.reader.ReaderError as error:
-        line, cause = content.count("\n", 0, error.position) + 1, "control characters are not allowed"
+        line = content.count("\n", 0, content.find(chr(error.character))) + 1
+        cause = "control characters are not allowed"
     except (ValueError, OverflowError):
         raise UsageError(f"{name!r} cannot be read: it has an invalid Unicode escape") from None
     except RecursionError:
