@@ -2,17 +2,31 @@
 
 from __future__ import annotations
 
+import shlex
+import sys
 from collections.abc import Sequence
 from importlib import import_module
 from importlib.util import find_spec
+from pathlib import Path
 
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.errors import Failed
 
 MODULE = "quorate_lab.cli.__main__"
 REQUIRED = ("quorate_lab", "moto")
-INSTALL = "pip install 'quorate-swarm[lab] @ URL'"
 SOURCE = "URL is the git+https:// or file:// URL that you installed Quorate from"
+_INSTALLERS = {"uv-receipt.toml": "uv tool install --force", "pipx_metadata.json": "pipx install --force"}
+"""The file that each tool leaves in an environment that it manages, and its command."""
+
+
+def _install_command(prefix: Path) -> str:
+    """Return the command that adds the extra to this environment. The `pip` on PATH may belong to another."""
+    pip = f"{shlex.quote(sys.executable)} -m pip install"
+    installer = next((command for file, command in _INSTALLERS.items() if (prefix / file).exists()), pip)
+    return f"{installer} 'quorate-swarm[lab] @ URL'"
+
+
+INSTALL = _install_command(Path(sys.prefix))
 
 
 def parser() -> Parser:
