@@ -82,7 +82,8 @@ class Manifest(Record):
 
     `at` is the Unix time before the copy began. `node_id` and `instance` identify the manager that was
     copied. `counts` has the number of services, secrets, configs, networks and nodes. `size` and `sha256`
-    (in hexadecimal) describe the archive file.
+    (in hexadecimal) describe the archive file. `idle_services` are those of `services` that a restore does
+    not start, such as finished jobs.
     """
 
     id: str
@@ -98,6 +99,12 @@ class Manifest(Record):
     services: tuple[str, ...]
     size: int
     sha256: str
+    idle_services: tuple[str, ...] = ()
+
+    @property
+    def restarted_services(self) -> tuple[str, ...]:
+        """The services whose tasks a restore restarts."""
+        return tuple(name for name in self.services if name not in self.idle_services)
 
 
 @dataclass(frozen=True)

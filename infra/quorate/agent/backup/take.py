@@ -17,6 +17,8 @@ from quorate.errors import QuorateError
 from quorate.swarm.backup.archive import extract_archive, require_copyable, sha256_of, write_archive
 from quorate.swarm.backup.store import BackupStore
 from quorate.swarm.docker.recovery_client import RecoveryEngine
+from quorate.swarm.state.service_state import Phase, service_state
+from quorate.swarm.state.services import SwarmService
 
 ATTEMPTS = 3
 RETRIED = frozenset({BackupReason.ENGINE, BackupReason.VERIFICATION})
@@ -66,7 +68,7 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
     at, engine = time.time(), RecoveryEngine(source.docker, LIST_SECONDS)
     with _failing_as(BackupReason.ENGINE, "cannot read the swarm"):
         cluster_id, version, nodes = engine.swarm()[0], engine.release(), engine.nodes()
-        before = list_objects(source.docker)
+        before, idle = list_objects(source.docker), _idle_services(engine)
         # A restore discards entries above the commit index on disk, which only the next write flushes.
         engine.reconfigure()
         write_archive(source.swarm, archive)
@@ -88,7 +90,24 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
         services=tuple(sorted(service.name for service in copy["services"].values())),
         size=archive.stat().st_size,
         sha256=sha256_of(archive),
+        idle_services=idle,
     )
+
+
+def _idle_services(engine: RecoveryEngine) -> tuple[str, ...]:
+    """Return the services that have no task to restart. A restore cancels the runs of jobs."""
+    candidates = [
+        service
+        for service in engine.services()
+        if service.is_job or service.run_of or service.replicas == 0 or service.restart_condition != "any"
+    ]
+    tasks = engine.tasks(services=[service.id for service in candidates]) if candidates else []
+
+    def is_idle(service: SwarmService) -> bool:
+        state = service_state(service, tasks)
+        return state.phase is not Phase.STARTING and all(slot.ended for slot in state.slots)
+
+    return tuple(sorted(service.name for service in candidates if service.run_of or is_idle(service)))
 
 
 def _restore(archive: Path, work: Path, cluster_id: str) -> tuple[str, Objects]:

@@ -137,7 +137,7 @@ def _preview_document(preview: RestorePreview) -> dict[str, Any]:
         "cluster_id": preview.manifest.cluster_id,
         "engine_version": preview.manifest.engine_version,
         "counts": preview.manifest.counts,
-        "restarts": preview.manifest.services,
+        "restarts": preview.manifest.restarted_services,
         "workers": preview.survivors.workers,
         "waiting_managers": preview.survivors.waiting,
         "warnings": preview.warnings,
@@ -159,7 +159,7 @@ def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str
         ("Engine", f"{manifest.engine_version} or later is required"),
         ("New managers", ", ".join(survivors.waiting) or "none is running yet"),
         ("Surviving workers", describe_states(workers) or "none"),
-        ("Will restart", ", ".join(manifest.services) or "no services"),
+        ("Will restart", ", ".join(manifest.restarted_services) or "no services"),
     ]
     return [
         *output.table(rows),

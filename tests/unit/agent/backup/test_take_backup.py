@@ -8,6 +8,7 @@ import pytest
 from quorate.agent.backup import take
 from quorate.agent.backup.objects import SwarmObject
 from quorate.contract.backups import BackupError
+from quorate.swarm.state.services import ServiceTask, SwarmService
 
 from ...swarm.backup.samples import sample_state
 
@@ -15,9 +16,13 @@ SERVICES = {"s": SwarmObject("web", 7, "digest")}
 
 
 @pytest.fixture
-def back_up(tmp_path, monkeypatch):
+def engine():
+    return Mock(swarm=lambda: ("swarm", "token"), release=lambda: "26.1.5", nodes=tuple, services=list)
+
+
+@pytest.fixture
+def back_up(tmp_path, monkeypatch, engine):
     """Take a backup whose copy contains the given services."""
-    engine = Mock(swarm=lambda: ("swarm", "token"), release=lambda: "26.1.5", nodes=tuple)
     monkeypatch.setattr(take, "RecoveryEngine", lambda *_: engine)
     monkeypatch.setattr(take, "temporary_engine", lambda _: nullcontext("copy"))
     source = take.BackupSource("shop", "us-east-1", "i-1", "live", sample_state(tmp_path), tmp_path / "work")
@@ -47,3 +52,27 @@ def test_a_backup_that_does_not_match_the_live_swarm_is_not_uploaded(back_up, co
         back_up(copied, store)
     assert raised.value.reason == "verification"
     store.upload.assert_not_called()
+
+
+JOB = {"Mode": {"ReplicatedJob": {"TotalCompletions": 1}}}
+ONE_SHOT = {"Mode": {"Replicated": {}}, "TaskTemplate": {"RestartPolicy": {"Condition": "on-failure"}}}
+
+
+@pytest.mark.parametrize(
+    ("spec", "state", "restarted"),
+    [
+        (JOB, "complete", ()),
+        (JOB, "running", ("web",)),
+        (ONE_SHOT, "complete", ()),
+        (ONE_SHOT, "running", ("web",)),
+        (ONE_SHOT, None, ("web",)),
+        ({"Mode": {"Replicated": {"Replicas": 0}}}, None, ()),
+        ({"Mode": {"Replicated": {}}}, "running", ("web",)),
+    ],
+)
+def test_a_backup_lists_only_unfinished_services_as_restarted(back_up, engine, spec, state, restarted):
+    service = SwarmService("s", 7, {"Name": "web", **spec})
+    wanted = "running" if state == "running" else "shutdown"
+    tasks = [ServiceTask("t", "s", "n", 1, state, wanted, template=service.template)] if state else []
+    engine.services, engine.tasks = lambda: [service], lambda services: tasks if "s" in services else []
+    assert back_up(SERVICES, Mock()).restarted_services == restarted
