@@ -122,6 +122,18 @@ def test_logs_merges_all_tasks_in_order_without_repeating_shipped_lines(cluster)
     assert b"  a\tb\\x1b[2J\n" in output(cluster, "logs", "talk")
 
 
+def test_logs_prints_whole_lines_and_reports_a_service_without_logs(cluster):
+    script = r"echo first; printf '%050000d\n' 7"
+    for driver in ("json-file", "local", "none"):
+        start(cluster, driver, script, f"--log-driver={driver}")
+
+    for name in ("json-file", "local"):
+        eventually(lambda name=name: len(log_lines(cluster, name)) == 2, pause=1)
+        assert output(cluster, "logs", name, "--raw", "--tail=1") == b"%050000d\n" % 7
+        assert output(cluster, "logs", name, "--raw", "--tail=2") == b"first\n%050000d\n" % 7
+    assert b"none keeps no logs" in run(cluster, "logs", "none").stderr
+
+
 def test_logs_and_exec_reach_a_task_with_a_terminal_that_is_not_healthy_yet(cluster):
     health = ("--health-cmd=exit 1", "--health-start-period=1h", "--tty", "--stop-signal=KILL")
     create(cluster, "slow", *health, cluster.image, "sh", "-c", "echo warming up; echo still; sleep 9999")

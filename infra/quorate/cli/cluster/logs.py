@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing, suppress
 from typing import TYPE_CHECKING
 
@@ -60,14 +60,20 @@ def run(argv: Sequence[str]) -> int:
 
 
 def logs(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.logs.line_store import LineStore
     from quorate.operations.cluster.logs.service_logs import ServiceLogs
 
     is_default = arguments.tail is None and arguments.since is None
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
     table = common.open_table(arguments)
     # A reader such as `head` may stop early.
-    with suppress(BrokenPipeError), closing(ServiceLogs(table, arguments.service, _warn)) as reader:
-        lines = reader.read(arguments.since, tail)
+    with (
+        suppress(BrokenPipeError),
+        closing(ServiceLogs(table, arguments.service, _warn)) as reader,
+        closing(LineStore()) as store,
+    ):
+        reader.read_into(store, arguments.since, tail)
+        lines = store.last(tail)
         header = {"schema": 1, "cluster": table.cluster, "service": reader.service}
 
         def render(line: LogLine) -> str:
@@ -76,16 +82,23 @@ def logs(arguments: argparse.Namespace) -> int:
             return line.text if arguments.raw else _format(line, reader.source(line.task))
 
         if arguments.json and not arguments.follow:
-            print(json.dumps(header | {"lines": [_fields(line, reader.source(line.task)) for line in lines]}))
+            _print_document(header, (_fields(line, reader.source(line.task)) for line in lines))
         else:
             sys.stdout.writelines(f"{render(line)}\n" for line in lines)
         sys.stdout.flush()
         if arguments.follow:
             for line in reader.follow():
                 print(render(line), flush=True)
-        elif is_default and len(lines) == tail:
+        elif is_default and store.count() >= _DEFAULT_TAIL:
             complain(common.PROGRAM, f"showing the last {tail} lines. Pass --tail or --since for more")
     return EXIT_SUCCESS
+
+
+def _print_document(header: Mapping[str, object], lines: Iterable[object]) -> None:
+    """Print one JSON object without holding its lines in memory."""
+    sys.stdout.write(json.dumps({**header, "lines": []}).removesuffix("]}"))
+    sys.stdout.writelines(f"{', ' if number else ''}{json.dumps(line)}" for number, line in enumerate(lines))
+    print("]}")
 
 
 def _line_count(text: str) -> int | str:

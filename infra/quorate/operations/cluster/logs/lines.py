@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
 
@@ -32,12 +32,14 @@ class LogLine:
 
     `at_ns`: the Unix time in nanoseconds. `task`: the task's ID.
     `stream`: stdout or stderr, or an empty string if the source does not record it.
+    `messages`: the number of messages into which the engine split it.
     """
 
     at_ns: int
     task: str
     text: str
     stream: str = ""
+    messages: int = field(default=1, compare=False)
 
 
 class SeenLines:
@@ -75,17 +77,15 @@ def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
         if prefix is None:
             raise IncompleteStream(message.decode(errors="replace").strip()[:300])
         task, text = prefix["task"].decode(), message[prefix.end() :]
-        if not name:
-            text = text.replace(prefix[0], b"")  # A terminal's stream repeats it within a split line.
         at_ns = _second_ns(prefix["second"]) + int(prefix["fraction"])
         _, parts = unfinished.pop((task, name), (0, []))
-        parts.append(text)
+        parts += [text] if name else text.split(prefix[0])  # A terminal's stream repeats it in a split line.
         if len(text) >= _SPLIT_BYTES and not text.endswith(b"\n"):
             unfinished[task, name] = at_ns, parts
         else:
-            yield LogLine(at_ns, task, _decode(parts), name)
+            yield LogLine(at_ns, task, _decode(parts), name, len(parts))
     for (task, name), (at_ns, parts) in unfinished.items():
-        yield LogLine(at_ns, task, _decode(parts), name)
+        yield LogLine(at_ns, task, _decode(parts), name, len(parts))
 
 
 def _messages(stream: io.BufferedIOBase) -> Iterator[tuple[str, bytes]]:

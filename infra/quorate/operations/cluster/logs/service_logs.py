@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
-from operator import attrgetter
+from itertools import islice
 
 from quorate.errors import Unknown
 from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
@@ -19,12 +19,13 @@ from quorate.operations.cluster.access.find_tasks import (
 )
 from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.logs.cloudwatch import MILLISECOND_NS, shipped_lines
-from quorate.operations.cluster.logs.lines import NANOSECONDS, IncompleteStream, LogLine, SeenLines, last
+from quorate.operations.cluster.logs.line_store import LineStore
+from quorate.operations.cluster.logs.lines import NANOSECONDS, IncompleteStream, LogLine, SeenLines
 from quorate.operations.cluster.logs.task_logs import (
     OutputPoller,
-    TaskLogs,
     has_started,
-    read_tasks,
+    store_lines,
+    store_tasks,
     stream_lines,
 )
 from quorate.operations.cluster.request_table import RequestTable
@@ -39,6 +40,7 @@ _POLL_SECONDS = 2.0
 _REPLAY_NS = 120 * NANOSECONDS
 """How far back to read after a lost connection. Some nodes may have been disconnected before it was lost."""
 _SERVICE_NAME = re.compile(r"[a-zA-Z0-9][\w-]{0,62}", re.ASCII)
+_READABLE_DRIVERS = frozenset({"json-file", "local", "journald"})
 
 
 @dataclass(frozen=True)
@@ -72,6 +74,12 @@ class ServiceLogs:
 
     def read(self, since: float | None, tail: int | None) -> list[LogLine]:
         """Return the last `tail` lines of the last `since` seconds, oldest first. Raises ServiceNotFound."""
+        with closing(LineStore()) as store:
+            self.read_into(store, since, tail)
+            return list(store.last(tail))
+
+    def read_into(self, store: LineStore, since: float | None, tail: int | None) -> None:
+        """Like `read`, but in constant memory. The result is `store.last(tail)`."""
         self._connect()
         info = self._api.get("/info")
         # Use the cluster's clock, which wrote the timestamps.
@@ -84,16 +92,18 @@ class ServiceLogs:
         except ServiceNotFound:
             if not is_shipped or not _SERVICE_NAME.fullmatch(self.service):
                 raise
-            if not (lines := self._add_shipped([], since_ns, tail, patience)):
+            self._add_shipped(store, since_ns, tail, patience)
+            if not store.count():
                 raise
             self.warn(f"service {self.service} no longer exists. These lines are from CloudWatch Logs")
-            return lines
-        logs = self._read_nodes(found, since_ns, tail)
-        lines = self._add_shipped(logs.lines, since_ns, tail, patience) if is_shipped else logs.lines
+            return
+        self._warn_of_log_driver(found, info["LoggingDriver"])
+        unread = self._read_nodes(found, store, since_ns, tail)
+        self._seen.remember(store.newest())
+        if is_shipped:
+            self._add_shipped(store, since_ns, tail, patience)
         # CloudWatch has the output of a task that has exited, but may lack the end of a running one's.
-        self._warn_of_unread(found, [task for task in logs.unread if task.alive or not is_shipped])
-        self._seen.remember(logs.lines)
-        return last(lines, tail)
+        self._warn_of_unread(found, [task for task in unread if task.alive or not is_shipped])
 
     def follow(self) -> Iterator[LogLine]:
         """Yield the lines written since `read`, including those of new tasks, across leader changes."""
@@ -145,49 +155,66 @@ class ServiceLogs:
                 self._sources[task.id] = LineSource(found.name(task), hostname)
         return found
 
-    def _read_nodes(self, found: ServiceTasks, since_ns: int, tail: int | None) -> TaskLogs:
+    def _read_nodes(
+        self, found: ServiceTasks, store: LineStore, since_ns: int, tail: int | None
+    ) -> list[ServiceTask]:
+        """Store the lines that the nodes have, and return the tasks that could not be read."""
         lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
         # One stream is faster, but waits for lost nodes, and omits runs and tasks that are not healthy yet.
         if not lost and not found.runs and not any(task.state == "starting" for task in found.tasks):
             with suppress(Silent, IncompleteStream, NotFound):
                 path = f"/services/{found.service.id}"
-                lines = stream_lines(self._api, path, tail, since_ns, _SERVICE_SILENCE_SECONDS)
-                return TaskLogs(sorted(lines, key=attrgetter("at_ns")))
+                store_lines(self._api, store, path, tail, since_ns, silence=_SERVICE_SILENCE_SECONDS)
+                return []
+            store.clear()
         reachable = filter(found.on_ready_node, found.tasks)
-        logs = read_tasks(self._api, reachable, tail=tail, since_ns=lambda _: since_ns)
+        unread = store_tasks(self._api, store, reachable, tail=tail, since_ns=lambda _: since_ns)
         missing = [
             task
             for task in lost
             if has_started(task) and (task.alive or task.changed * NANOSECONDS >= since_ns)
         ]
-        return TaskLogs(logs.lines, logs.unread + missing)
+        return unread + missing
 
-    def _add_shipped(
-        self, lines: list[LogLine], since_ns: int, tail: int | None, patience: float
-    ) -> list[LogLine]:
+    def _add_shipped(self, store: LineStore, since_ns: int, tail: int | None, patience: float) -> None:
         """Add the lines that only CloudWatch has: those outside the period that a task's node returned."""
         if tail == 0:
-            return lines
-        if tail is not None and len(lines) >= tail:
-            since_ns = lines[-tail].at_ns
+            return
+        if tail is not None and store.count() >= tail:
+            since_ns = next(store.last(tail)).at_ns
         if since_ns > self._started_ns:
-            return lines
-        oldest = {line.task: line.at_ns - line.at_ns % MILLISECOND_NS for line in reversed(lines)}
-        newest = {line.task: line.at_ns for line in lines}
-        added: list[LogLine] = []
-        with_runs = self._found is None or self._found.service.is_job
-        try:
+            return
+        periods, with_runs = store.periods(), self._found is None or self._found.service.is_job
+
+        def missing() -> Iterator[LogLine]:
             for line, name in shipped_lines(
                 self.table, self.service, since_ns, self._started_ns, patience, with_runs=with_runs
             ):
-                if not oldest.get(line.task, math.inf) <= line.at_ns <= newest[line.task]:
+                oldest, newest = periods.get(line.task, (0, -1))
+                if not oldest - oldest % MILLISECOND_NS <= line.at_ns <= newest:
                     self._sources.setdefault(line.task, LineSource(name))
-                    added.append(line)
-                    if len(added) == tail:
-                        break
+                    yield line
+
+        try:
+            store.add(islice(missing(), tail), newest_first=True)
         except Unknown as error:
             self.warn(f"lines of earlier tasks may be missing: {error}")
-        return sorted([*reversed(added), *lines], key=attrgetter("at_ns"))
+
+    def _warn_of_log_driver(self, found: ServiceTasks, default: str) -> None:
+        """Swarm returns no lines, and no error, for a task whose driver cannot be read."""
+        driver = found.service.template.get("LogDriver") or {}
+        name, options = driver.get("Name") or default, driver.get("Options") or {}
+        if name == "none":
+            self.warn(f"{self.service} keeps no logs, because its logging driver is none. Remove `logging`")
+        elif name not in _READABLE_DRIVERS and options.get("cache-disabled", "").lower() in {
+            "1",
+            "t",
+            "true",
+        }:
+            self.warn(
+                f"{self.service} keeps no logs on its nodes, because its logging driver {name:.80} has the "
+                "option cache-disabled. Remove that option"
+            )
 
     def _warn_of_unread(self, found: ServiceTasks, unread: list[ServiceTask]) -> None:
         by_place: dict[str, list[ServiceTask]] = {}

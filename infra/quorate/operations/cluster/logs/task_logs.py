@@ -7,13 +7,14 @@ separately, and a read is abandoned when it stays silent.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass, field
-from operator import attrgetter
 
 from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
+from quorate.operations.cluster.logs.line_store import LineStore
 from quorate.operations.cluster.logs.lines import (
     NANOSECONDS,
     IncompleteStream,
@@ -84,28 +85,74 @@ def read_tasks(
     since_ns: Callable[[ServiceTask], int] = lambda _: 0,
 ) -> TaskLogs:
     """Read up to `tail` lines of each task. Raises Unknown if the manager's engine fails."""
-    logs, silent_nodes = TaskLogs(), set[str]()
+    with closing(LineStore()) as store:
+        unread = store_tasks(api, store, tasks, tail=tail, since_ns=since_ns)
+        return TaskLogs(list(store.last()), unread)
+
+
+def store_tasks(
+    api: EngineApi,
+    store: LineStore,
+    tasks: Iterable[ServiceTask],
+    *,
+    tail: int | None,
+    since_ns: Callable[[ServiceTask], int],
+) -> list[ServiceTask]:
+    """Like `read_tasks`, but add the lines to `store`, and return the tasks that were not read completely."""
+    unread, silent_nodes = list[ServiceTask](), set[str]()
 
     def read(task: ServiceTask) -> None:
         if task.node in silent_nodes:
-            logs.unread.append(task)
+            unread.append(task)
             return
         try:
-            for line in stream_lines(api, f"/tasks/{task.id}", tail, since_ns(task), SILENCE_SECONDS):
-                logs.lines.append(line)
+            store_lines(api, store, f"/tasks/{task.id}", tail, since_ns(task), silence=SILENCE_SECONDS)
         except Silent:
             silent_nodes.add(task.node)
-            logs.unread.append(task)
+            unread.append(task)
         except (IncompleteStream, NotFound):
-            logs.unread.append(task)
+            unread.append(task)
 
     pool = ThreadPoolExecutor(_CONNECTIONS)
     try:
         list(pool.map(read, filter(has_started, tasks)))
     finally:
         pool.shutdown(wait=False, cancel_futures=True)
-    logs.lines.sort(key=attrgetter("at_ns"))
-    return logs
+    return unread
+
+
+def store_lines(
+    api: EngineApi, store: LineStore, path: str, tail: int | None, since_ns: int, *, silence: float
+) -> None:
+    """Store up to `tail` whole lines of each task of the task or service at `path`.
+
+    The engine's own `tail` counts messages, and a long line has several. The oldest line that it returns is
+    therefore known to be whole only if the task has no earlier messages.
+    """
+    if not tail:
+        store.add(stream_lines(api, path, tail, since_ns, silence))
+        return
+    lines, messages, requested = Counter[str](), Counter[str](), tail + 1
+
+    def counted(stream: Iterable[LogLine]) -> Iterator[LogLine]:
+        for line in stream:
+            lines[line.task] += 1
+            messages[line.task] += line.messages
+            yield line
+
+    while True:
+        try:
+            store.add(counted(stream_lines(api, path, requested, since_ns, silence)))
+        finally:
+            for task in (task for task in lines if lines[task] > tail):
+                store.trim(task, tail)
+        if all(lines[task] > tail or messages[task] < requested for task in lines):
+            return
+        for task in lines:
+            store.trim(task, 0)
+        lines.clear()
+        messages.clear()
+        requested *= 4
 
 
 def stream_lines(

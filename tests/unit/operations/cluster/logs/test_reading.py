@@ -6,13 +6,15 @@ import socketserver
 import struct
 import tempfile
 import threading
+import tracemalloc
 from contextlib import closing, contextmanager, nullcontext
 from http.server import BaseHTTPRequestHandler
 from types import SimpleNamespace
-from urllib.parse import urlsplit
+from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from quorate.cli.cluster import logs as command
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster.logs import service_logs, task_logs
 from quorate.operations.cluster.logs.lines import IncompleteStream, LogLine, parse_stream
@@ -57,8 +59,12 @@ def engine(responses, hanging):
         def do_GET(self):
             path = urlsplit(self.path).path
             body = responses[path] if path.endswith("/logs") else json.dumps(responses[path]).encode()
+            if isinstance(body, list):  # Like the engine's, its `tail` counts messages.
+                (tail,) = parse_qs(urlsplit(self.path).query)["tail"]
+                body = body if tail == "all" else body[max(len(body) - int(tail), 0) :]
             self.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
-            self.wfile.write(b"%x\r\n%s\r\n" % (len(body), body) if body else b"")
+            for chunk in filter(None, body if isinstance(body, list) else [body]):
+                self.wfile.write(b"%x\r\n%s\r\n" % (len(chunk), chunk))
             if path in hanging:
                 ended.wait()
                 self.close_connection = True
@@ -153,3 +159,69 @@ def test_logs_shows_the_nodes_lines_if_cloudwatch_fails(read):
 def test_a_service_is_not_selected_by_a_prefix_of_its_id(read, name, hint):
     with pytest.raises(UsageError, match=hint):
         read("down", name=name)
+
+
+@pytest.fixture
+def run_logs(monkeypatch):
+    """Run the command for a service whose only task has written these lines."""
+
+    def run(lines, *arguments, driver=None, terminal=False, state="running"):
+        messages = [
+            message(min(second, 59), "a", (line + b"\n")[start : start + 16384])
+            for second, line in enumerate(lines)
+            for start in range(0, len(line) + 1, 16384)
+        ]
+        output = messages if terminal else [frame(1, part) for part in messages]
+        del messages
+        responses = {
+            "/info": {"SystemTime": "2027-01-01T00:01:00Z", "LoggingDriver": "local"},
+            "/services": [{"ID": "s", "Spec": {"Name": "web", "TaskTemplate": {"LogDriver": driver}}}],
+            "/tasks": [{"ID": "a", "NodeID": "a", "Status": {"State": state}}],
+            "/nodes": [{"ID": "a", "Spec": {}, "Description": {}, "Status": {"State": "ready"}}],
+            "/services/s/logs": output,
+            "/tasks/a/logs": output,
+        }
+        with engine(responses, ()) as address:
+            tunnel = nullcontext(SimpleNamespace(docker_host=address))
+            monkeypatch.setattr(service_logs, "leader_engine", lambda _: tunnel)
+            monkeypatch.setattr(command.common, "open_table", lambda _: SimpleNamespace(cluster="shop"))
+            tracemalloc.start()
+            try:
+                assert command.run(["web", *arguments]) == 0
+                return tracemalloc.get_traced_memory()[1]
+            finally:
+                tracemalloc.stop()
+
+    return run
+
+
+@pytest.mark.parametrize(("terminal", "state"), [(False, "running"), (False, "starting"), (True, "running")])
+@pytest.mark.parametrize("tail", [1, 2, 3, 9])
+def test_tail_counts_whole_lines_although_the_engine_splits_them(run_logs, capsys, tail, terminal, state):
+    lines = [b"w" * 20_000, b"short", b"x" * 200_000, b"y" * 50_000]
+    run_logs(lines, "--raw", f"--tail={tail}", terminal=terminal, state=state)
+    assert capsys.readouterr().out.encode().splitlines() == lines[-tail:]
+
+
+@pytest.mark.parametrize(
+    ("driver", "warns"),
+    [
+        ({"Name": "none"}, True),
+        ({"Name": "syslog", "Options": {"cache-disabled": "true"}}, True),
+        ({"Name": "syslog"}, False),
+        (None, False),
+    ],
+)
+def test_logs_reports_a_service_that_keeps_no_logs(run_logs, capsys, driver, warns):
+    run_logs([], driver=driver)
+    assert ("web keeps no logs" in capsys.readouterr().err) == warns
+
+
+@pytest.mark.parametrize("option", ["--raw", "--json"])
+def test_logs_does_not_hold_the_output_in_memory(run_logs, capfd, option):
+    lines = [b"%010000d" % number for number in range(1000)]
+    peak = run_logs(lines, "--tail=all", option)
+    out = capfd.readouterr().out
+    texts = out.splitlines() if option == "--raw" else [line["text"] for line in json.loads(out)["lines"]]
+    assert [int(text.lstrip("0") or 0) for text in texts] == list(range(1000))
+    assert peak < len(out) / 4
