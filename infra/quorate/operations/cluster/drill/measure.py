@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from quorate.contract.drills import RECOVERY_SECONDS
 from quorate.operations.cluster.drill.cut import head_start
 from quorate.operations.cluster.drill.prediction import Prediction, ServiceEffect
+from quorate.operations.cluster.drill.request_rules import SentRequest, unrecovered_urls
 from quorate.operations.cluster.drill.survey import Survey
 from quorate.swarm.rules.drill_result import (
     ELECTION_SECONDS,
@@ -56,9 +57,19 @@ class Measurement:
             self.recovered_at = sample.at
             self.report(f"recovered {sample.at - self.seconds:.1f} s after the cut ended")
 
-    def result(self, outcomes: Sequence[tuple[float, bool]], instances: Collection[str]) -> DrillResult:
-        """`outcomes` has each request's time and whether it failed, and `instances` those that remain."""
-        failures = [at for at, failed in outcomes if failed]
+    def result(
+        self,
+        outcomes: Sequence[SentRequest | tuple[float, bool]],
+        instances: Collection[str],
+        unchecked: Sequence[str] = (),
+    ) -> DrillResult:
+        """`outcomes` are the requests, and `instances` those that remain.
+
+        `unchecked` describes what could not be measured, which never counts as a match.
+        """
+        requests = [SentRequest(*outcome) for outcome in outcomes]
+        failures = [request.at for request in requests if request.failed]
+        unrecovered = () if self.recovered_at is None else unrecovered_urls(requests, self.recovered_at)
         # Requests can fail again when the first nodes return, because Swarm then stops their tasks.
         first_return = self.seconds - (head_start(self.seconds) if self.prediction.first_back else 0.0)
         last_failure = max((at for at in failures if at < first_return), default=None)
@@ -73,7 +84,7 @@ class Measurement:
             seconds_to_recovery=_rounded(self.recovered_at and self.recovered_at - self.seconds),
             seconds_to_last_failure=_rounded(last_failure),
             outage_seconds=self.seconds,
-            differences=tuple(self._differences(last_failure, instances)),
+            differences=(*self._differences(last_failure, instances), *unrecovered, *unchecked),
         )
 
     def _add_during_cut(self, sample: Sample) -> None:

@@ -16,6 +16,8 @@ from quorate.operations.cluster.drill.cut import LEAD_SECONDS, ZoneCut
 from quorate.operations.cluster.drill.measure import Measurement, Sample
 from quorate.operations.cluster.drill.prediction import Prediction, predict
 from quorate.operations.cluster.drill.refusals import DrillCode, require_safe
+from quorate.operations.cluster.drill.request_rules import SentRequest, has_recovered, unmeasured_urls
+from quorate.operations.cluster.drill.request_sender import TIMEOUT_SECONDS
 from quorate.operations.cluster.drill.survey import read_survey
 from quorate.operations.cluster.drill.traffic import Traffic
 from quorate.operations.cluster.drill.vantage import POLL_TIMEOUT_SECONDS, Vantage
@@ -58,17 +60,46 @@ class DrillRun:
             except BaseException:
                 self._cancel(cut, drill)
                 raise
-        with Traffic(self.urls, self.via, LEAD_SECONDS + self.seconds + 2 * RECOVERY_SECONDS) as traffic:
-            time.sleep(max(0.0, began - time.monotonic()))
-            self.report(f"zone {drill.zone} is cut off until {format_timestamp(self.end)}")
-            self._measure(measurement, began)
-            if traffic.has_stopped:
-                self.report(f"the requests stopped early: {traffic.last_error or 'their process exited'}")
-        outcomes = [(sent.sent_at - began, bool(sent.problem)) for sent in traffic.outcomes]
-        result = measurement.result(outcomes, self._instances(measurement))
+        result = self._observe(measurement, began)
         if measurement.recovered_at is not None:
             self._clean_up(nodes, drill)
         return result, measurement
+
+    def _observe(self, measurement: Measurement, began: float) -> DrillResult:
+        """Follow the cut that starts at the monotonic time `began`, and the recovery after it."""
+        with Traffic(self.urls, self.via, LEAD_SECONDS + self.seconds + 3 * RECOVERY_SECONDS) as traffic:
+            time.sleep(max(0.0, began - time.monotonic()))
+            self.report(f"zone {self.confirmed.zone} is cut off until {format_timestamp(self.end)}")
+            self._measure(measurement, began)
+            requests = self._await_urls(traffic, measurement.recovered_at, began)
+            if traffic.has_stopped:
+                unchecked = [f"the requests stopped early: {traffic.last_error or 'their process exited'}"]
+            else:
+                unchecked = list(unmeasured_urls(requests, self.urls, time.monotonic() - began))
+        groups = measurement.survey.groups
+        try:
+            groups = group_states(self.table.cluster, self.table.session)
+        except Unknown as error:
+            unchecked.append(f"cannot check whether an instance was lost: {error}")
+        return measurement.result(requests, [each for group in groups for each in group.ids], unchecked)
+
+    def _await_urls(self, traffic: Traffic, recovered_at: float | None, began: float) -> list[SentRequest]:
+        """Wait until every URL responds steadily again, and return the requests up to then."""
+        if self.urls and recovered_at is not None:
+            self.report("waiting until every URL responds")
+        for _ in polls(POLL_SECONDS, RECOVERY_SECONDS):
+            # Newer requests would look better than they are, because those that hang have no result yet.
+            settled = time.monotonic() - TIMEOUT_SECONDS - POLL_SECONDS
+            requests = [
+                SentRequest(sent.sent_at - began, bool(sent.problem), sent.url)
+                for sent in traffic.outcomes
+                if sent.sent_at < settled
+            ]
+            if recovered_at is None or traffic.has_stopped:
+                break
+            if all(has_recovered(requests, url, recovered_at) for url in self.urls):
+                break
+        return requests
 
     def _nodes(self) -> list[RunningNode]:
         nodes = [node for node in running_nodes(self.table) if node.instance in self.confirmed.instances]
@@ -127,15 +158,6 @@ class DrillRun:
                 measurement.add(Sample(time.monotonic() - began, nodes, services, tasks))
             if measurement.recovered_at is not None:
                 return
-
-    def _instances(self, measurement: Measurement) -> list[str]:
-        """Return the instances in the cluster's groups. If AWS does not list them, assume no change."""
-        groups = measurement.survey.groups
-        try:
-            groups = group_states(self.table.cluster, self.table.session)
-        except Unknown as error:
-            self.report(f"cannot check whether an instance was lost: {error}")
-        return [instance for group in groups for instance in group.ids]
 
     def _clean_up(self, nodes: Sequence[RunningNode], drill: Drill) -> None:
         # The rules go first: without the record, another drill could arm these nodes.
