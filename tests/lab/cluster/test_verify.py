@@ -185,7 +185,7 @@ def test_a_closed_listener_fails_only_the_ingress_check(cluster):
         elb.create_listener(
             **{key: listener[key] for key in ("LoadBalancerArn", "Protocol", "Port", "DefaultActions")}
         )
-        eventually(lambda: cluster.run("--only", "ingress").returncode == 0, 60, pause=2)
+        eventually(lambda: cluster.run("--only", "cluster", "ingress").returncode == 0, 60, pause=2)
 
     assert_only(results, "ingress")
     assert "does not listen on 80/tcp" in results["ingress"]["message"]

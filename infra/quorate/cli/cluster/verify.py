@@ -11,6 +11,7 @@ import textwrap
 import time
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -28,6 +29,7 @@ from quorate.operations.cluster.verify.results import (
     failed,
     passed,
     select_checks,
+    without_empty_success,
 )
 from quorate.plurals import counted
 
@@ -48,7 +50,7 @@ NOTES = f"""\
 {textwrap.fill(f"checks: {', '.join(CHECKS)}", WIDTH, break_on_hyphens=False)}
 
 exit codes: 0 every check passed or was skipped; 1 a check failed; 3 a result
-is unknown, such as after a denied permission"""
+is unknown, such as after a denied permission or if every check was skipped"""
 _IMAGE = re.compile(r"[A-Za-z0-9][\w.:/-]{0,400}(?<![:/])(@sha256:[0-9a-f]{64})?", re.ASCII)
 
 
@@ -101,6 +103,7 @@ def verify(arguments: argparse.Namespace) -> int:
         if arguments.cleanup:
             return _print_results(arguments, table.cluster, [steps.clean_up(table, options, progress)])
         verification = steps.verify(table, options, partial(_check_cluster, table), progress)
+    verification = replace(verification, results=without_empty_success(verification.results, arguments.only))
     code = _print_results(arguments, table.cluster, verification.results)
     if arguments.report:
         try:

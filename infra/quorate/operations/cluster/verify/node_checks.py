@@ -139,7 +139,8 @@ class NodeChecks:
 
     def _probe(self, run: ProbeRun, nodes: Sequence[SwarmNode], checks: Collection[str]) -> CheckResult:
         if not nodes:
-            return skipped("probes", "no-nodes", "no node can run tasks")
+            fix = "Add a worker with `quorate cluster scale`, or undrain one. See `quorate cluster nodes`"
+            return failed("probes", "no-nodes", "no node can run tasks", fix)
         self._progress(f"starting probes on {counted(len(nodes), 'node')}")
         services = self._logins.leader.listed("service", status=True)
         logins, problems = self._log_in(nodes)

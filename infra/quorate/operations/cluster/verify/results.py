@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -110,6 +110,25 @@ def result_of_error(name: str, error: QuorateError) -> CheckResult:
 
 def is_denied(error: BaseException) -> bool:
     return _aws_error(error) in _DENIALS
+
+
+def without_empty_success(results: Sequence[CheckResult], named: Collection[str]) -> list[CheckResult]:
+    """Turn a skip into an unknown result where exit code 0 would claim more than the run has checked.
+
+    That applies to a check that was only postponed, and to a run in which every check of `named`, or of
+    all checks if there are none, was skipped.
+    """
+    wanted = [result for result in results if result.name in (named or CHECKS)]
+    is_empty = exit_code(results) == EXIT_SUCCESS and all(each.status is Status.SKIPPED for each in wanted)
+
+    def judged(result: CheckResult) -> CheckResult:
+        if result.status is Status.SKIPPED and result.code == "busy":
+            return replace(result, status=Status.UNKNOWN, fix="Run the command again when that has finished")
+        if is_empty and result in wanted:
+            return replace(result, status=Status.UNKNOWN, fix="No selected check could run. Select others")
+        return result
+
+    return list(map(judged, results))
 
 
 def exit_code(results: Iterable[CheckResult]) -> int:

@@ -1,4 +1,4 @@
-"""What the cleanup of `quorate cluster verify` removes, and the exit code of an unknown result."""
+"""What the cleanup of `quorate cluster verify` removes, and when it must not exit with 0."""
 
 import base64
 from types import SimpleNamespace
@@ -7,9 +7,17 @@ import pytest
 
 from quorate.contract.verification import LABEL_VERIFY
 from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.verify import node_checks
 from quorate.operations.cluster.verify.leftovers import find_leftovers
 from quorate.operations.cluster.verify.probe_engine import ProbeEngine
-from quorate.operations.cluster.verify.results import exit_code, passed, result_of_error, skipped
+from quorate.operations.cluster.verify.probe_nodes import SwarmNode
+from quorate.operations.cluster.verify.results import (
+    exit_code,
+    passed,
+    result_of_error,
+    skipped,
+    without_empty_success,
+)
 
 OWNERS = {
     "own": {LABEL_VERIFY: "own"},
@@ -44,3 +52,36 @@ def test_an_unknown_result_exits_with_3_unless_another_check_has_failed():
     unknown, failure = (result_of_error("logs", error("")) for error in (Unknown, Failed))
 
     assert [exit_code([*fine, *more]) for more in ([], [unknown], [unknown, failure])] == [0, 3, 1]
+
+
+@pytest.mark.parametrize("nodes", [[], [SwarmNode("m", "manager", "i-1", "10.0.0.4", "a", active=False)]])
+def test_verify_fails_if_no_node_can_run_tasks(nodes, monkeypatch):
+    monkeypatch.setattr(ProbeEngine, "_call", lambda *_: [])
+    logins = SimpleNamespace(nodes=nodes, timeout=1, leader=ProbeEngine("unix:///missing", 1))
+    monkeypatch.setattr(node_checks, "NodeLogins", lambda *_: logins)
+    checks = node_checks.NodeChecks(
+        None, SimpleNamespace(durable_volumes=None), node_checks.VerifyOptions(), print
+    )
+
+    results = checks.run({"probes", "dns"})
+
+    assert [result.code for result in results] == ["no-nodes", "no-probes", ""]
+    assert exit_code(results) == 1
+
+
+PROBED = [passed("probes", ""), passed("cleanup", "")]
+
+
+@pytest.mark.parametrize(
+    ("results", "only", "code"),
+    [
+        ([skipped("backup", "disabled", "")], ["backup"], 3),
+        ([skipped("backup", "disabled", "")], [], 3),
+        ([*PROBED, skipped("mtu", "one-node", "")], ["mtu"], 3),
+        ([*PROBED, skipped("mtu", "one-node", "")], [], 0),
+        ([*PROBED, skipped("mtu", "one-node", ""), passed("dns", "")], ["mtu", "dns"], 0),
+        ([*PROBED, skipped("volume", "busy", "")], [], 3),
+    ],
+)
+def test_verify_does_not_succeed_if_it_checked_nothing_or_postponed_a_check(results, only, code):
+    assert exit_code(without_empty_success(results, only)) == code
