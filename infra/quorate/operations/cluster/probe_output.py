@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 
@@ -11,10 +12,12 @@ from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
 from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
 from quorate.operations.cluster.access.ssh import require_ssh
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.masking import SecretMask
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.health_checks import MAX_PROBES, describe_probe, unhealthy_task
 
 CALL_SECONDS = 10.0
+_PASSWORDS = SecretMask()
 
 
 @dataclass
@@ -24,10 +27,11 @@ class ProbeOutput:
     table: RequestTable
     _known: dict[str, str] = field(default_factory=dict)
 
-    def describe(self, task_id: str, hostname: str) -> str:
+    def describe(self, task_id: str, hostname: str, mask: Callable[[str], str] = _PASSWORDS) -> str:
+        """`mask` hides secrets. The default knows no values, and hides what is written like a password."""
         if task_id not in self._known:
             try:
-                self._known[task_id] = self._read(task_id, hostname)
+                self._known[task_id] = self._read(task_id, hostname, mask)
             except QuorateError as error:
                 self._known[task_id] = f"cannot read the probe's output: {error!s:.200}"
         return self._known[task_id]
@@ -41,11 +45,11 @@ class ProbeOutput:
             warnings[index] = replace(warnings[index], message=message)
         return replace(report, warnings=tuple(warnings))
 
-    def _read(self, task_id: str, hostname: str) -> str:
+    def _read(self, task_id: str, hostname: str, mask: Callable[[str], str]) -> str:
         require_ssh()
         node = named_node(hostname, running_nodes(self.table))
         with (
             engine_tunnel(self.table.session, node) as tunnel,
             closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine,
         ):
-            return describe_probe(engine.health_log(task_id))
+            return describe_probe(engine.health_log(task_id), mask)

@@ -7,7 +7,7 @@ leader's report names only the task and the node.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from quorate.contract.reports import ReportedWarning
 from quorate.swarm.state.services import Raw
@@ -31,14 +31,17 @@ def unhealthy_task(warning: ReportedWarning) -> tuple[str, str] | None:
     return (found[1], found[2]) if found else None
 
 
-def describe_probe(log: Sequence[Raw]) -> str:
-    """Describe the last failed probe on one printable line, keeping the end of long output."""
+def describe_probe(log: Sequence[Raw], mask: Callable[[str], str] = str) -> str:
+    """Describe the last failed probe on one printable line, keeping the end of long output.
+
+    `mask` hides secrets before the output is shortened, which could cut one in two.
+    """
     failed = [probe for probe in log if probe.get("ExitCode")]
     if not failed:
         return "the node no longer has the probe's output"
     # A probe that was killed along with its container has no output.
     probe = next((probe for probe in reversed(failed) if str(probe.get("Output") or "").strip()), failed[-1])
-    output = "".join(char if char.isprintable() else " " for char in str(probe.get("Output") or ""))
+    output = "".join(char if char.isprintable() else " " for char in mask(str(probe.get("Output") or "")))
     output = " ".join(output.split())
     if len(output) > MAX_OUTPUT_CHARACTERS:
         output = f"...{output[-MAX_OUTPUT_CHARACTERS:]}"
