@@ -13,7 +13,10 @@ from dataclasses import replace
 import pytest
 
 from quorate.errors import Failed
+from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.state.completion import run_to_completion
+from quorate.swarm.state.migrations import is_stalled, withdrawn_spec
 
 UNKNOWN = "z" * 25
 
@@ -112,6 +115,142 @@ class EngineContract:
         swarm.remove(service)
         swarm.wait(lambda: replace(task, wanted="remove") in engine.tasks(nodes=[node.id]))
         assert status_of(raw_tasks, engine, service=[service]) == 404
+
+
+class Stack:
+    """The services of one test in `DeploymentContract`, which a subclass's fixture `stack` returns.
+
+    `engine` is a `StackEngine` on the leader at `docker_host`. `image` has a shell, and `unhealthy_image`
+    also has a health check that fails after a second. `wait` is as above.
+    """
+
+    name = "contract"
+
+    def __init__(self, engine, docker_host, image, unhealthy_image, wait):
+        self.engine, self.docker_host, self.wait = engine, docker_host, wait
+        self.image, self.unhealthy_image = image, unhealthy_image
+
+    def spec(self, name, script, mode=None, restart=None, **container):
+        labels = {"com.docker.stack.namespace": self.name}
+        container = {"Image": self.image, "Args": ["sh", "-c", script], "Labels": labels, **container}
+        return {
+            "Name": name,
+            "Labels": labels,
+            "Mode": mode or {"Replicated": {"Replicas": 1}},
+            "TaskTemplate": {"ContainerSpec": container, "RestartPolicy": restart or {"Condition": "none"}},
+            "UpdateConfig": {"FailureAction": "continue", "Monitor": 10**8},
+        }
+
+    def write(self, spec, login=""):
+        def attempt():
+            try:
+                self.engine.write_service(self.engine.service(spec["Name"]), spec, login)
+            except EngineRefused as refusal:
+                assert "out of sequence" in refusal.said
+                return False
+            return True
+
+        self.wait(attempt)
+
+    def tasks(self, name):
+        state = self.engine.stack(self.name)
+        return state.tasks_of(next(service for service in state.services if service.name == name))
+
+    def reaches(self, name, *states):
+        """Wait until a service's tasks have these states, the oldest first, and return the tasks."""
+        self.wait(lambda: tuple(task.state for task in self.tasks(name)) == states)
+        return self.tasks(name)
+
+    def remove(self):
+        for service in self.engine.stack(self.name).services:
+            self.engine.remove_service(service.id)
+
+
+class DeploymentContract:
+    """Engine behavior that deployments rely on. It runs against `memory_swarm` and a real engine."""
+
+    def test_a_finished_task_runs_again_only_if_its_template_or_credentials_change(self, stack):
+        spec = stack.spec("once", "echo done >&2")
+        stack.write(spec)
+        (task,) = stack.reaches("once", "complete")
+        (line,) = last_lines(stack.docker_host, [task], 10).lines
+        assert (line.stream, line.text) == ("stderr", "done")
+
+        stack.write({**spec, "Labels": {**spec["Labels"], "changed": ""}})
+        stack.write(spec, login="e30=")
+        stack.reaches("once", "complete", "complete")
+        stack.write({**spec, "TaskTemplate": {**spec["TaskTemplate"], "ForceUpdate": 1}})
+        stack.reaches("once", "complete", "complete", "complete")
+
+    def test_a_task_that_its_health_check_stops_completes_unless_it_is_protected(self, stack):
+        script, image = "trap 'exit 0' TERM; sleep 2; sleep 2; sleep 1; echo finished", stack.unhealthy_image
+        own = {"Test": ["CMD-SHELL", "exit 1"]}
+        stack.write(stack.spec("stopped", script, Image=image))
+        for spec in (
+            stack.spec("inherited", script, Image=image),
+            stack.spec("own", script, Image=image, Healthcheck=own),
+        ):
+            stack.write({**spec, "TaskTemplate": run_to_completion(spec["TaskTemplate"])})
+
+        (stopped,), (inherited,) = (stack.reaches(name, "complete") for name in ("stopped", "inherited"))
+        (killed,) = stack.reaches("own", "failed")
+        lines = last_lines(stack.docker_host, [stopped, inherited, killed], 10).lines
+        assert [(line.task, line.text) for line in lines] == [(inherited.id, "finished")]
+        assert (stopped.error, "unhealthy container" in killed.error) == ("", True)
+
+    def test_a_restart_policy_allows_one_attempt_more_than_its_maximum(self, stack):
+        policy = {"Condition": "on-failure", "MaxAttempts": 1, "Delay": 10**8}
+        stack.write(stack.spec("retried", "exit 3", restart=policy))
+        stack.reaches("retried", "failed", "failed")
+        stack.wait(lambda: is_stalled(stack.engine.service("retried"), stack.tasks("retried")))
+        assert [task.error for task in stack.tasks("retried")] == ["task: non-zero exit (3)"] * 2
+
+    def test_withdrawing_deletes_a_rejected_or_pending_task_but_keeps_a_failed_jobs(self, stack):
+        pending = stack.spec("pending", "true")
+        pending["TaskTemplate"]["Placement"] = {"Constraints": ["node.labels.missing==true"]}
+        specs = {
+            "pending": pending,
+            "rejected": stack.spec("rejected", "true", Image=f"{stack.image.rpartition('/')[0]}/missing:1"),
+            "failed": stack.spec("failed", "exit 3", mode={"ReplicatedJob": {}}),
+        }
+        for spec in specs.values():
+            stack.write(spec)
+        for name in specs:
+            stack.reaches(name, name)
+            stack.wait(lambda name=name: is_stalled(stack.engine.service(name), stack.tasks(name)))
+            stack.write(withdrawn_spec(stack.engine.service(name)))
+
+        stack.reaches("pending")
+        stack.reaches("rejected")
+        stack.write(specs["failed"])
+        stack.reaches("failed", "failed", "failed")
+
+    def test_a_config_has_a_unique_name_and_only_its_labels_can_change(self, stack):
+        engine = stack.engine
+        engine.create_config("contract", {"contract": "true"}, b"data")
+        assert status_of(engine.create_config, "contract", {}, b"data") == 409
+        (config,) = engine.configs("contract", "true")
+        assert status_of(engine.label_config, replace(config, data=b"other"), {}) == 400
+        engine.label_config(config, {"more": ""})
+        assert status_of(engine.label_config, config, {}) == 500
+        (changed,) = engine.configs("contract", "true")
+        assert changed.updated >= config.updated > 0
+        engine.remove_config(changed)
+
+    def test_a_secret_can_be_compared_but_neither_read_nor_removed_while_in_use(self, stack):
+        engine = stack.engine
+        key = engine.create_object("secret", {"Name": "contract", "Data": "YQ=="})
+        raw = engine.objects("secret")["contract"]
+        assert "Data" not in raw["Spec"]
+        assert [engine.has_content("secret", raw, data) for data in ("YQ==", "Yg==")] == [True, False]
+        file = {"Name": "key", "UID": "0", "GID": "0", "Mode": 0o444}
+        spec = stack.spec("user", "true", Secrets=[{"SecretID": key, "SecretName": "contract", "File": file}])
+        engine.validate_service(spec)
+        assert engine.service("user") is None
+        stack.write(spec)
+        assert status_of(engine.remove_object, "secret", raw) == 400
+        stack.remove()
+        engine.remove_object("secret", raw)
 
 
 class VolumePluginContract:

@@ -112,8 +112,9 @@ class Orchestrator:
         self.now = end
 
     def elect_leader(self):
-        """A new leader reconciles every service."""
+        """A new leader reconciles every service, and does not know how often its tasks were restarted."""
         for service in self.services.values():
+            service.restarts.clear()
             service.needs_reconciling = True
         self.wake()
 

@@ -32,6 +32,7 @@ class EventKind(StrEnum):
     BACKUP = "backup"
     SERVICE = "service"
     VOLUME = "volume"
+    DEPLOYMENT = "deployment"
 
 
 @dataclass(frozen=True)

@@ -1,10 +1,15 @@
 """The engine contract against real engines. tests/unit/agent/model runs it against the fake."""
 
+import subprocess
+from contextlib import closing
+
 import pytest
 
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate_lab.hosts.registry import busybox_rootfs
 
-from ...engine_contract import EngineContract
+from ...engine_contract import DeploymentContract, EngineContract, Stack
 from ..waiting import eventually
 from .cluster import cluster_in
 from .services import docker
@@ -14,7 +19,7 @@ class RealSwarm:
     wait = staticmethod(eventually)
 
     def __init__(self, cluster):
-        self._cluster, leader = cluster, cluster.leading_host()
+        self.cluster, leader = cluster, cluster.leading_host()
         follower = next(host for host in cluster.managers() if host.address != leader.address)
         worker = next(host for host in cluster.lab.hosts() if host.role == "worker")
         self.leader, self.follower, self.worker = (
@@ -24,13 +29,13 @@ class RealSwarm:
 
     def deploy(self, replicas):
         create = f"service create --detach --quiet --replicas {replicas}".split()
-        return docker(self._cluster, *create, self._cluster.lab.image(), "sleep", "9999").strip()
+        return docker(self.cluster, *create, self.cluster.lab.image(), "sleep", "9999").strip()
 
     def remove(self, service):
-        docker(self._cluster, "service", "rm", service)
+        docker(self.cluster, "service", "rm", service)
 
     def power_off(self, node):
-        self._cluster.lab.switches.host_kill(node.instance)
+        self.cluster.lab.switches.host_kill(node.instance)
 
 
 @pytest.fixture(scope="module")
@@ -40,6 +45,39 @@ def swarm(tmp_path_factory):
         cluster.layout.spread, cluster.layout.pools = (1, 1, 1), {"general": 2}
         cluster.form()
         yield RealSwarm(cluster)
+
+
+@pytest.fixture(scope="module")
+def images(swarm):
+    cluster, image = swarm.cluster, swarm.cluster.lab.image()
+    unhealthy = f"{image.rpartition('/')[0]}/unhealthy"
+    probe = "HEALTHCHECK --interval=1s --retries=1 CMD exit 1"
+    command = [
+        "docker",
+        "-H",
+        cluster.leading_host().docker_host,
+        "import",
+        "--change",
+        probe,
+        "-",
+        unhealthy,
+    ]
+    subprocess.run(command, input=busybox_rootfs(), capture_output=True, check=True)
+    docker(cluster, "push", unhealthy)
+    return image, unhealthy
+
+
+@pytest.fixture
+def stack(swarm, images):
+    host = swarm.cluster.leading_host().docker_host
+    with closing(StackEngine(host, 30)) as engine:
+        found = Stack(engine, host, *images, eventually)
+        yield found
+        found.remove()
+
+
+class TestRealDeployments(DeploymentContract):
+    pass
 
 
 class TestRealEngine(EngineContract):

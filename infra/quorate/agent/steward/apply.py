@@ -332,7 +332,7 @@ def start_run(engine: StackEngine, spec: Raw, login: str, request: SwarmService 
 
 
 def stop_run(engine: StackEngine, service: SwarmService, spec: Raw) -> None:
-    """Give a run, or a job that Docker has started, a spec without tasks. Fails if it has changed."""
+    """Give a run, a migration or a job that Docker started a spec without tasks. Fails if it has changed."""
     engine.write_service(service, spec, "")
 
 

@@ -22,6 +22,7 @@ from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingR
 from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.decide import decide_membership, decide_workload
+from quorate.agent.steward.deployments import DeploymentWatch
 from quorate.agent.steward.drain.task_watch import TaskWatch
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.jobs.logins import RunLogins
@@ -108,6 +109,7 @@ class Leader:
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
         root, reader = environment.root_certificate, StackEngine(docker)
         self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
+        self._deployments = DeploymentWatch(self._engine, reader, journal, time.monotonic, time.time)
         self._removed_jobs = RemovedJobs(self._engine, identity.address, root, journal, time.monotonic)
         self._run_logins = RunLogins(aws, identity.address, root)
         self._scheduler = JobScheduler(
@@ -215,6 +217,7 @@ class Leader:
         self._renew_logins(snapshot)
         self._run_jobs(snapshot)
         self._isolation.run("task history", self._history.step)
+        self._isolation.run("deployments", self._deployments.step)
         self._isolation.run("removed jobs", lambda: self._removed_jobs.step(snapshot.nodes))
         self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
         draft.notes += self._logins.notes

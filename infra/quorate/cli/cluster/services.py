@@ -22,7 +22,8 @@ if TYPE_CHECKING:
 
 DESCRIPTION = """\
 List the services with their states, replicas, images and ports, and the last
-and next run of jobs. The cause of each problem follows the table."""
+and next run of jobs. IMAGE is the one that is serving. Pending images and the
+cause of each problem follow the table."""
 EXAMPLES = """\
 quorate cluster services
 quorate cluster services shop
@@ -57,7 +58,7 @@ def services(arguments: argparse.Namespace) -> int:
         print(json.dumps({"schema": 1, "cluster": table.cluster, "services": [asdict(row) for row in rows]}))
     elif rows:
         lines = output.table([_COLUMNS, *(_cells(row, now) for row in rows)])
-        notes = [*(f"{row.name}: {row.cause}" for row in rows if row.cause), *_single_zone(table, rows)]
+        notes = [*(f"{row.name}: {note}" for row in rows for note in _notes(row)), *_single_zone(table, rows)]
         print(*lines, *[""] * bool(notes), *map(printable, notes), sep="\n")
     else:
         print(f"{table.cluster} has no services. Deploy some with `quorate cluster deploy STACK FILE`")
@@ -77,6 +78,17 @@ def _cells(row: ServiceRow, now: float) -> list[str]:
         f"in {rough_duration(wait)}" if wait > 0 else "due" * bool(row.next_run),
     )
     return [cell or "-" for cell in cells]
+
+
+def _notes(row: ServiceRow) -> Iterator[str]:
+    if row.pending_image:
+        pending = _short_image(row.pending_image)
+        if pending == _short_image(row.image):  # The tag has moved, or the registry differs.
+            name, at, digest = row.pending_image.partition("@")
+            pending = f"{name}{at}{digest:.19}"
+        yield f"the pending image is {pending}"
+    if row.cause:
+        yield row.cause
 
 
 def _short_image(image: str) -> str:

@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from difflib import get_close_matches
 
 from quorate.errors import UsageError
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.migrations import is_withdrawn
 from quorate.swarm.state.replica_count import configured_count
 from quorate.swarm.state.service_state import Phase, ServiceState, is_periodic, service_state
-from quorate.swarm.state.services import HALTED, UPDATING, Raw, SwarmService, read_service
+from quorate.swarm.state.services import (
+    HALTED,
+    UPDATING,
+    Raw,
+    ServiceTask,
+    SwarmService,
+    image_of,
+    read_service,
+)
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _MODES = {"Global": "global", "ReplicatedJob": "replicated-job", "GlobalJob": "global-job"}
@@ -32,6 +41,7 @@ class ServiceRow:
     """A service. `state` is a `Phase`, and `update` is Swarm's state of its last update.
 
     `last_run` and `next_run` are Unix times, for a service whose tasks run to completion.
+    `image` is the one that is serving. `pending_image` is the one that an unfinished update replaces it with.
     """
 
     name: str
@@ -48,6 +58,7 @@ class ServiceRow:
     ports: tuple[ServicePort, ...]
     last_run: float | None
     next_run: float | None
+    pending_image: str = ""
 
 
 def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) -> list[ServiceRow]:
@@ -68,7 +79,7 @@ def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) 
     for task in engine.task_history(owners):
         tasks[owners.get(task.service)].append(task)
     states = ((s, service_state(s, tasks[s.id], now, runs.get(s.name, ()))) for s in services)
-    rows = (_row(service, raws[service.id], state) for service, state in states)
+    rows = (_row(service, raws[service.id], state, tasks[service.id]) for service, state in states)
     return sorted(rows, key=lambda row: row.name)
 
 
@@ -87,8 +98,8 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
     return [service for service in services if not selectors or not names(service).isdisjoint(selectors)]
 
 
-def _row(service: SwarmService, raw: Raw, state: ServiceState) -> ServiceRow:
-    count = configured_count(service)
+def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[ServiceTask]) -> ServiceRow:
+    count, image = configured_count(service), _serving_image(service, tasks)
     # The last exit of any other service was a crash.
     completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
     return ServiceRow(
@@ -102,14 +113,23 @@ def _row(service: SwarmService, raw: Raw, state: ServiceState) -> ServiceRow:
         update=service.update,
         ready=state.ready,
         desired=state.desired if count is None else count,
-        image=service.image,
+        image=image,
         ports=_ports(raw),
         last_run=state.last_run if completes else None,
         next_run=state.next_run,
+        pending_image="" if image == service.image else service.image,
     )
 
 
+def _serving_image(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
+    """Return the most common earlier image among the running tasks, or else the image in the spec."""
+    running = Counter(image_of(task.template) for task in tasks if task.state == "running" and task.stays)
+    return next((image for image, _ in running.most_common() if image != service.image), service.image)
+
+
 def _update_note(service: SwarmService) -> str:
+    if is_withdrawn(service):
+        return "the migration did not complete, and runs again in the next deployment"
     if service.update in HALTED:
         return service.update_says or "its update is paused"
     if service.update in UPDATING:

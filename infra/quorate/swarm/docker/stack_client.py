@@ -32,6 +32,8 @@ class SwarmConfig:
     name: str
     labels: Mapping[str, str]
     data: bytes
+    updated: float = 0.0
+    """The Unix time of its last change, according to the leader."""
 
 
 class StackEngine(Engine):
@@ -189,6 +191,7 @@ class StackEngine(Engine):
                 name=raw["Spec"]["Name"],
                 labels=raw["Spec"]["Labels"],
                 data=base64.b64decode(raw["Spec"]["Data"]),
+                updated=unix_time(raw.get("UpdatedAt")),
             )
             for raw in self._call("config list", lambda api: api.configs({"label": f"{label}={value}"}))
         ]

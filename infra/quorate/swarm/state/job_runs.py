@@ -31,6 +31,7 @@ from quorate.contract.labels import (
 )
 from quorate.scaling.job_schedule import JobSchedule, read_job_schedule
 from quorate.scaling.schedule import LONGEST_SECONDS, read_duration
+from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 REQUEST_SECONDS = 60.0
@@ -213,12 +214,13 @@ def run_spec(job: SwarmService, number: int, due: float | None = None) -> Raw:
     labels |= {LABEL_JOB_NAME: job.name, LABEL_JOB_RUN: str(number), LABEL_DRAIN_RULE: "hold"}
     container = _with_job_identity(job.template.get("ContainerSpec") or {}, job)
     container["Labels"] = {**(container.get("Labels") or {}), LABEL_JOB_NAME: job.name}
+    template = {**job.template, "ContainerSpec": container, "RestartPolicy": {"Condition": "none"}}
     # The job holds its ingress ports, and a finished run must not keep a virtual IP.
     ports = (job.spec.get("EndpointSpec") or {}).get("Ports") or ()
     return {
         "Name": _run_name(job.name, number),
         "Labels": labels if due is None else {**labels, LABEL_JOB_DUE: f"{due:.0f}"},
-        "TaskTemplate": {**job.template, "ContainerSpec": container, "RestartPolicy": {"Condition": "none"}},
+        "TaskTemplate": run_to_completion(template),
         "Mode": {"Replicated": {"Replicas": task_count(job)}},
         "Networks": job.spec.get("Networks"),
         "EndpointSpec": {

@@ -19,6 +19,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.reruns import finished_slots, may_finish, rerun_reason, was_rejected
 from quorate.swarm.state.service_state import Phase, ServiceState, is_outdated, is_periodic, service_state
 from quorate.swarm.state.services import (
@@ -36,6 +37,8 @@ PULLED = frozenset({"ready", "starting", "running"})
 """Task states after the image pull. New credentials make Swarm replace tasks in earlier states."""
 LONG_RUN_SECONDS = 3600.0
 """How long a task must run before its service counts as a server, although its policy lets it finish."""
+_RETRY_SECONDS = 60.0
+"""How long after its rejection new credentials may start work that runs once. Nobody waits for it later."""
 
 
 @dataclass(frozen=True)
@@ -132,6 +135,10 @@ def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: Re
         if task.state in {"running", "shutdown"}
     )
     if _cannot_pull(state, since=context.utc - context.long_run_seconds):
+        rejected = max(slot.failures[-1].changed for slot in state.slots if slot.failures)
+        runs_once = service.restart_condition == "none" or is_migration(service)
+        if runs_once and context.utc - rejected > _RETRY_SECONDS:
+            return "its task was rejected, and an update would start it unattended"
         runs = [task.changed for task in completed if not is_outdated(service, task)]
         if is_periodic(service) and runs and context.utc < max(runs) + service.restart_delay:
             return "an update would start its next run early"

@@ -135,6 +135,16 @@ def test_a_run_once_service_gets_one_ecr_login_renewal_after_a_failed_image_pull
     assert not swarm.renews(after=7 * HOUR)
 
 
+def test_new_credentials_do_not_start_a_run_once_service_long_after_its_rejection():
+    app = service(NEVER)
+    swarm = Swarm(app, [task(app, "rejected", age=1, error="No such image")])
+    assert swarm.renews()
+    swarm.history.append(task(app, "rejected", age=0, error="No such image"))
+
+    assert [swarm.renews(after=7 * HOUR) for _ in range(3)] == [False] * 3
+    assert "unattended" in swarm.notes
+
+
 def test_a_failed_ecr_pull_beside_a_finished_replica_is_reported_with_a_manual_fix():
     app = service(ON_FAILURE, replicas=2)
     swarm = Swarm(app, [task(app, "complete"), task(app, "rejected", slot=2, error="No such image")])
@@ -149,7 +159,7 @@ def test_ecr_renewal_of_an_externally_started_service_never_repeats_a_finished_r
     swarm.history = [task(app, "complete")]
     assert not swarm.renews(after=13 * HOUR)
 
-    swarm.history.append(task(app, "rejected", age=1, error="No such image"))
+    swarm.history.append(task(app, "rejected", age=1 - 13 * HOUR, error="No such image"))
     swarm.service = replace(app, update="paused", former_image=app.image)
 
     assert swarm.renews(after=5)

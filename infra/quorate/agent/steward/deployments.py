@@ -1,0 +1,85 @@
+"""Follows the stacks' deployments: records them as events, and withdraws the migrations that they leave."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+
+from quorate.agent.journal import Journal, redact
+from quorate.agent.steward import apply
+from quorate.contract.events import MAX_TEXT_LENGTH, Event, EventKind
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.deployments import (
+    LABEL_LOCK_OF,
+    LABEL_LOG,
+    LABEL_LOG_ENTRIES,
+    LOCK_SECONDS,
+    LogEntry,
+    read_entries,
+)
+from quorate.swarm.state.migrations import is_migration, is_stalled, is_withdrawn, withdrawn_spec
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_POLL_SECONDS = 15.0
+
+
+def _event(stack: str, entry: LogEntry) -> Event:
+    """Describe an entry. The ID is the entry's, so the history ignores it when a new leader repeats it."""
+    subject = f"rollback to revision {entry.restores}" if entry.restores else "deployment"
+    origin = f"{entry.deployed_by and f' by {entry.deployed_by}'}{entry.commit and f' of {entry.commit}'}"
+    result = f"{entry.stage.replace('-', ' ')}{f' (revision {entry.revision})' if entry.revision else ''}"
+    texts = (entry.id, stack, entry.stage, f"{subject}{origin}: {result}")
+    key, stack, stage, message = (redact(text)[:MAX_TEXT_LENGTH] for text in texts)
+    action = "rollback" if entry.restores else "deploy"
+    return Event(key, entry.at, EventKind.DEPLOYMENT, action, stack, stage, message)
+
+
+@dataclass
+class DeploymentWatch:
+    """Watches the stacks for one leader."""
+
+    engine: Engine
+    reader: StackEngine
+    journal: Journal
+    clock: Callable[[], float] = time.monotonic
+    wall_clock: Callable[[], float] = time.time
+    _poll_at: float = -math.inf
+    _recorded: set[str] = field(default_factory=set)
+
+    def step(self) -> None:
+        """Poll if it is due. Raises as `Engine` does."""
+        if self.clock() < self._poll_at:
+            return
+        self._poll_at = self.clock() + _POLL_SECONDS
+        if services := self.engine.services(LABEL_STACK):
+            self._record_events()
+            self._withdraw([found for found in services if is_migration(found) and not is_withdrawn(found)])
+
+    def _record_events(self) -> None:
+        events = [
+            _event(config.labels.get(LABEL_STACK, ""), entry)
+            for config in self.reader.configs(LABEL_LOG, "true")
+            for entry in read_entries(config.labels.get(LABEL_LOG_ENTRIES, ""))
+        ]
+        for event in sorted(events, key=lambda event: event.at):
+            if event.id not in self._recorded and self.journal.on_event:
+                self.journal.on_event(event)
+        self._recorded = {event.id for event in events}
+
+    def _withdraw(self, migrations: Sequence[SwarmService]) -> None:
+        """Do what a deployment does before it ends, in case it was killed or its migration stalled later."""
+        tasks = self.engine.task_history([service.id for service in migrations])
+        for service in migrations:
+            if is_stalled(service, tasks) and not self._is_being_deployed(service.labels[LABEL_STACK]):
+                apply.stop_run(self.reader, service, withdrawn_spec(service))
+                self.journal.info(
+                    f"service {service.name}: withdrew the migration, whose deployment has ended"
+                )
+
+    def _is_being_deployed(self, stack: str) -> bool:
+        locks = self.reader.configs(LABEL_LOCK_OF, stack)
+        return any(self.wall_clock() - lock.updated < LOCK_SECONDS for lock in locks)

@@ -1,0 +1,62 @@
+"""Recognize a migration that Swarm could start after its deployment, and withdraw it. This performs no I/O.
+
+Swarm starts a pending task as soon as a node fits, retries a rejected one when its credentials change, and
+forgets failed attempts at an election. A withdrawn migration has no replicas, so none of these starts it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.swarm.state.reruns import was_rejected
+from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, Slot, service_state
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
+
+# Older leaders report every service label with the prefix `quorate.` that they do not know as invalid.
+LABEL_MIGRATION = "x-quorate.migration"
+"""Set on each migration. The value records the volumes that its last run found, as JSON."""
+LABEL_WITHDRAWN = "x-quorate.withdrawn"
+"""Set to `true` on a migration that only another deployment may start."""
+
+
+def is_migration(service: SwarmService) -> bool:
+    """Return whether a deployment has marked the service as a migration. Earlier releases do not."""
+    return LABEL_MIGRATION in service.labels and not service.run_of
+
+
+def is_withdrawn(service: SwarmService) -> bool:
+    return LABEL_WITHDRAWN in service.labels and not service_state(service, ()).desired
+
+
+def is_stalled(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+    """Return whether a migration is neither running nor about to, but Swarm could start it later."""
+    if service.is_global or is_withdrawn(service):  # A global service has no count that could be zero.
+        return False
+    slots = service_state(service, tasks).slots
+    if any(_is_under_way(service, slot) for slot in slots):
+        return False
+    # A failure is final only outside job mode, and if there are no attempts that Swarm could forget.
+    is_final = service.restart_condition == "none" and not service.is_job
+    return any(
+        slot.phase is not Phase.FINISHED
+        and not (is_final and slot.phase is Phase.FAILED and not was_rejected(slot.task))
+        for slot in slots
+    )
+
+
+def withdrawn_spec(service: SwarmService) -> Raw:
+    """Return the spec without tasks. Swarm then deletes the last task of a migration that is not a job."""
+    job = {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 0}}
+    mode = job if service.is_job else {"Replicated": {"Replicas": 0}}
+    return {**service.spec, "Mode": mode, "Labels": {**service.labels, LABEL_WITHDRAWN: "true"}}
+
+
+def _is_under_way(service: SwarmService, slot: Slot) -> bool:
+    task = slot.task
+    if task.wanted not in {"ready", "running", "complete"}:
+        return False
+    if task.state in {"starting", "running"}:
+        return True
+    # Earlier releases let a migration retry forever.
+    loops = not service.may_give_up and len(slot.failures) >= CRASH_LOOP_FAILURES
+    return not loops and (task.alive or (task.state in {"new", "pending"} and not task.error))
