@@ -29,6 +29,7 @@ SSH_OPTIONS = {
     # the instance instead.
     "StrictHostKeyChecking": "no",
     "UserKnownHostsFile": "/dev/null",
+    "Compression": "yes",  # Session Manager carries less than 1 MB/s.
     "LogLevel": "ERROR",
     "ConnectTimeout": "30",
     # A node that loses power does not close the session, so detect that with keepalives.
