@@ -36,6 +36,8 @@ LABEL_MOVING = "quorate.moving"
 """Set on a service during a drain, rebalance or resize. Stores the nodes and its original settings."""
 LABEL_REDUCED = "quorate.reduced"
 """Set on a service while it is scaled in by its pending tasks: `REDUCED/ORIGINAL` replica counts."""
+LABEL_STOPPED = "quorate.stopped"
+"""Set on a service while a volume operation keeps it stopped: `REPLICAS/VOLUME`."""
 
 LABEL_DRAIN_RULE = "quorate.drain"
 """Set by users on a service: `hold` makes a drain wait for it, `ignore` stops its tasks with the node."""

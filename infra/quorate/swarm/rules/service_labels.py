@@ -17,6 +17,7 @@ from quorate.contract.labels import (
     LABEL_PREFIX,
     LABEL_REDUCED,
     LABEL_SCALE,
+    LABEL_STOPPED,
     LABEL_ZONE_PIN,
 )
 from quorate.contract.service_roles import LABEL_AWS_ROLE
@@ -31,7 +32,7 @@ VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
 _JOB_LABELS = frozenset(
     {LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL_JOB_NAME, LABEL_JOB_RUN, LABEL_JOB_DUE, LABEL_JOB_STOPPED}
 )
-_KNOWN = _JOB_LABELS | {LABEL_AWS_ROLE, LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_ZONE_PIN}
+_KNOWN = _JOB_LABELS | {LABEL_AWS_ROLE, LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_STOPPED, LABEL_ZONE_PIN}
 _EXPECTED = (
     "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.job.schedule, quorate.job.timeout, "
     "quorate.scale.* or quorate.volumes.*"
