@@ -36,6 +36,7 @@ class Disk:
     forced: bool = False
     due: float = 0.0
     history: list = field(default_factory=list)
+    snapshot: str = ""
 
     def visible_on(self, instance):
         return self.instance == instance and self.attachment in {"attached", "detaching"}
@@ -82,6 +83,7 @@ class FakeAws:
             "AvailabilityZone": next(name for name, zone in ZONES.items() if zone == disk.zone),
             "State": disk.state,
             "Size": disk.size,
+            "SnapshotId": disk.snapshot,
             "Attachments": [attachment] if disk.instance else [],
             "Tags": [{"Key": key, "Value": value} for key, value in disk.tags.items()],
             "CreateTime": datetime.fromtimestamp(EPOCH + disk.created, UTC),
@@ -151,6 +153,7 @@ class FakeAws:
         tags = {tag["Key"]: tag["Value"] for tag in request["TagSpecifications"][0]["Tags"]}
         disk = Disk(f"vol-{len(self.disks):017x}", zone, request["Size"], tags, self.world.now)
         disk.settings = {key: request[key] for key in ("VolumeType", "Iops", "Throughput") if key in request}
+        disk.snapshot = request.get("SnapshotId", "")
         disk.rows, disk.due = copy.copy(source["rows"]) if source else None, self.world.now + self.delay
         self.disks[disk.id], self.tokens[ClientToken] = disk, (disk.id, request)
         return {"VolumeId": disk.id}
@@ -186,14 +189,18 @@ class FakeAws:
         disk.size, disk.settings = Size or disk.size, disk.settings | settings
         return {"VolumeModification": {}}
 
-    def create_tags(self, Resources, Tags):
+    def create_tags(self, Resources, Tags, DryRun=False):
+        if DryRun:
+            raise aws_error("DryRunOperation")
         if snapshot := self.snapshots.get(Resources[0]):
             snapshot["Tags"] = list({tag["Key"]: tag for tag in (*snapshot["Tags"], *Tags)}.values())
         else:
             self._disk(Resources[0]).tags.update({tag["Key"]: tag["Value"] for tag in Tags})
         return {}
 
-    def delete_volume(self, VolumeId):
+    def delete_volume(self, VolumeId, DryRun=False):
+        if DryRun:
+            raise aws_error("DryRunOperation")
         if (disk := self._disk(VolumeId)).instance:
             raise aws_error("VolumeInUse")
         disk.state = "deleted"

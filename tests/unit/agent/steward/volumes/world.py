@@ -105,8 +105,8 @@ class ModelEbs(Ebs):
         world = self._leader.world
         world.calls.append(operation)
         fault = world.fault(operation)
-        if fault == "error":
-            raise aws_error("InternalError")
+        if fault in {"error", "denied"}:
+            raise aws_error("InternalError" if fault == "error" else "UnauthorizedOperation")
         if fault == "crash before":
             raise Crash
         if operation in EC2_WRITES:

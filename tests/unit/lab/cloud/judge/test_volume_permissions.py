@@ -1,6 +1,7 @@
 """The permissions and condition keys of EBS calls."""
 
 import pytest
+from botocore.exceptions import ClientError
 
 from .conftest import ACCOUNT, allow, is_denied
 
@@ -94,3 +95,19 @@ def test_permission_to_tag_new_ebs_volumes_does_not_allow_tagging_existing_ones(
 
     assert not is_denied(lambda: ec2.create_tags(Resources=[volume], Tags=[{"Key": "state", "Value": "x"}]))
     assert is_denied(lambda: ec2.create_tags(Resources=[volume], Tags=TAGS))
+
+
+@pytest.mark.parametrize(("allowed", "code"), [(True, "DryRunOperation"), (False, "UnauthorizedOperation")])
+def test_a_dry_run_reports_the_permission_and_changes_nothing(node, ec2, volume, allowed, code):
+    node.may(
+        allow(["ec2:CreateTags", "ec2:DeleteVolume"], VOLUMES, **OURS) if allowed else allow("none:None")
+    )
+    tags = [{"Key": "owner", "Value": "them"}]
+
+    with pytest.raises(ClientError, match=code):
+        ec2.create_tags(Resources=[volume], Tags=tags, DryRun=True)
+    with pytest.raises(ClientError, match=code):
+        ec2.delete_volume(VolumeId=volume, DryRun=True)
+
+    (described,) = node.aws.ec2.describe_volumes(VolumeIds=[volume])["Volumes"]
+    assert described["State"] != "deleting" and TAGS[0] in described["Tags"]
