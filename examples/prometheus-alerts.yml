@@ -121,5 +121,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A durable volume's scheduled snapshot is overdue. First run `quorate cluster status`.
+          summary: A durable volume's scheduled snapshot is overdue or cannot start. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-snapshot-is-overdue
+      - alert: QuorateVolumeDisk
+        expr: min by (cluster) (quorate_volume_disk_percent) > 85
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A durable volume is nearly full. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-volume-is-nearly-full
+      - alert: QuorateVolumeDamaged
+        expr: min by (cluster) (quorate_damaged_volumes) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A durable volume's file system is damaged or read-only. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-file-system-is-damaged

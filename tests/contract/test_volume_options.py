@@ -28,6 +28,9 @@ def test_durable_volume_driver_options_are_unchanged_after_parsing_and_formattin
         ({"size": "10", "throughput": "751"}, "from 125 to 750 MiB/s at 3000 IOPS"),
         ({"size": "10", "zone": "us-east-1a"}, "expected a zone ID"),
         ({"size": "10", "snapshots": "weekly"}, "daily, hourly, none"),
+        ({"size": "10", "owner": "postgres:postgres"}, 'expected "UID:GID"'),
+        ({"size": "10", "owner": "1000"}, 'expected "UID:GID"'),
+        ({"size": "10", "owner": "1:4294967295"}, "up to 2147483647"),
     ],
 )
 def test_an_invalid_durable_volume_option_is_rejected_with_its_name_and_limits(given, message):

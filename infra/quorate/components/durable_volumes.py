@@ -6,6 +6,7 @@ alias that a later stack could collide with.
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pulumi
@@ -19,14 +20,26 @@ from quorate.components.iam.volume_policies import (
     snapshot_trust_policy,
 )
 from quorate.components.naming import child, fit_role_name, named_child
-from quorate.contract.durable_volumes import TAG_SNAPSHOTS, DurableVolumesConfig, schedule_tag
-from quorate.contract.volume_options import SNAPSHOT_SECONDS
-from quorate.settings import Settings
+from quorate.contract.durable_volumes import (
+    TAG_SNAPSHOTS,
+    DurableVolumesConfig,
+    retention_seconds,
+    schedule_tag,
+)
+from quorate.contract.volume_options import DAILY, HOURLY, SNAPSHOT_SECONDS
+from quorate.settings import Egress, Settings
 from quorate.settings.schema.durable_volumes import DurableVolumesKeys
 
 AFTER_DESTROY = (
     "Volumes, snapshots and their KMS key remain after pulumi destroy, and are billed until you delete them"
 )
+# With an interval, the first snapshot is taken at some time within 24 hours.
+_CREATE_RULES: dict[str, dlm.LifecyclePolicyPolicyDetailsScheduleCreateRuleArgsDict] = {
+    DAILY: {"interval": 24, "interval_unit": "HOURS"},
+    HOURLY: {"cron_expression": "cron(0 * * * ? *)"},
+}
+_POLICY_TAG_KEY = re.compile(r"[a-zA-Z0-9+,\-./:;<=_]+")
+"""Data Lifecycle Manager accepts fewer tag keys than other services (its API reference, TagResource)."""
 
 
 class DurableVolumes(pulumi.ComponentResource):
@@ -50,8 +63,7 @@ class DurableVolumes(pulumi.ComponentResource):
         role, role_policy = self._snapshot_role(settings.permissions_boundary)
         policies = {
             schedule: self._snapshot_policy(schedule, keys.retention_days, role, role_policy).id
-            for schedule, seconds in SNAPSHOT_SECONDS.items()
-            if seconds
+            for schedule in _CREATE_RULES
         }
         key = naming.input(keys.key) if keys.key else self._key(role.unique_id)
         full = f"{naming.cluster}-durable-volumes"
@@ -63,8 +75,17 @@ class DurableVolumes(pulumi.ComponentResource):
             opts=named_child(self),
         )
         access = iam.RolePolicyAttachment(name, role=manager_role, policy_arn=policy.arn, opts=child(self))
+        tags = {tag: naming.input(value) for tag, value in naming.own_tags.items()}
+        reachable = {} if settings.egress is Egress.ENDPOINTS else policies
         # The leader learns about the feature only once it has the permissions.
-        self.config = pulumi.Output.all(key, access.id).apply(lambda known: DurableVolumesConfig(known[0]))
+        self.config = pulumi.Output.all(key, tags, reachable, access.id).apply(
+            lambda known: DurableVolumesConfig(
+                known[0],
+                tuple(sorted(known[1].items())),
+                tuple(sorted(known[2].items())),
+                keys.retention_days,
+            )
+        )
         self.exports = {"key": key, "snapshotPolicies": policies, "afterDestroy": AFTER_DESTROY}
         self.register_outputs({})
 
@@ -102,6 +123,8 @@ class DurableVolumes(pulumi.ComponentResource):
         self, schedule: str, days: int, role: iam.Role, role_policy: iam.RolePolicy
     ) -> dlm.LifecyclePolicy:
         naming = self._arns.naming
+        tags = naming.tags(f"{naming.cluster}-{schedule}")
+        days = retention_seconds(days, schedule) // SNAPSHOT_SECONDS[DAILY]
         return dlm.LifecyclePolicy(
             f"{self._name}-{schedule}",
             description=f"The {schedule} snapshots of {naming.cluster}",
@@ -114,15 +137,18 @@ class DurableVolumes(pulumi.ComponentResource):
                     {
                         "name": schedule,
                         "copy_tags": True,  # The tags identify a snapshot's volume and cluster.
-                        "create_rule": {
-                            "interval": SNAPSHOT_SECONDS[schedule] // 3600,
-                            "interval_unit": "HOURS",
-                        },
+                        "create_rule": _CREATE_RULES[schedule],
                         # Snapshots stop expiring when a retired or deleted volume loses its schedule tag.
                         "retain_rule": {"interval": days, "interval_unit": "DAYS"},
                     }
                 ],
             },
-            tags=naming.tags(f"{naming.cluster}-{schedule}"),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[role_policy]),
+            tags={key: value for key, value in tags.items() if _POLICY_TAG_KEY.fullmatch(key)},
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                depends_on=[role_policy],
+                # An older hourly policy has an interval, and is already running. The provider would send its
+                # start time together with the cron expression, which the API does not allow.
+                ignore_changes=["policyDetails.schedules[0].createRule"],
+            ),
         )

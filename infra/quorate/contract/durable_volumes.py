@@ -11,7 +11,7 @@ from functools import cached_property
 
 from quorate.contract.cluster_names import TAG_PREFIX
 from quorate.contract.codec import Record
-from quorate.contract.volume_options import VolumeOptions
+from quorate.contract.volume_options import DAILY, SNAPSHOT_SECONDS, VolumeOptions
 from quorate.contract.volume_requests import VolumeOperation
 
 VOLUMES_ITEM = "volumes"
@@ -38,6 +38,12 @@ class DurableVolumesConfig:
     """The plan's `durableVolumes`. `key` is the ARN of the KMS key for new volumes."""
 
     key: str
+    tags: tuple[tuple[str, str], ...] = ()
+    """The stack's own tags, for volumes and snapshots."""
+    policies: tuple[tuple[str, str], ...] = ()
+    """Each schedule with the ID of its snapshot policy. Empty if managers cannot reach that service."""
+    retention_days: int = 0
+    """The configured age at which scheduled snapshots expire, or 0 if it is unknown."""
 
 
 class Role(StrEnum):
@@ -99,6 +105,13 @@ class DurableVolume:
     prepare_on: str = ""
     """Set by an import: the instance that fills the staged volume."""
 
+    damaged: bool = False
+    """Whether a node has reported errors in the file system, and none has mounted it cleanly since."""
+    expiring: bool = False
+    """Whether its last snapshot is about to expire."""
+    replaced_at: float = 0.0
+    """The Unix time at which the leader last took a snapshot for that reason."""
+
     @property
     def state_tag(self) -> str:
         if self.role is not Role.ACTIVE:
@@ -155,6 +168,11 @@ class VolumeRegistry(Record):
 
     def without_volume(self, key: str) -> VolumeRegistry:
         return replace(self, volumes=tuple(volume for volume in self.volumes if volume.key != key))
+
+
+def retention_seconds(days: int, schedule: str) -> int:
+    """Return when a schedule's snapshots expire. Each outlives the next one's start by a whole interval."""
+    return max(days * SNAPSHOT_SECONDS[DAILY], 2 * SNAPSHOT_SECONDS.get(schedule, 0))
 
 
 def schedule_tag(cluster: str, schedule: str) -> str:

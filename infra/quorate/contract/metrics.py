@@ -29,6 +29,8 @@ class Metric(StrEnum):
     TASKS_WAITING_FOR_VOLUME = "TasksWaitingForVolume"
     OVERDUE_SNAPSHOTS = "OverdueSnapshots"
     FAILED_JOBS = "FailedJobs"
+    VOLUME_DISK_PERCENT = "VolumeDiskPercent"
+    DAMAGED_VOLUMES = "DamagedVolumes"
 
     @property
     def series(self) -> str:
@@ -51,11 +53,22 @@ DESCRIPTIONS = {
     Metric.MANAGER_MEMORY_PERCENT: "Highest percentage of memory used on a manager",
     Metric.CRASH_LOOPING_SERVICES: "Services whose tasks keep exiting and restarting",
     Metric.TASKS_WAITING_FOR_VOLUME: "Tasks that have waited a minute or more for a durable volume",
-    Metric.OVERDUE_SNAPSHOTS: "Durable volumes whose scheduled snapshot is overdue",
+    Metric.OVERDUE_SNAPSHOTS: "Durable volumes whose scheduled snapshot is overdue or cannot start",
     Metric.FAILED_JOBS: "Scheduled jobs whose last run failed, was missed or cannot start",
+    Metric.VOLUME_DISK_PERCENT: "Highest percentage of space or inodes used on a durable volume",
+    Metric.DAMAGED_VOLUMES: "Durable volumes whose file system is damaged or read-only",
 }
-VOLUME_METRICS = frozenset({Metric.TASKS_WAITING_FOR_VOLUME, Metric.OVERDUE_SNAPSHOTS})
+VOLUME_METRICS = frozenset(
+    {
+        Metric.TASKS_WAITING_FOR_VOLUME,
+        Metric.OVERDUE_SNAPSHOTS,
+        Metric.VOLUME_DISK_PERCENT,
+        Metric.DAMAGED_VOLUMES,
+    }
+)
 """Published only with `durableVolumes`."""
+VOLUME_FULL_PERCENT = 85
+"""`status` and an alarm report a durable volume that is fuller than this."""
 
 
 def namespace(cluster: str) -> str:

@@ -105,7 +105,8 @@ class ReportedVolume:
     """An active durable volume, or a name that a task waits for. Times are Unix times, or 0.
 
     `waiting` explains why a task has not got it since `waiting_since`. `last_snapshot` is the start of the
-    latest completed snapshot, or None if the snapshots have not been read.
+    latest completed snapshot, or None if the snapshots have not been read. `used_percent` counts bytes or
+    inodes, whichever is higher. `policy_failing` means that its snapshot policy is not running.
     """
 
     name: str
@@ -119,6 +120,8 @@ class ReportedVolume:
     last_snapshot: float | None = None
     overdue: bool = False
     used_percent: int | None = None
+    damaged: bool = False
+    policy_failing: bool = False
 
 
 @dataclass(frozen=True)

@@ -33,7 +33,7 @@ class GrantState(StrEnum):
 class Grant:
     """An instruction about one EBS volume. `generation` changes with each instruction, and never repeats.
 
-    With `stop`, a release kills the container instead of waiting for it.
+    With `stop`, a release kills the container instead of waiting for it. `owner` is the driver option.
     """
 
     name: str
@@ -42,6 +42,7 @@ class Grant:
     generation: int
     source: str = ""
     stop: bool = False
+    owner: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,7 +68,8 @@ class MountStatus:
     """A node's response to the grant with this `generation`.
 
     `done` means that a `prepare` or `release` is complete. `error` is the last failure; the node retries.
-    The byte counts describe the file system, and are 0 unless it is mounted.
+    The byte counts and `inode_percent` describe the file system, and are 0 unless it is mounted. `damaged`
+    means that it has errors, which have made it read-only or prevent its mount.
     """
 
     volume_id: str
@@ -76,6 +78,8 @@ class MountStatus:
     error: str = ""
     size_bytes: int = 0
     used_bytes: int = 0
+    inode_percent: int = 0
+    damaged: bool = False
 
 
 @dataclass(frozen=True)

@@ -12,10 +12,11 @@ VOLUME_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{1,254}")
 DAILY, HOURLY, NO_SNAPSHOTS = "daily", "hourly", "none"
 SNAPSHOT_SECONDS = {DAILY: 86400, HOURLY: 3600, NO_SNAPSHOTS: 0}
 """The interval of each snapshot schedule."""
-OPTION_NAMES = ("size", "type", "iops", "throughput", "zone", "snapshots")
+OPTION_NAMES = ("size", "type", "iops", "throughput", "zone", "snapshots", "owner")
 _ZONE_ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*-az[0-9]+")
 _GP3_IOPS, _GP3_THROUGHPUT, _GP3_MAX_THROUGHPUT = 3000, 125, 2000
 _IOPS_PER_MIB = 4
+_MAX_ID = 2**31 - 1  # Docker's limit for a container's user
 
 
 @dataclass(frozen=True)
@@ -40,7 +41,8 @@ _TYPES = {
 class VolumeOptions:
     """Valid driver options. `size` is in GiB, `throughput` in MiB/s, and 0 selects the type's default.
 
-    `zone` is a zone ID, or empty to let Quorate choose.
+    `zone` is a zone ID, or empty to let Quorate choose. `owner` is the `UID:GID` of the top directory, or
+    empty to leave it as it is.
     """
 
     size: int
@@ -49,6 +51,7 @@ class VolumeOptions:
     throughput: int = 0
     zone: str = ""
     snapshots: str = DAILY
+    owner: str = ""
 
     def to_driver_opts(self) -> dict[str, str]:
         """Return the options that differ from their defaults, as Docker stores them."""
@@ -69,7 +72,19 @@ def parse_options(given: Mapping[str, str]) -> VolumeOptions:
     if "zone" in given and not _ZONE_ID.fullmatch(zone):
         raise ValueError(f"invalid zone {zone!r:.40}: expected a zone ID, such as use1-az1")
     snapshots = _choice(given, "snapshots", SNAPSHOT_SECONDS, DAILY)
-    return VolumeOptions(size, kind, iops, _throughput(given, kind, iops), zone, snapshots)
+    owner = "{}:{}".format(*parse_owner(given["owner"])) if "owner" in given else ""
+    return VolumeOptions(size, kind, iops, _throughput(given, kind, iops), zone, snapshots, owner)
+
+
+def parse_owner(owner: str) -> tuple[int, int]:
+    """Return the user and group IDs in the option `owner`. Raises ValueError with a message for the user."""
+    found = re.fullmatch(r"([0-9]{1,10}):([0-9]{1,10})", owner)
+    if not found or max(int(found[1]), int(found[2])) > _MAX_ID:
+        raise ValueError(
+            f'invalid owner {owner!r:.40}: expected "UID:GID" in quotes, such as "1000:1000", with numbers '
+            f"up to {_MAX_ID}. Nodes cannot look up the image's user names"
+        )
+    return int(found[1]), int(found[2])
 
 
 def _iops(given: Mapping[str, str], kind: str, size: int) -> int:

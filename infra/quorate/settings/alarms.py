@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from quorate.contract.metrics import VOLUME_METRICS, Metric
+from quorate.contract.metrics import VOLUME_FULL_PERCENT, VOLUME_METRICS, Metric
 from quorate.layout import Goal, tolerance
 from quorate.settings.schema.cluster import Settings
 
@@ -165,8 +165,21 @@ def alarms_of(settings: Settings) -> list[Alarm]:
         Alarm(
             "snapshot-overdue",
             Metric.OVERDUE_SNAPSHOTS,
-            "A durable volume's scheduled snapshot is overdue",
+            "A durable volume's scheduled snapshot is overdue or cannot start",
             "monitoring.md#a-snapshot-is-overdue",
+        ),
+        Alarm(
+            "volume-disk",
+            Metric.VOLUME_DISK_PERCENT,
+            "A durable volume is nearly full",
+            "monitoring.md#a-volume-is-nearly-full",
+            threshold=VOLUME_FULL_PERCENT,
+        ),
+        Alarm(
+            "volume-damaged",
+            Metric.DAMAGED_VOLUMES,
+            "A durable volume's file system is damaged or read-only",
+            "monitoring.md#a-file-system-is-damaged",
         ),
     ]
     return [alarm for alarm in alarms if applies.get(alarm.metric, True)]

@@ -99,6 +99,8 @@ def ambiguous(call: Call, environ: Mapping[str, Any]) -> bool:
     """
     if call.service == "s3":
         return False  # Any unlisted query parameter makes it an operation that the judge denies.
+    if call.service == "dlm":
+        return False  # The lab executes the action that `parse` returns, without moto.
     form = environ.get("CONTENT_TYPE", "").startswith("application/x-www-form-urlencoded")
     elsewhere = "HTTP_ACTION" in environ or "HTTP_CONTENT_ENCODING" in environ
     query = environ.get("QUERY_STRING", "")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from secrets import token_hex
 from typing import Any
 from urllib.parse import parse_qs
@@ -61,6 +61,8 @@ def _on_policy(
             return {"Policy": policy}
         case "PATCH policies":
             policy |= _settings(request)
+            if "State" in request:
+                policy.pop("StatusMessage", None)
         case "DELETE policies":
             del policies[policy["PolicyId"]]
         case "GET tags":
@@ -95,6 +97,10 @@ def _settings(request: Mapping[str, Any]) -> dict[str, Any]:
         for schedule in details["Schedules"]:
             schedule.setdefault("CopyTags", False)
             schedule["CreateRule"].setdefault("Location", "CLOUD")
+            if "Interval" in schedule["CreateRule"]:
+                # AWS chooses a time within the next 24 hours. This is the latest one.
+                start = datetime.now(UTC) - timedelta(minutes=1)
+                schedule["CreateRule"].setdefault("Times", [f"{start:%H:%M}"])
     return settings | {"DateModified": datetime.now(UTC).isoformat()}
 
 
@@ -107,6 +113,8 @@ def _problem(details: Mapping[str, Any]) -> str | None:
         create, retain = schedule.get("CreateRule", {}), schedule.get("RetainRule", {})
         if ("CronExpression" in create) == (create.get("Interval") in _INTERVALS):
             return f"A schedule needs either a cron expression or an interval of {_INTERVALS} hours."
+        if "CronExpression" in create and create.keys() & {"Interval", "IntervalUnit", "Times"}:
+            return "A cron expression cannot be combined with an interval or a start time."
         if bool(retain.get("Count")) == bool(retain.get("Interval") and retain.get("IntervalUnit")):
             return "A schedule needs either a retention count, or an interval with its unit."
     return None

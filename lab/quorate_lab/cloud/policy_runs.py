@@ -31,7 +31,7 @@ class PolicyRun:
     """Runs a Data Lifecycle Manager policy's schedules once. The caller must hold the cloud's lock."""
 
     def __init__(
-        self, region: str, policy: Mapping[str, Any], judge: Callable[[Principal, Call], CallDenial | None]
+        self, region: str, policy: dict[str, Any], judge: Callable[[Principal, Call], CallDenial | None]
     ) -> None:
         self._region, self._policy, self._judge = region, policy, judge
         self._ec2: Any = ec2_backends[ACCOUNT][region]
@@ -45,8 +45,8 @@ class PolicyRun:
         targets = {(tag["Key"], tag["Value"]) for tag in details["TargetTags"]}
         try:
             self._require_trust()
-            self._authorize("DescribeVolumes", {})
-            self._authorize("DescribeSnapshots", {})
+            for action in ("DescribeVolumes", "DescribeSnapshots", "DescribeAvailabilityZones"):
+                self._authorize(action, {})
             for schedule in details["Schedules"]:
                 expired = list(self._older_than_retention(schedule))
                 for volume_id in list(self._ec2.volumes):
@@ -59,6 +59,8 @@ class PolicyRun:
                     self.deleted.append(snapshot.id)
         except (_Denied, EC2ClientError) as error:
             self.errors.append(f"{self._policy['PolicyId']}: {error}")
+            if isinstance(error, _Denied):
+                self._policy |= {"State": "ERROR", "StatusMessage": str(error)[:500]}
 
     def _snapshot(self, volume_id: str, schedule: Mapping[str, Any], age: timedelta) -> None:
         copied = self._ec2.tags.get(volume_id, {}) if schedule["CopyTags"] else {}

@@ -2,6 +2,7 @@
 
 import os
 import signal
+import subprocess
 from dataclasses import replace
 from pathlib import Path
 
@@ -94,6 +95,65 @@ def test_the_volume_plugin_refuses_to_mount_a_file_system_that_e2fsck_cannot_rep
         run("debugfs", "-w", "-R", request, loop)
     with pytest.raises(Failed, match="e2fsck cannot repair"):
         node.mount("a")
+    assert node.step().damaged
+
+
+def test_a_waiting_task_mounts_its_volume_after_an_operator_has_repaired_it(node):
+    loop = node.in_use()
+    (node.mount("a") / "table").write_text("1")
+    node.driver.unmount("db", "a")
+    for request in ("unlink /data/table", "ssv state 2"):
+        run("debugfs", "-w", "-R", request, loop)
+    with pytest.raises(Failed, match="e2fsck cannot repair"):
+        node.mount("b")
+    node.step(61)
+    assert node.mount("c") is None, "the next task must wait, which keeps the volume on this node"
+
+    assert subprocess.run(["e2fsck", "-fy", loop], capture_output=True, check=False).returncode == 1
+    node.step(61)
+    assert node.mount("c") and not node.step().damaged
+
+
+def test_the_volume_plugin_reports_a_read_only_file_system_until_a_mount_has_repaired_it(node):
+    loop = node.in_use()
+    (node.mount("a") / "table").write_text("1")
+    node.driver.unmount("db", "a")
+    # The file system is still marked clean, so `e2fsck -p` skips it.
+    run("debugfs", "-w", "-R", "clri /data/table", loop)
+    path = node.mount("b")
+    assert not node.step().damaged
+
+    with pytest.raises(OSError):
+        (path / "table").read_text()
+    with pytest.raises(OSError, match="Read-only"):
+        (path / "row").write_text("2")
+    status = node.step()
+    assert status.damaged and status.size_bytes
+
+    node.driver.unmount("db", "b")
+    (node.mount("c") / "row").write_text("2")
+    assert not node.step().damaged
+
+
+def test_the_volume_plugin_reports_a_file_system_that_has_used_all_inodes(node):
+    node.in_use()
+    path = node.mount("a")
+    for number in range(os.statvfs(path).f_favail):
+        (path / str(number)).touch()
+    status = node.step()
+    assert status.inode_percent == 100 and status.used_bytes < status.size_bytes / 2
+
+
+def test_the_owner_option_applies_at_each_mount_and_only_to_the_top_directory(node):
+    node.in_use()
+    node.grant("use", owner="1000:2000")
+    path = node.mount("a")
+    (path / "file").touch()
+    os.chown(path, 0, 0)  # as Docker does when it fills an empty volume from the image
+    node.driver.unmount("db", "a")
+
+    path = node.mount("b")
+    assert (path.stat().st_uid, path.stat().st_gid, (path / "file").stat().st_uid) == (1000, 2000, 0)
 
 
 def test_a_second_container_waits_for_a_durable_volume_even_after_a_plugin_restart(node):

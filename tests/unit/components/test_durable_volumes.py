@@ -32,25 +32,42 @@ def test_enabling_durable_volumes_updates_plan_and_user_data_and_retains_a_kms_k
     (key,) = [item for item in stack.custom if item.retained and "durable" in item.name]
 
     assert key.type == "aws:kms/key:Key"
-    assert plan_of(stack)["durable_volumes"] == {"key": stack.outputs["durableVolumes"]["key"]}
+    assert plan_of(stack)["durable_volumes"]["key"] == stack.outputs["durableVolumes"]["key"]
     for template in templates_of(stack).values():
         assert json.loads(base64.b64decode(template["userData"]))["durable_volumes"] == "yes"
 
 
 def test_a_custom_kms_key_and_snapshot_retention_override_durable_volume_defaults(deploy):
-    stack = deploy(durableVolumes={"key": KEY, "retention": "3d"})
+    stack = deploy(durableVolumes={"key": KEY, "retention": "1d"})
     rules = {
         policy.inputs["policyDetails"]["targetTags"]["quorate:snapshots"]: (
-            schedule["createRule"]["interval"],
+            schedule["createRule"].get("interval") or schedule["createRule"]["cronExpression"],
             schedule["retainRule"]["interval"],
         )
         for policy in stack.of("aws:dlm/lifecyclePolicy:LifecyclePolicy")
         for schedule in policy.inputs["policyDetails"]["schedules"]
     }
 
-    assert rules == {"quorate-lab/daily": (24, 3), "quorate-lab/hourly": (1, 3)}
-    assert plan_of(stack)["durable_volumes"] == {"key": KEY}
+    assert rules == {"quorate-lab/daily": (24, 2), "quorate-lab/hourly": ("cron(0 * * * ? *)", 1)}
+    assert plan_of(stack)["durable_volumes"].items() >= {"key": KEY, "retention_days": 1}.items()
     assert not [item for item in stack.custom if item.retained and "durable" in item.name]
+
+
+def test_volumes_get_all_stack_tags_and_snapshot_policies_only_those_that_they_accept(deploy):
+    tags = {"Cost Center": "7", "owner@team": "a", "team-2": "b", "Équipe": "c"}
+    stack = deploy(durableVolumes=True, tags=tags)
+
+    assert dict(plan_of(stack)["durable_volumes"]["tags"]) == tags
+    kept = [
+        policy.inputs["tags"].keys() & tags for policy in stack.of("aws:dlm/lifecyclePolicy:LifecyclePolicy")
+    ]
+    assert kept == [{"team-2"}] * 2
+
+
+@pytest.mark.parametrize(("egress", "watched"), [("per-zone", {"daily", "hourly"}), ("endpoints", set())])
+def test_the_leader_watches_the_snapshot_policies_only_if_it_can_reach_them(deploy, egress, watched):
+    stack = deploy(durableVolumes=True, egress=egress)
+    assert dict(plan_of(stack)["durable_volumes"]["policies"]).keys() == watched
 
 
 def test_stack_outputs_show_how_to_list_the_volumes_and_snapshots_left_after_destroy(deploy):

@@ -24,6 +24,7 @@ _MISSING = frozenset({errno.ENOENT, errno.ENOTDIR, errno.ENODEV, errno.ENXIO})
 _EXITED = frozenset({errno.ENOENT, errno.ESRCH, errno.EINVAL})  # EINVAL: a zombie has no mount table
 _EXT4_MAGIC = 0xEF53
 _FEATURE_64BIT = 0x80
+_STATE_OFFSET, _STATE_ERRORS = 1024 + 0x3A, 0x2  # s_state in the superblock
 _UNCORRECTED = 4  # a bit of e2fsck's exit code. Lower bits mean that it repaired the file system.
 
 
@@ -136,6 +137,11 @@ class Disks:
         """Return the sizes of the device and of its file system, in bytes."""
         with _opened(device) as descriptor:
             return os.lseek(descriptor, 0, os.SEEK_END), _file_system_bytes(descriptor) or 0
+
+    def has_errors(self, device: Device) -> bool:
+        """Return whether the kernel has recorded an error. Newer ones stop writes without a mount flag."""
+        with _opened(device) as descriptor:
+            return bool(int.from_bytes(os.pread(descriptor, 2, _STATE_OFFSET), "little") & _STATE_ERRORS)
 
     def grow(self, device: Device) -> None:
         """Grow a mounted file system. Unlike an offline resize, this is safe to interrupt."""

@@ -131,8 +131,8 @@ class Driver:
                 return volume.mount(f"{name}/{caller}")
             except Damaged as error:
                 raise Failed(
-                    f"cannot mount {name} ({volume.id}): {error}. Repair it on this node, or run "
-                    f"`quorate cluster volume restore {name}`"
+                    f"cannot mount {name} ({volume.id}): {error}. Run `quorate cluster volume restore "
+                    f"{name}`, or repair it as `quorate cluster status` describes"
                 ) from error
             finally:
                 volume.lock.release()

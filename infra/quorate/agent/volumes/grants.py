@@ -111,5 +111,6 @@ def read_cached_grants(directory: Path) -> Grants | None:
 
 def _without_usage(mounts: Mounts) -> list[tuple[object, ...]]:
     return [
-        (item.volume_id, item.generation, item.done, item.error, item.size_bytes) for item in mounts.volumes
+        (item.volume_id, item.generation, item.done, item.error, item.size_bytes, item.damaged)
+        for item in mounts.volumes
     ]

@@ -21,6 +21,7 @@ from quorate.agent.volumes import importing
 from quorate.agent.volumes.disks import DATA, Damaged, Device, Disks
 from quorate.agent.volumes.grants import GrantStore
 from quorate.contract.volume_grants import FROM_LOCAL, FROM_STREAM, Grant, GrantState, MountStatus
+from quorate.contract.volume_options import parse_owner
 from quorate.errors import Failed, QuorateError
 
 STATE_DIRECTORY = "volumes"
@@ -30,7 +31,7 @@ PREPARE_POINT = "prepare"
 START_SECONDS = 20.0
 """How long a container may take from Mount until the kernel shows it. No Unmount follows an engine crash."""
 RETRY_SECONDS = 2.0
-SLOW_RETRY_SECONDS = 60.0  # after a failed import or resize
+SLOW_RETRY_SECONDS = 60.0  # after a failed check, import or resize
 _MIN_GROWTH_BYTES = 256 * 2**20  # ext4 may leave the end of a device unused
 
 
@@ -78,7 +79,11 @@ class Volume:
         try:
             return self._mount(grant, self._point(caller))
         except Damaged as error:
-            self._record_failure(error)
+            is_known = self.status.damaged
+            self.status = MountStatus(self.id, grant.generation, damaged=True)
+            self._record_failure(error, pause=SLOW_RETRY_SECONDS)
+            if is_known:
+                return None  # The waiting task keeps the volume on this node for its repair.
             raise
         except (QuorateError, OSError) as error:
             self._record_failure(error)
@@ -164,6 +169,8 @@ class Volume:
         if not (point / DATA).is_dir():
             self._disks.unmount(self._directory)
             raise Damaged(f"its file system has no {DATA} directory")
+        if grant.owner:
+            _set_owner(point / DATA, grant.owner)
         self._starting_until = self._node.clock() + START_SECONDS
         return point / DATA
 
@@ -171,11 +178,16 @@ class Volume:
         """Measure a mounted file system, and grow it to the size of its device."""
         mounts = self._disks.mounts(self._directory)
         if not mounts:
-            self.status = replace(self.status, size_bytes=0, used_bytes=0)
+            self.status = replace(self.status, size_bytes=0, used_bytes=0, inode_percent=0)
             return
         usage = os.statvfs(mounts[0].point)
         size, free = usage.f_blocks * usage.f_frsize, usage.f_bavail * usage.f_frsize
-        self.status = replace(self.status, size_bytes=size, used_bytes=size - free)
+        inodes = 100 * (usage.f_files - usage.f_favail) // max(1, usage.f_files)
+        self.status = replace(self.status, size_bytes=size, used_bytes=size - free, inode_percent=inodes)
+        if usage.f_flag & os.ST_RDONLY or self._disks.has_errors(device):
+            self.status = replace(self.status, damaged=True)
+            self._record_failure(Damaged("its file system is read-only after an error"), pause=0.0)
+            return
         device_bytes, file_system_bytes = self._disks.sizes(device)
         if device_bytes - file_system_bytes < _MIN_GROWTH_BYTES:
             self.status = replace(self.status, error="")
@@ -227,3 +239,14 @@ class Volume:
         self.status = replace(self.status, error=str(error)[:500])
         self._retry_at = max(self._retry_at, self._node.clock() + pause)
         self._node.journal.warning(str(error), volume=self.id, once=self.id)
+
+
+def _set_owner(directory: Path, owner: str) -> None:
+    """Needed at each mount, because Docker gives an empty volume the owner of the image's directory."""
+    try:
+        ids = parse_owner(owner)
+    except ValueError as error:
+        raise Failed(str(error)) from error
+    found = directory.lstat()
+    if (found.st_uid, found.st_gid) != ids:
+        os.chown(directory, *ids, follow_symlinks=False)

@@ -14,7 +14,7 @@ from quorate.components.iam.statements import (
     allow_items,
     policy_document,
 )
-from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.durable_volumes import STATE_TAGS, TAG_DATA_OF, TAG_VOLUME, VOLUMES_ITEM
 from quorate.contract.verification import SCRATCH_VOLUME
 from quorate.contract.volume_grants import grants_item, mounts_item
@@ -58,12 +58,7 @@ def manager_volume_policy(arns: Arns) -> str:
     volumes, snapshots = _volumes(arns), _snapshots(arns)
     tagged = {f"aws:RequestTag/{TAG_DATA_OF}": arns.naming.cluster}
     attaching = ["ec2:AttachVolume", "ec2:DetachVolume"]
-    # Adopted volumes keep the key of an earlier stack. Only EC2 can use a key for the managers, and only
-    # for the volumes that the other statements allow.
-    keys, through_ec2 = (
-        f"{arns.regional('kms')}:key/*",
-        {"kms:ViaService": f"ec2.{arns.region.name}.amazonaws.com*"},
-    )
+    foreign_keys = {"ForAllValues:StringNotLike": {"aws:TagKeys": f"{TAG_PREFIX}*"}}
     return policy_document(
         [
             allow(
@@ -92,9 +87,10 @@ def manager_volume_policy(arns: Arns) -> str:
             allow(
                 "TagState", ["ec2:CreateTags"], volumes, StringEquals=_owned(arns), **_only_tags(*STATE_TAGS)
             ),
-            allow("UseKeys", _KEY_USES, keys, StringLike=through_ec2),
-            allow("GrantKeys", ["kms:CreateGrant"], keys, Bool={"kms:GrantIsForAWSResource": "true"}),
+            allow("StackTags", ["ec2:CreateTags"], volumes, StringEquals=_owned(arns), **foreign_keys),
+            *_key_statements(arns),
             allow("Describe", _DESCRIBES, "*"),
+            allow("ReadPolicies", ["dlm:GetLifecyclePolicy"], f"{arns.regional('dlm')}:policy/*"),
         ]
     )
 
@@ -156,9 +152,23 @@ def snapshot_policy(arns: Arns) -> str:
             # AWS does not document whether the service tags a snapshot as it creates it.
             allow("Create", ["ec2:CreateSnapshot", "ec2:CreateTags"], _snapshots(arns)),
             allow("Expire", ["ec2:DeleteSnapshot"], _snapshots(arns), StringEquals=_owned(arns)),
-            allow("Describe", ["ec2:DescribeInstances", *_DESCRIBES], "*"),
+            *_key_statements(arns),
+            allow("Describe", ["ec2:DescribeAvailabilityZones", "ec2:DescribeInstances", *_DESCRIBES], "*"),
         ]
     )
+
+
+def _key_statements(arns: Arns) -> list[PolicyStatement]:
+    """Allow every key, because adopted volumes keep that of an earlier stack.
+
+    Only EC2 can use a key for the caller, and only for the volumes that the other statements allow.
+    """
+    keys = f"{arns.regional('kms')}:key/*"
+    through_ec2 = {"kms:ViaService": f"ec2.{arns.region.name}.amazonaws.com*"}
+    return [
+        allow("UseKeys", _KEY_USES, keys, StringLike=through_ec2),
+        allow("GrantKeys", ["kms:CreateGrant"], keys, Bool={"kms:GrantIsForAWSResource": "true"}),
+    ]
 
 
 def _volumes(arns: Arns) -> str:

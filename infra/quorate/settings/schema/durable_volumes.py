@@ -30,7 +30,10 @@ class DurableVolumesKeys(BaseModel):
     retention: Annotated[
         Text,
         AfterValidator(check_retention),
-        Field(description="The age at which daily and hourly snapshots are deleted."),
+        Field(
+            description="The age at which scheduled snapshots are deleted, at least 2d for daily ones. A "
+            "change applies only to later snapshots."
+        ),
         Bound("must be whole days from 1d to 3650d", "Data Lifecycle Manager counts retention in days"),
     ] = "14d"
 

@@ -45,6 +45,8 @@ class Aws(ItemCalls):
 
     changed_target_groups: frozenset[str] = frozenset()
     """The groups whose targets this client has tried to change. A reader that caches them clears this."""
+    read_seconds = 5
+    """How long to wait for a response. Set it before the first call."""
 
     def __init__(self, region: str, metadata: str | None = None) -> None:
         self._region = region
@@ -69,7 +71,7 @@ class Aws(ItemCalls):
         if service not in self._clients:
             config = Config(
                 connect_timeout=2,
-                read_timeout=5,
+                read_timeout=self.read_seconds,
                 retries={"total_max_attempts": 2, "mode": "standard"},
                 parameter_validation=False,
             )

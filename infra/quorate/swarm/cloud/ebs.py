@@ -11,7 +11,7 @@ from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME, DurableVol
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import FILTER_VALUES, Aws
-from quorate.swarm.cloud.errors import require_field
+from quorate.swarm.cloud.errors import Absent, require_field
 from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume, read_snapshot, read_volume
 
 _VOLUME_ID = re.compile(r"\bvol-\w+")
@@ -55,6 +55,26 @@ class Ebs(Aws):
     def snapshots(self, cluster: str) -> list[EbsSnapshot]:
         """Return the snapshots of a cluster's durable volumes."""
         return self._snapshots(_owned_by(cluster))
+
+    def snapshots_of(self, cluster: str, names: Sequence[str]) -> list[EbsSnapshot]:
+        """Return the snapshots of a cluster's volumes with these names."""
+        size, found = FILTER_VALUES - 1, []
+        for start in range(0, len(names), size):
+            named = {"Name": f"tag:{TAG_VOLUME}", "Values": list(names[start : start + size])}
+            found += self._snapshots([*_owned_by(cluster), named])
+        return found
+
+    def policy_error(self, policy_id: str) -> str:
+        """Return why a Data Lifecycle Manager policy takes no snapshots, or an empty string."""
+        try:
+            response = self._call("dlm", "get_lifecycle_policy", PolicyId=policy_id)
+        except Absent:
+            return f"{policy_id} no longer exists"
+        policy = require_field(response, "Policy", "dlm get_lifecycle_policy")
+        if policy["State"] == "ENABLED":
+            return ""
+        details = f" ({policy['StatusMessage']:.200})" if policy.get("StatusMessage") else ""
+        return f"{policy_id} is in the state {policy['State']}{details}"
 
     def other_owners(self, cluster: str, names: Sequence[str]) -> dict[str, str]:
         """Return, for each of these volume names, another cluster that has a volume or snapshot of it."""

@@ -96,8 +96,12 @@ class EbsSnapshot:
 
 
 def state_tags(cluster: str, volume: DurableVolume) -> dict[str, str]:
-    """Return the tags that mirror a record. Only a volume that tasks can use has a snapshot schedule."""
-    schedule = volume.options.snapshots if volume.ready and volume.role is Role.ACTIVE else NO_SNAPSHOTS
+    """Return the tags that mirror a record. Only a volume that tasks can use has a snapshot schedule.
+
+    Without a schedule, its snapshots do not expire. That also keeps the last good one of a volume in trouble.
+    """
+    is_healthy = volume.ready and not volume.damaged and not volume.expiring
+    schedule = volume.options.snapshots if is_healthy and volume.role is Role.ACTIVE else NO_SNAPSHOTS
     return {
         TAG_STATE: volume.state_tag,
         TAG_SERIAL: str(volume.serial),

@@ -131,7 +131,17 @@ def test_iam_lets_managers_manage_only_their_clusters_ebs_volumes_and_delete_non
     assert denial("create_snapshot", VolumeId=other, TagSpecifications=tags("snapshot"))
     assert denial("create_tags", Resources=[other], Tags=tags("volume")[0]["Tags"])
     assert denial("create_tags", Resources=[volume], Tags=[{"Key": "quorate:data-of", "Value": "other"}])
+    own = [{"Key": "Cost Center", "Value": "7"}]
+    assert denial("create_tags", Resources=[volume], Tags=own) == ""
+    assert denial("create_tags", Resources=[other], Tags=own)
+    assert denial("create_tags", Resources=[volume], Tags=[*own, {"Key": "quorate:volume", "Value": "b"}])
     assert denial("delete_volume", VolumeId=volume) and denial("delete_snapshot", SnapshotId=snapshot)
+
+
+def test_iam_lets_only_managers_read_the_snapshot_policies(shop):
+    policy = shop.outputs["durableVolumes"]["snapshotPolicies"]["hourly"]
+    assert shop.calls.denial(shop.manager, "dlm.get_lifecycle_policy", PolicyId=policy) == ""
+    assert shop.calls.denial(shop.worker, "dlm.get_lifecycle_policy", PolicyId=policy)
 
 
 def test_iam_lets_a_worker_read_only_its_own_volume_grants_and_report_its_own_mounts(shop):

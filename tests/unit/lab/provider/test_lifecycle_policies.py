@@ -33,7 +33,17 @@ def role(make):
 
 
 def test_the_lab_provider_validates_and_manages_a_data_lifecycle_manager_policy(make, role):
-    for invalid in (policy_inputs(role, hours=5), policy_inputs(role, description="cluster: daily")):
+    with_cron = policy_inputs(role)
+    with_cron["policyDetails"]["schedules"][0]["createRule"] = {
+        "cronExpression": "cron(0 * * * ? *)",
+        "times": "03:00",
+    }
+    for invalid in (
+        policy_inputs(role, hours=5),
+        policy_inputs(role, description="cluster: daily"),
+        policy_inputs(role, tags={"Cost Center": "1"}),
+        with_cron,
+    ):
         with pytest.raises(Failed, match="InvalidRequestException"):
             make(POLICY, **invalid)
     policy = make(POLICY, **policy_inputs(role, tags={"a": "1"}))
@@ -60,6 +70,9 @@ def test_data_lifecycle_manager_uses_its_role_to_take_and_expire_ebs_snapshots(m
     policy = make(POLICY, **policy_inputs(role))
 
     assert "lacks a statement that allows ec2:DescribeVolumes" in run()["errors"][0]
+    dlm = boto("dlm")
+    assert dlm.get_lifecycle_policy(PolicyId=policy.id)["Policy"]["State"] == "ERROR"
+    dlm.update_lifecycle_policy(PolicyId=policy.id, State="ENABLED")
     allowed = document(Action=ACTIONS, Resource="*")
     boto("iam").put_role_policy(RoleName="snapshots", PolicyName="snapshots", PolicyDocument=allowed)
     (old,) = run(hours_ago=15 * 24)["created"]

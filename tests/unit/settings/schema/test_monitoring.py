@@ -78,4 +78,9 @@ def test_the_crash_loop_alarm_uses_the_maximum_over_five_minutes():
 def test_volume_alarms_exist_only_with_durable_volumes():
     without = set(alarms_of(settings("true")))
     added = set(alarms_of(settings("true", durableVolumes="true"))) - without
-    assert {alarm.name for alarm in added} == {"volume-waiting", "snapshot-overdue"}
+    assert {alarm.name for alarm in added} == {
+        "volume-waiting",
+        "snapshot-overdue",
+        "volume-disk",
+        "volume-damaged",
+    }

@@ -63,10 +63,13 @@ def _volume_metrics(snapshot: Snapshot) -> dict[Metric, float]:
     if (volumes := snapshot.reported_volumes) is None:
         return {}
     values: dict[Metric, float] = {
-        Metric.TASKS_WAITING_FOR_VOLUME: sum(waits_long(volume, snapshot.utc) for volume in volumes)
+        Metric.TASKS_WAITING_FOR_VOLUME: sum(waits_long(volume, snapshot.utc) for volume in volumes),
+        Metric.VOLUME_DISK_PERCENT: max((volume.used_percent or 0 for volume in volumes), default=0),
+        Metric.DAMAGED_VOLUMES: sum(volume.damaged for volume in volumes),
     }
-    if all(volume.last_snapshot is not None for volume in volumes if volume.volume_id):
-        values[Metric.OVERDUE_SNAPSHOTS] = sum(volume.overdue for volume in volumes)
+    overdue = sum(volume.overdue or volume.policy_failing for volume in volumes)
+    if overdue or all(volume.last_snapshot is not None for volume in volumes if volume.volume_id):
+        values[Metric.OVERDUE_SNAPSHOTS] = overdue
     return values
 
 

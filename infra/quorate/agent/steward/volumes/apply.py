@@ -140,10 +140,10 @@ class VolumeApplier:
         assert plan.durable_volumes is not None
         match action:
             case CreateVolume(_, volume):
-                tags = _identity(plan.cluster, volume.name) | state_tags(plan.cluster, volume)
+                tags = _tags(plan, volume.name) | state_tags(plan.cluster, volume)
                 return self.ebs.create_volume(volume, plan.durable_volumes.key, tags)
             case TakeSnapshot(volume_id, name, tag):
-                return self.ebs.create_snapshot(volume_id, _identity(plan.cluster, name) | {TAG_REQUEST: tag})
+                return self.ebs.create_snapshot(volume_id, _tags(plan, name) | {TAG_REQUEST: tag})
             case AttachVolume(volume_id, instance, device):
                 self.ebs.attach_volume(volume_id, instance, device)
             case DetachVolume(volume_id, instance, force):
@@ -170,8 +170,11 @@ class VolumeApplier:
         self._proved_at = self.clock()
 
 
-def _identity(cluster: str, name: str) -> dict[str, str]:
-    return {TAG_DATA_OF: cluster, TAG_VOLUME: name, "Name": f"{cluster}/{name}"[:255]}
+def _tags(plan: Plan, name: str) -> dict[str, str]:
+    """Return the tags of a new volume or snapshot. Some accounts deny its creation without the stack's."""
+    assert plan.durable_volumes is not None
+    identity = {TAG_DATA_OF: plan.cluster, TAG_VOLUME: name, "Name": f"{plan.cluster}/{name}"[:255]}
+    return dict(plan.durable_volumes.tags) | identity
 
 
 def _describe(action: VolumeAction) -> str:

@@ -59,6 +59,12 @@ def attach_action(volume: DurableVolume) -> AttachVolume:
     return AttachVolume(volume.volume_id, volume.holder, volume.device, volume.generation)
 
 
+def is_holder_full(view: VolumeView, volume: DurableVolume) -> bool:
+    """Return whether EC2 has refused the attachment because the instance cannot take another."""
+    outcome = view.outcomes.get(attach_action(volume))
+    return volume.phase is Phase.ATTACH and outcome is not None and outcome.code == "AttachmentLimitExceeded"
+
+
 def _when_free(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     ebs, wanted = view.ebs.get(volume.volume_id), claimants(view, volume)
     if ebs and ebs.attachment:

@@ -12,9 +12,11 @@ from threading import Event, Lock, Thread
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import Metadata
 from quorate.agent.steward.volumes.apply import VolumeApplier
+from quorate.agent.steward.volumes.listing import in_thread
 from quorate.agent.steward.volumes.mover import Mover
 from quorate.agent.steward.volumes.observe import VolumeObserver
 from quorate.agent.steward.volumes.report import VolumeStatus
+from quorate.agent.steward.volumes.snapshot_reader import SnapshotReader
 from quorate.agent.timers import Timers
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.user_data import UserData
@@ -26,6 +28,7 @@ from quorate.swarm.state.snapshot import Snapshot
 
 WAKE_SECONDS = 0.2  # how soon the thread notices a new snapshot or the end of the term
 MOVE_WAKE_SECONDS = 0.05  # the same, and a node event, while some service has a durable volume
+_LISTING_SECONDS = 60  # for one page of snapshots
 
 
 @dataclass
@@ -50,7 +53,14 @@ class BackgroundMover:
         engine, ebs = Engine(self.docker), Ebs(self.user_data.region, self.metadata.endpoint)
         table = VolumeTable(ebs, self.user_data.table, self.metadata.instance_arn)
         applier = VolumeApplier(engine, ebs, table, self.journal, self.epoch)
-        return Mover(VolumeObserver(engine, ebs, table), applier, self.journal, self.timers)
+        observer = VolumeObserver(engine, ebs, table)
+        observer.snapshots = SnapshotReader(self._listing_client, in_thread, observer.clock)
+        return Mover(observer, applier, self.journal, self.timers)
+
+    def _listing_client(self) -> Ebs:
+        ebs = Ebs(self.user_data.region, self.metadata.endpoint)
+        ebs.read_seconds = _LISTING_SECONDS
+        return ebs
 
     @contextmanager
     def term(self) -> Iterator[None]:
@@ -109,5 +119,9 @@ class BackgroundMover:
                     if nodes.wait(0.0) and observer.has_durable_services:
                         observer.nodes_changed = True
                         break
-                    if time.monotonic() >= due or self._snapshot is not snapshot:
+                    if (
+                        time.monotonic() >= due
+                        or self._snapshot is not snapshot
+                        or observer.snapshots.has_news
+                    ):
                         break

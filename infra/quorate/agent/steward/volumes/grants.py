@@ -33,4 +33,4 @@ def _grant(volume: DurableVolume) -> Grant:
     state = _STATES[volume.phase]
     source = volume.source if state is GrantState.PREPARE else ""
     stop = volume.forced or volume.role is Role.RETIRED
-    return Grant(volume.name, volume.volume_id, state, volume.generation, source, stop)
+    return Grant(volume.name, volume.volume_id, state, volume.generation, source, stop, volume.options.owner)

@@ -26,6 +26,9 @@ TASKS_SECONDS = 1.0  # Swarm sends no events for tasks
 ALERT_SECONDS = 3.0  # tasks are polled faster for this long after a service, node or task has changed
 MAX_FAILED_SECONDS = 10.0
 NO_REGISTRY = VolumeRegistry(0)
+_IN_HISTORY = frozenset(
+    {"volume-waiting", "volume-lost", "volume-full", "volume-damaged", "snapshot-overdue", "snapshot-policy"}
+)
 
 
 @dataclass
@@ -125,7 +128,7 @@ class Mover:
         return registry
 
     def _summarize(self, view: VolumeView, draft: VolumeDraft) -> VolumeStatus:
-        for source, error in self.observer.problems.items():
+        for source, error in (self.observer.problems | self.observer.snapshots.problems).items():
             draft.warnings.append(
                 ReportedWarning("volumes-unknown", source, f"cannot read {source}: {error}")
             )
@@ -134,7 +137,7 @@ class Mover:
         for warning in status.warnings:
             if (warning.code, warning.subject) not in known:
                 self.journal.warning(warning.message, code=warning.code)
-                if warning.code in {"volume-waiting", "volume-lost", "snapshot-overdue"}:
+                if warning.code in _IN_HISTORY:
                     self.journal.event(
                         EventKind.VOLUME, "warning", warning.subject, warning.code, warning.message
                     )

@@ -15,6 +15,8 @@ from typing import TypeVar
 
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.volumes.draft import VolumeDraft
+from quorate.agent.steward.volumes.listing import at_once
+from quorate.agent.steward.volumes.snapshot_reader import HISTORY_SECONDS, SnapshotReader
 from quorate.agent.steward.volumes.view import VolumeView, is_operating
 from quorate.contract.durable_volumes import Phase, VolumeRegistry
 from quorate.contract.volume_grants import Mounts
@@ -22,7 +24,7 @@ from quorate.swarm.cloud.ebs import Ebs
 from quorate.swarm.cloud.volume_table import VolumeTable
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.durable_mounts import durable_mounts
-from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
+from quorate.swarm.state.ebs import EbsVolume
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node, Snapshot
 
@@ -31,7 +33,7 @@ _T = TypeVar("_T")
 SERVICES_SECONDS = 30.0  # in case an event was lost
 NODES_SECONDS = 1.0  # while a node is awaited; otherwise the main loop's list is used
 ROUTINE_SECONDS = 60.0  # volumes and responses that nothing waits for
-SNAPSHOTS_SECONDS = 300.0
+SNAPSHOTS_SECONDS = HISTORY_SECONDS
 INSTANCES_SECONDS = 2.0  # unresponsive holders
 FAILED_READ_SECONDS = 2.0
 MIN_TAGS_SECONDS, MAX_TAGS_SECONDS = 0.5, 15.0  # volumes and snapshots by tag
@@ -59,14 +61,16 @@ class VolumeObserver:
     _zones: dict[str, dict[str, EbsVolume | None]] = field(default_factory=dict)
     _mounts: Mapping[str, Mounts] = field(default_factory=dict)
     _tagged: tuple[EbsVolume, ...] | None = None
-    _snapshots: tuple[EbsSnapshot, ...] | None = None
-    _elsewhere: Mapping[str, str] | None = field(default_factory=dict)
     _search: tuple[object, float] = (None, 0.0)
     """What the tags are being read for, and since when."""
 
+    def __post_init__(self) -> None:
+        self.snapshots = SnapshotReader(lambda: self.ebs, at_once, self.clock)
+        """A steward replaces this with one that reads in other threads."""
+
     def read(self, snapshot: Snapshot, registry: VolumeRegistry, last: VolumeDraft | None) -> VolumeView:
         """Return the view. `last` is the previous step. Raises if the engine does not respond."""
-        assert snapshot.plan is not None
+        assert snapshot.plan is not None and snapshot.plan.durable_volumes is not None
         awaited = last.awaited_instances if last else {}
         self._read_swarm(snapshot, registry, awaiting=bool(awaited))
         listed = [instance for group in (snapshot.groups or {}).values() for instance in group.instances]
@@ -87,12 +91,11 @@ class VolumeObserver:
             inventories=snapshot.inventories,
             zones=snapshot.plan.zones,
             drilling=snapshot.drill is not None,
+            config=snapshot.plan.durable_volumes,
         )
-        self._read_tags(view, restored=bool(snapshot.plan.restore_from))
-        stopped = self._read_stopped(view, snapshot.instance_id)
-        return replace(
-            view, tagged=self._tagged, elsewhere=self._elsewhere, snapshots=self._snapshots, stopped=stopped
-        )
+        seconds = self._read_tags(view)
+        view = self.snapshots.add_to(view, seconds, restored=bool(snapshot.plan.restore_from))
+        return replace(view, tagged=self._tagged, stopped=self._read_stopped(view, snapshot.instance_id))
 
     def _read_swarm(self, snapshot: Snapshot, registry: VolumeRegistry, *, awaiting: bool) -> None:
         operating = is_operating(registry, snapshot.volume_request)
@@ -150,8 +153,11 @@ class VolumeObserver:
             self._mounts = self._mounts if found is None else found
         return self._mounts
 
-    def _read_tags(self, view: VolumeView, *, restored: bool) -> None:
-        """Read by tag for each new name and each step of an operation, and then less and less often."""
+    def _read_tags(self, view: VolumeView) -> float:
+        """Read by tag for each new name and each step of an operation, and then less and less often.
+
+        Return the current interval between two reads.
+        """
         registry, listing = view.registry, "the tagged volumes"
         unknown = sorted(name for name in view.claims if registry.active(name) is None)
         search = (unknown, view.request, registry.operation) if unknown or view.operating else None
@@ -164,17 +170,7 @@ class VolumeObserver:
             self.problems.pop(listing, None)
         elif searching:
             self._tagged = self._try(listing, lambda: tuple(self.ebs.tagged_volumes(view.cluster)))
-        if not (restored and unknown):
-            self._elsewhere = {}
-            self.problems.pop("other clusters' volumes", None)
-        elif searching:
-            self._elsewhere = self._try(
-                "other clusters' volumes", partial(self.ebs.other_owners, view.cluster, unknown)
-            )
-        if searching or (registry.volumes and self._is_due("the snapshots", SNAPSHOTS_SECONDS)):
-            self._snapshots = self._try("the snapshots", lambda: tuple(self.ebs.snapshots(view.cluster)))
-        elif search is None and not registry.volumes:
-            self.problems.pop("the snapshots", None)
+        return 0.0 if is_new else seconds
 
     def _read_stopped(self, view: VolumeView, own_instance: str) -> frozenset[str]:
         """Return only what EC2 reports in this step, because a stopped instance can start again."""

@@ -1,14 +1,17 @@
-"""Summarizes the volumes for the leader's report: where they are, who waits, and overdue snapshots."""
+"""Summarizes the volumes for the leader's report: where they are, who waits, and what is at risk."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.view import VolumeView
+from quorate.contract.codec import without_control_characters
 from quorate.contract.durable_volumes import DurableVolume, Role
+from quorate.contract.metrics import VOLUME_FULL_PERCENT
 from quorate.contract.reports import MAX_NAMES, ReportedVolume, ReportedWarning, shortened_texts
+from quorate.contract.volume_grants import MountStatus
 from quorate.contract.volume_options import SNAPSHOT_SECONDS
 from quorate.timestamps import format_timestamp
 
@@ -35,15 +38,15 @@ class VolumeReporter:
     def summarize(self, view: VolumeView, draft: VolumeDraft) -> VolumeStatus:
         self._track_waits(view, draft)
         reported = {name: wait for name, (wait, _) in self._waits.items()}
-        completed = sorted((s.started, s.volume_id) for s in view.snapshots or () if s.completed)
-        latest = {volume_id: started for started, volume_id in completed}
+        warnings = list(draft.warnings)
         for volume in draft.registry.volumes:
             if volume.role is Role.ACTIVE:
                 known = reported.get(volume.name) or ReportedVolume(volume.name)
-                reported[volume.name] = _with_details(view, volume, known, latest)
-        volumes = sorted(reported.values(), key=lambda v: (not (v.waiting or v.overdue), v.name))
-        warnings = (*draft.warnings, *(w for volume in volumes for w in _warnings(volume, view.utc)))
-        return VolumeStatus(tuple(volumes[:MAX_NAMES]), warnings)
+                reported[volume.name] = _with_details(view, volume, known)
+                warnings += _file_system_warnings(view, volume)
+        volumes = sorted(reported.values(), key=lambda volume: (not _has_trouble(volume), volume.name))
+        warnings += (warning for volume in volumes for warning in _warnings(volume, view.utc))
+        return VolumeStatus(tuple(volumes[:MAX_NAMES]), (*warnings, *_policy_warnings(view)))
 
     def _track_waits(self, view: VolumeView, draft: VolumeDraft) -> None:
         for name, (_, seen) in list(self._waits.items()):
@@ -68,16 +71,21 @@ def _services(view: VolumeView, name: str) -> tuple[str, ...]:
     return tuple(sorted(services - {""})[:MAX_SERVICES])
 
 
-def _with_details(
-    view: VolumeView, volume: DurableVolume, reported: ReportedVolume, latest: Mapping[str, float]
-) -> ReportedVolume:
-    ebs, response = view.ebs.get(volume.volume_id), view.response(volume)
+def _has_trouble(volume: ReportedVolume) -> bool:
+    is_full = (volume.used_percent or 0) > VOLUME_FULL_PERCENT
+    return bool(volume.waiting) or volume.overdue or volume.policy_failing or volume.damaged or is_full
+
+
+def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVolume) -> ReportedVolume:
+    ebs, usage = view.ebs.get(volume.volume_id), _usage(view.response(volume))
     last, overdue = None, False
-    if view.snapshots is not None:
-        last, interval = latest.get(volume.volume_id, 0.0), SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
+    if view.history is not None:
+        snapshot = view.last_snapshots.get(volume.volume_id)
+        interval = SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
+        last = snapshot.started if snapshot else 0.0
         since = last or (ebs.created if ebs else view.utc)
-        overdue = volume.ready and 0 < interval < view.utc - since - LATE_SECONDS
-    measured = response is not None and 0 <= response.used_bytes <= response.size_bytes > 0
+        # A damaged volume has no schedule, and its own warning.
+        overdue = volume.ready and not volume.damaged and 0 < interval < view.utc - since - LATE_SECONDS
     return replace(
         reported,
         volume_id=volume.volume_id,
@@ -87,8 +95,57 @@ def _with_details(
         services=_services(view, volume.name) or reported.services,
         last_snapshot=last,
         overdue=overdue,
-        used_percent=100 * response.used_bytes // response.size_bytes if response and measured else None,
+        used_percent=max(usage.values(), default=None),
+        damaged=volume.damaged,
+        policy_failing=bool(view.policy_errors.get(volume.options.snapshots)),
     )
+
+
+def _usage(response: MountStatus | None) -> dict[str, int]:
+    """Return the used percentage of each resource of a mounted file system."""
+    if response is None or not 0 <= response.used_bytes <= response.size_bytes > 0:
+        return {}
+    space = 100 * response.used_bytes // response.size_bytes
+    return {"space": space, "inodes": min(100, response.inode_percent)}
+
+
+def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[ReportedWarning]:
+    name, response = volume.name, view.response(volume)
+    resource, percent = max(_usage(response).items(), key=lambda entry: entry[1], default=("", 0))
+    if percent > VOLUME_FULL_PERCENT:
+        message = (
+            f"volume {name} has used {percent}% of its {resource}. Delete files, or raise `size` above "
+            f"{volume.options.size} in its driver_opts and deploy"
+        )
+        yield ReportedWarning("volume-full", name, message)
+    if not volume.damaged:
+        return
+    if response and response.size_bytes:
+        service = next(iter(_services(view, name)), "SERVICE")
+        state = "is read-only after a file system error"
+        remedy = f"To check it, run `quorate cluster docker -- service update --force {service}`"
+    elif response and response.damaged:
+        device = f"/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_{volume.volume_id.replace('-', '')}"
+        state = "has a damaged file system"
+        remedy = (
+            f"Run `quorate cluster volume restore {name}`. To repair it instead, take a snapshot, keep its "
+            f"service deployed, and run `sudo e2fsck -f {device}` in `quorate cluster shell {volume.holder}`"
+        )
+    else:
+        state, remedy = "had file system errors when it was last used", "Start its service to check it"
+    yield ReportedWarning(
+        "volume-damaged", name, f"volume {name} {state}, and its snapshots are paused. {remedy}"
+    )
+
+
+def _policy_warnings(view: VolumeView) -> Iterator[ReportedWarning]:
+    for schedule, error in view.policy_errors.items():
+        if error:
+            message = (
+                f"no {schedule} snapshots are taken: {without_control_characters(error)}. Correct the cause, "
+                "and run `pulumi up --refresh`"
+            )
+            yield ReportedWarning("snapshot-policy", schedule, message)
 
 
 def _warnings(volume: ReportedVolume, utc: float) -> Iterator[ReportedWarning]:

@@ -8,12 +8,22 @@ from quorate.agent.steward.volumes.attachment import advance_attachment
 from quorate.agent.steward.volumes.creation import advance_creation, register_name
 from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.operations.advance import advance_operation
-from quorate.agent.steward.volumes.upkeep import follow_options, mirror_tags
+from quorate.agent.steward.volumes.retention import keep_last_snapshot, record_damage
+from quorate.agent.steward.volumes.upkeep import add_stack_tags, follow_options, mirror_tags
 from quorate.agent.steward.volumes.view import VolumeView
 from quorate.agent.steward.volumes.waiting import explain_waits
 from quorate.agent.steward.volumes.zone_constraints import constrain_services
 
-_STEPS = (advance_creation, follow_options, advance_attachment, mirror_tags, explain_waits)
+_STEPS = (
+    advance_creation,
+    follow_options,
+    record_damage,
+    keep_last_snapshot,
+    advance_attachment,
+    mirror_tags,
+    add_stack_tags,
+    explain_waits,
+)
 
 
 def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:

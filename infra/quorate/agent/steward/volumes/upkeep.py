@@ -59,6 +59,16 @@ def mirror_tags(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> 
         draft.warn("volume-tags", volume.name, f"cannot tag {ebs.id}: {error}")
 
 
+def add_stack_tags(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
+    """Tag a volume that is older than one of the stack's tags. No task waits for this."""
+    ebs = view.ebs.get(volume.volume_id)
+    if ebs is None or not ebs.usable or set(view.config.tags) <= ebs.tags.items():
+        return
+    draft.do(action := TagVolume(ebs.id, view.config.tags))
+    if error := view.failure(action):
+        draft.warn("volume-tags", volume.name, f"cannot give {ebs.id} the stack's tags: {error}")
+
+
 def is_tagged(view: VolumeView, volume: DurableVolume) -> bool:
     """Return whether a rebuilt registry would agree with this record."""
     return _has_tags(view, volume) or view.succeeded(_tagging(view, volume))

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.agent.steward.volumes.actions import Outcome, VolumeAction
 from quorate.agent.steward.volumes.claims import Claim, find_claims, find_unscheduled
-from quorate.contract.durable_volumes import DurableVolume, VolumeRegistry
+from quorate.contract.durable_volumes import DurableVolume, DurableVolumesConfig, VolumeRegistry
 from quorate.contract.volume_grants import Mounts, MountStatus
 from quorate.contract.volume_requests import VolumeRequest
 from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
@@ -38,7 +38,7 @@ class VolumeView:
     elsewhere: Mapping[str, str] | None = field(default_factory=dict)
     """With `restoreFrom`: for each unregistered name, another cluster that has data of that name."""
     snapshots: tuple[EbsSnapshot, ...] | None = None
-    """None if the last read failed. They can be minutes old unless `tagged` is set."""
+    """Those of the unregistered names and of an open request's names, or None until they have been read."""
     mounts: Mapping[str, Mounts] = field(default_factory=dict)
     """The nodes' responses, by instance ID."""
     instances: frozenset[str] = frozenset()
@@ -53,6 +53,11 @@ class VolumeView:
     """The cluster's zone IDs."""
     drilling: bool = False
     """Whether a drill may be the reason why a holder is silent."""
+    config: DurableVolumesConfig = field(default_factory=lambda: DurableVolumesConfig(""))
+    history: Sequence[EbsSnapshot] | None = None
+    """All of the cluster's snapshots, if they have been read. They can be minutes old."""
+    policy_errors: Mapping[str, str] = field(default_factory=dict)
+    """By schedule, why its policy takes no snapshots."""
 
     @cached_property
     def claims(self) -> Mapping[str, list[Claim]]:
@@ -63,6 +68,12 @@ class VolumeView:
     def unscheduled(self) -> Mapping[str, str]:
         """The service of each volume name whose task is pending."""
         return find_unscheduled(self.services, self.tasks)
+
+    @cached_property
+    def last_snapshots(self) -> Mapping[str, EbsSnapshot]:
+        """The latest completed snapshot by volume ID."""
+        completed = (s for s in (*(self.history or ()), *(self.snapshots or ())) if s.completed)
+        return {snapshot.volume_id: snapshot for snapshot in sorted(completed, key=lambda s: s.started)}
 
     @property
     def operating(self) -> bool:

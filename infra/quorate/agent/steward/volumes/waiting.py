@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from quorate.agent.steward.volumes.actions import CreateVolume
-from quorate.agent.steward.volumes.attachment import attach_action, attachment_state, detach_action
+from quorate.agent.steward.volumes.attachment import (
+    attach_action,
+    attachment_state,
+    detach_action,
+    is_holder_full,
+)
 from quorate.agent.steward.volumes.claims import Claim
 from quorate.agent.steward.volumes.creation import is_missing
 from quorate.agent.steward.volumes.draft import VolumeDraft
@@ -19,7 +24,7 @@ def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -
     loss = _loss(view, draft, volume)
     if loss and volume.ready:
         draft.warn("volume-lost", volume.name, loss)
-    if (response := view.response(volume)) and response.error:
+    if (response := view.response(volume)) and response.error and not response.damaged:
         error = without_control_characters(response.error[:200])
         draft.warn("volume-node-error", volume.name, f"{volume.holder} reports: {error}")
     if volume.name in view.unscheduled and volume.name not in view.claims:
@@ -33,6 +38,13 @@ def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -
             )
         elif loss:
             draft.refuse(claim, loss)
+        elif claim.instance == volume.holder and is_holder_full(view, volume):
+            # Swarm does not know this limit, but it avoids a node on which a service's tasks keep failing.
+            draft.refuse(
+                claim,
+                f"{claim.instance} has reached its instance type's limit of attached volumes. If no other "
+                f"node in {volume.zone} can run the task, scale its pool out",
+            )
         elif reason := _reason(view, volume, claim):
             draft.waiting[volume.name] = reason
 

@@ -15,6 +15,7 @@ from quorate_lab.cloud.judge.account_state import AccountState
 from quorate_lab.cloud.judge.needs import (
     autoscaling,
     cloudwatch,
+    dlm,
     dynamodb,
     ec2,
     ecr,
@@ -36,6 +37,7 @@ FREE = frozenset({"sts:GetCallerIdentity"})
 _ACCESS_REQUESTS = {
     "autoscaling": autoscaling.access_requests,
     "cloudwatch": cloudwatch.access_requests,
+    "dlm": dlm.access_requests,
     "dynamodb": dynamodb.access_requests,
     "ec2": ec2.access_requests,
     "ecr": ecr.access_requests,

@@ -28,7 +28,7 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
         case "CreateVolume":
             return _create_volume(call)
         case "CreateSnapshot":
-            return [_on_existing(call, volume), *_on_new(call, "snapshot", [])]
+            return _create_snapshot(call, volume)
         case "AttachVolume" | "DetachVolume":
             instance = call.text("InstanceId") or call.account.attached_instance(call.region, volume)
             needed = [_on_existing(call, resource) for resource in (volume, instance) if resource]
@@ -53,6 +53,14 @@ def _create_volume(call: JudgedCall) -> list[AccessRequest]:
     needed += _on_key(call, key, "GenerateDataKeyWithoutPlaintext", "CreateGrant")
     if source_key and _key_arn(call, source_key) != _key_arn(call, key):
         needed += _on_key(call, source_key, "ReEncryptFrom") + _on_key(call, key, "ReEncryptTo")
+    return needed
+
+
+def _create_snapshot(call: JudgedCall, volume: str) -> list[AccessRequest]:
+    needed = [_on_existing(call, volume), *_on_new(call, "snapshot", [])]
+    if "dlm:managed" in _tags(call.parameters, "TagSpecification."):
+        # AWS tells users to let a lifecycle policy's role use the key of an encrypted volume.
+        needed += _on_key(call, call.account.disk_key(call.region, volume), "CreateGrant", "Decrypt")
     return needed
 
 

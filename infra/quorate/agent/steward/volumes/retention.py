@@ -1,0 +1,53 @@
+"""Keeps Data Lifecycle Manager from deleting a volume's last good snapshot.
+
+Snapshots expire by age, even if the later ones have failed or hold a damaged file system. They stop expiring
+while their volume lacks its schedule tag, which `state_tags` derives from what these rules record.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.agent.steward.volumes.actions import TakeSnapshot
+from quorate.agent.steward.volumes.draft import VolumeDraft
+from quorate.agent.steward.volumes.view import VolumeView
+from quorate.contract.durable_volumes import TAG_REQUEST, DurableVolume, Role, retention_seconds
+from quorate.contract.volume_options import NO_SNAPSHOTS
+
+_MARGIN_SECONDS = 12 * 3600.0  # before the expiry
+_RETRY_SECONDS = 6 * 3600.0  # until a replacement that has not completed is taken again
+
+
+def record_damage(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
+    """Remember a node's verdict on the file system, because it ends with the node's grant."""
+    response = view.response(volume)
+    if response and (response.damaged or response.size_bytes) and response.damaged != volume.damaged:
+        draft.put(replace(volume, damaged=response.damaged))
+
+
+def keep_last_snapshot(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
+    """Suspend the schedule before the last snapshot expires, until one that never expires has replaced it."""
+    if view.history is None or volume.role is not Role.ACTIVE:
+        return
+    if not _is_expiring(view, volume):
+        if volume.expiring:
+            draft.put(replace(volume, expiring=False))
+        return
+    if not volume.expiring:
+        volume = draft.put(replace(volume, expiring=True))
+        draft.event("retaining", volume, "its last snapshot is about to expire, so retention is suspended")
+    if volume.damaged or view.utc - volume.replaced_at < _RETRY_SECONDS:
+        return
+    action = TakeSnapshot(volume.volume_id, volume.name, f"retention/{volume.replaced_at:.0f}")
+    if view.succeeded(action):
+        draft.put(replace(volume, replaced_at=view.utc))
+    else:
+        draft.do(action)
+
+
+def _is_expiring(view: VolumeView, volume: DurableVolume) -> bool:
+    last, schedule = view.last_snapshots.get(volume.volume_id), volume.options.snapshots
+    days = view.config.retention_days
+    if last is None or TAG_REQUEST in last.tags or schedule == NO_SNAPSHOTS or not days:
+        return False
+    return view.utc - last.started >= retention_seconds(days, schedule) - _MARGIN_SECONDS

@@ -1,0 +1,97 @@
+"""Reads snapshots and their policies for the volume rules, without ever waiting for AWS."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from functools import partial
+
+from quorate.agent.steward.volumes.listing import Listing, Start
+from quorate.agent.steward.volumes.view import VolumeView
+from quorate.contract.durable_volumes import Role
+from quorate.swarm.cloud.ebs import Ebs
+from quorate.swarm.state.ebs import EbsSnapshot
+
+HISTORY_SECONDS = 300.0
+_CLAIM_GAP_SECONDS = 60.0  # a refused task's name stays in the search until its successor claims it
+
+
+class SnapshotReader:
+    """`connect` returns a client for one listing, because clients are not thread-safe."""
+
+    def __init__(self, connect: Callable[[], Ebs], start: Start, clock: Callable[[], float]) -> None:
+        self._search_ebs, self._history_ebs, self._policy_ebs = connect(), connect(), connect()
+        self._search = Listing[VolumeView](start, clock)
+        self._history = Listing[list[EbsSnapshot]](start, clock)
+        self._policies = Listing[dict[str, str]](start, clock)
+        self._claimed_at: dict[str, float] = {}
+        self._was_operating = False
+
+    @property
+    def has_news(self) -> bool:
+        """Whether a search has ended, which a new volume or an operation may be waiting for."""
+        return self._search.has_news
+
+    @property
+    def problems(self) -> dict[str, str]:
+        errors = {
+            "the snapshots": self._search.error or self._history.error,
+            "the snapshot policies": self._policies.error,
+        }
+        return {source: error for source, error in errors.items() if error}
+
+    def add_to(self, view: VolumeView, search_seconds: float, *, restored: bool) -> VolumeView:
+        """Return the view with the latest results, and start the reads that are due."""
+        found = self._read_search(view, search_seconds, restored=restored)
+        return replace(
+            view,
+            snapshots=found.snapshots if found else None,
+            elsewhere=found.elsewhere if found else None,
+            history=self._read_history(view),
+            policy_errors=self._read_policies(view),
+        )
+
+    def _read_search(self, view: VolumeView, seconds: float, *, restored: bool) -> VolumeView | None:
+        self._claimed_at = {
+            name: at
+            for name, at in (self._claimed_at | dict.fromkeys(view.claims, view.now)).items()
+            if view.registry.active(name) is None and view.now - at < _CLAIM_GAP_SECONDS
+        }
+        unknown, operation = sorted(self._claimed_at), view.registry.operation
+        running = operation.request if operation and not operation.finished else None
+        requests = [request for request in (view.request, running) if request and view.operating]
+        if not unknown and not requests:
+            self._search.clear()
+            return None
+        names = {*unknown, *(name for request in requests for name in (request.name, request.origin))} - {""}
+        every_name = any(not request.name for request in requests)
+
+        def search() -> VolumeView:
+            ebs, cluster = self._search_ebs, view.cluster
+            snapshots = ebs.snapshots(cluster) if every_name else ebs.snapshots_of(cluster, sorted(names))
+            elsewhere = ebs.other_owners(cluster, unknown) if restored and unknown else {}
+            return replace(view, snapshots=tuple(snapshots), elsewhere=elsewhere)
+
+        query = (tuple(unknown), frozenset(request.id for request in requests))
+        return self._search.poll(query, seconds, search)
+
+    def _read_history(self, view: VolumeView) -> list[EbsSnapshot] | None:
+        if not view.registry.volumes:
+            self._history.clear()
+            return None
+        # An operation may have taken or adopted snapshots.
+        ended, self._was_operating = self._was_operating and not view.operating, view.operating
+        read = partial(self._history_ebs.snapshots, view.cluster)
+        return self._history.poll(view.cluster, 0.0 if ended else HISTORY_SECONDS, read)
+
+    def _read_policies(self, view: VolumeView) -> Mapping[str, str]:
+        used = {volume.options.snapshots for volume in view.registry.volumes if volume.role is Role.ACTIVE}
+        policies = tuple(entry for entry in view.config.policies if entry[0] in used)
+        if not policies:
+            self._policies.clear()
+            return {}
+
+        def read() -> dict[str, str]:
+            return {schedule: self._policy_ebs.policy_error(policy) for schedule, policy in policies}
+
+        return self._policies.poll(policies, HISTORY_SECONDS, read) or {}
