@@ -53,6 +53,30 @@ def test_all_keys_of_a_secret_come_from_one_read_and_keep_their_spelling():
     assert found == ["hunter2é".encode(), b"5432", b"1.10", b"true"]
 
 
+@pytest.mark.parametrize(("name", "region"), [("shop/db", "us-east-1"), (ARN, "eu-west-1")])
+@pytest.mark.parametrize(
+    ("selector", "version", "value"),
+    [
+        (":password:AWSPREVIOUS:", {"VersionStage": "AWSPREVIOUS"}, "hunter2é"),
+        (f":port::{'1' * 32}", {"VersionId": "1" * 32}, "5432"),
+        (":port::", {}, "5432"),
+        ("::AWSPREVIOUS:", {"VersionStage": "AWSPREVIOUS"}, JSON),
+    ],
+)
+def test_an_ecs_selector_chooses_the_key_and_the_version(name, region, selector, version, value):
+    label, request = f"secretsmanager:{name}{selector}", {"SecretId": name, **version}
+    assert fill(label, response={"SecretString": JSON}, request=request, region=region) == [value.encode()]
+
+
+def test_two_versions_of_a_secret_are_read_separately():
+    aws = SimpleNamespace(get_secret_value=lambda **given: {"SecretString": given.get("VersionStage", "new")})
+    session = SimpleNamespace(region_name="us-east-1", client=lambda *_, **__: aws)
+    filled = with_secret_values(
+        specs("secretsmanager:db", "secretsmanager:db::old:"), AwsSecrets(session).read
+    )
+    assert [base64.b64decode(spec["Data"]) for spec in filled.objects["secret"].values()] == [b"new", b"old"]
+
+
 def test_a_binary_secret_is_read_in_the_region_of_its_arn():
     found = fill(f"secretsmanager:{ARN}", response={"SecretBinary": b"\0\xff"}, region="eu-west-1")
     assert found == [b"\0\xff"]
@@ -92,6 +116,7 @@ def test_an_aws_error_names_the_source_and_the_next_step(label, code, kind, caus
     "invalid",
     [
         *(specs("ssm:/valid", label) for label in ("", "ssm:", "/db", "vault:db", "ssm: /db", "ssm:/db#")),
+        *(specs(f"secretsmanager:db:{selector}") for selector in ("a::short", "a:b:c:d", "a::#b")),
         specs("ssm:/db", kind="config"),
         specs("ssm:/db", Driver={"Name": "plugin"}),
     ],

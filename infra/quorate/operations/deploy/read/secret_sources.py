@@ -22,24 +22,36 @@ from quorate.operations.deploy.stack_specs import LABEL_SOURCE, StackSpecs
 from quorate.swarm.state.services import Raw
 
 _SOURCE = re.compile(r"(ssm|secretsmanager):([\w/+=.@:!-]{1,2048})(?:#(.+))?", re.ASCII)
+_ECS_SELECTOR = re.compile(
+    r"secretsmanager:(?P<name>arn:(?:[^:]*:){5}[^:#]+|(?!arn:)[^:#]+)"
+    r":(?P<key>[^:#]*)(?::(?P<stage>[^:#]*)(?::(?P<version>[^:#]*))?)?"
+)
+"""NAME:KEY:STAGE:VERSION, as in an ECS task definition. Empty fields select the defaults."""
 _ARN_REGION = re.compile(r"arn:[\w-]+:\w+:([a-z]+(?:-[a-z0-9]+)+):")
 _ACTIONS = {"ssm": "ssm:GetParameter", "secretsmanager": "secretsmanager:GetSecretValue"}
 _MISSING = frozenset({"ParameterNotFound", "ParameterVersionNotFound", "ResourceNotFoundException"})
 _DENIED = frozenset({"AccessDenied", "AccessDeniedException", "DecryptionFailure", "InvalidKeyId"})
 _REJECTED = frozenset({"InvalidParameterException", "InvalidRequestException", "ValidationException"})
+_VERSION_LENGTHS = range(32, 65)
 _SHORTEST_MASKED = 4
 
 
 @dataclass(frozen=True)
 class SecretSource:
-    """A parameter or secret in `service`, by name or ARN. `key` selects a field of a JSON object."""
+    """A parameter or secret in `service`, by name or ARN. `key` selects a field of a JSON object.
+
+    `stage` or `version` selects a version in Secrets Manager other than the current one.
+    """
 
     service: str
     name: str
     key: str | None = None
+    stage: str = ""
+    version: str = ""
 
     def __str__(self) -> str:
-        return f"{self.service}:{self.name:.200}"
+        selected = self.stage or self.version
+        return f"{self.service}:{self.name:.200}" + (f" (version {selected:.80})" if selected else "")
 
 
 class AwsSecrets:
@@ -47,11 +59,11 @@ class AwsSecrets:
 
     def __init__(self, session: Session) -> None:
         self._session: Any = session
-        self._values: dict[tuple[str, str], bytes] = {}
+        self._values: dict[SecretSource, bytes] = {}
 
     def read(self, source: SecretSource) -> bytes:
         """Raises Failed if the value is missing or access is denied, and Unknown if AWS does not respond."""
-        identity = source.service, source.name
+        identity = replace(source, key=None)
         if identity not in self._values:
             with translate_aws_errors(f"cannot read {source}"):
                 self._values[identity] = self._fetch(source)
@@ -67,7 +79,9 @@ class AwsSecrets:
                 return str(
                     client.get_parameter(Name=source.name, WithDecryption=True)["Parameter"]["Value"]
                 ).encode()
-            response = client.get_secret_value(SecretId=source.name)
+            selector = {"VersionStage": source.stage, "VersionId": source.version}
+            given = {parameter: value for parameter, value in selector.items() if value}
+            response = client.get_secret_value(SecretId=source.name, **given)
         except ClientError as error:
             code, message = (error.response.get("Error", {}).get(key) for key in ("Code", "Message"))
             if code in _MISSING:
@@ -101,12 +115,12 @@ def sourced_secrets(specs: StackSpecs) -> dict[str, SecretSource]:
             continue
         if spec.get("Driver"):
             raise UsageError(f"secret {name} has both a driver and the label {LABEL_SOURCE}. Remove one")
-        if not (match := _SOURCE.fullmatch(label)):
+        if (source := _parse_source(label)) is None:
             raise UsageError(
                 f"secret {name} has an invalid {LABEL_SOURCE} {label!r:.200}: expected ssm:/PATH, "
-                "secretsmanager:NAME or secretsmanager:NAME#KEY"
+                "secretsmanager:NAME, secretsmanager:NAME#KEY or secretsmanager:NAME:KEY:STAGE:VERSION"
             )
-        sources[name] = SecretSource(match[1], match[2], match[3])
+        sources[name] = source
     return sources
 
 
@@ -133,6 +147,21 @@ def mask_secrets(lines: Iterable[str], specs: StackSpecs) -> list[str]:
         if len(part) >= _SHORTEST_MASKED:
             masked = [line.replace(part, "***") for line in masked]
     return masked
+
+
+def _parse_source(label: str) -> SecretSource | None:
+    if match := _SOURCE.fullmatch(label):
+        service, name, key = match.groups()
+        # A secret's name has no colon, and its ARN has six.
+        if service == "ssm" or name.count(":") == (6 if name.startswith("arn:") else 0):
+            return SecretSource(service, name, key)
+    selector = _ECS_SELECTOR.fullmatch(label)
+    if not selector or not _SOURCE.fullmatch(f"secretsmanager:{selector['name']}"):
+        return None
+    name, key, stage, version = selector.groups("")
+    if version and len(version) not in _VERSION_LENGTHS:
+        return None
+    return SecretSource("secretsmanager", name, key or None, stage, version)
 
 
 def _label(spec: Raw) -> str | None:
