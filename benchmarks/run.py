@@ -26,6 +26,7 @@ import load_step
 import logs
 import pools
 import restore
+import role_issuer
 import role_start
 import steward_pass
 import volume_move
@@ -103,6 +104,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "autoscale-day": following_pools.day,
     "autoscale-purchase": following_pools.purchases,
     "role-start": role_start.figures,
+    "role-issuer": role_issuer.figures,
     "logs": logs.figures,
     "idle-leader": idle_leader.figures,
     "volume-move": volume_move.figures,

@@ -10,13 +10,15 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingUnixStreamServer
 from tempfile import TemporaryDirectory
 from threading import Thread
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
+
+from quorate.contract.service_roles import role_variables
 
 Raw = dict[str, Any]
 
@@ -83,13 +85,15 @@ def node(number: int) -> Raw:
     }
 
 
-def service(number: int) -> Raw:
+def service(number: int, role_every: int = 0) -> Raw:
     size = 1 + number % 3
+    role = role_variables("app") if role_every and number % role_every == 0 else {}
     spread = [{"Spread": {"SpreadDescriptor": "node.labels.quorate.zone"}}]
     template = {
         "ContainerSpec": {
             "Image": "app@sha256:" + "a" * 64,
-            "Env": [f"SOME_SETTING_{n}={'v' * 24}" for n in range(20)],
+            "Env": [f"SOME_SETTING_{n}={'v' * 24}" for n in range(20)]
+            + [f"{key}={value}" for key, value in role.items()],
             "Labels": {f"com.example.label{n}": "some-value" for n in range(8)},
         },
         "Resources": {"Reservations": {"NanoCPUs": size * 25 * 10**6, "MemoryBytes": size * 100 * 2**20}},
@@ -127,9 +131,9 @@ def other_service(name: str, mode: Raw, running: int = 0, labels: Raw | None = N
     return {"ID": object_id(name, 0), **META, "Spec": spec, "ServiceStatus": status}
 
 
-def workload(nodes: int) -> tuple[list[Raw], list[Raw]]:
-    """Return the services and their tasks."""
-    services = [service(number) for number in range(TASKS_PER_NODE * nodes // REPLICAS)]
+def workload(nodes: int, role_every: int = 0) -> tuple[list[Raw], list[Raw]]:
+    """Return the services and their tasks. Every `role_every`th replicated service has an IAM role."""
+    services = [service(number, role_every) for number in range(TASKS_PER_NODE * nodes // REPLICAS)]
     tasks = [task(number, services[number // REPLICAS], nodes) for number in range(TASKS_PER_NODE * nodes)]
     single = {"Replicated": {"Replicas": 1}}
     driver = {"DriverConfig": {"Name": "quorate-ebs", "Options": {"size": str(VOLUME_GIB)}}}
@@ -157,8 +161,9 @@ def workload(nodes: int) -> tuple[list[Raw], list[Raw]]:
 class SyntheticEngine:
     """Responds to the leader's Docker API calls."""
 
-    def __init__(self, nodes: int) -> None:
-        self._services, tasks = workload(nodes)
+    def __init__(self, nodes: int, role_every: int = 0) -> None:
+        self.sent_bytes = 0
+        self._services, tasks = workload(nodes, role_every)
         self._tasks = [(raw["ServiceID"], raw["DesiredState"], _encode(raw)) for raw in tasks]
         self._configs: list[Raw] = []
         ingress = {"Id": "ingress", "Name": "ingress", "Scope": "swarm", "Ingress": True}
@@ -214,16 +219,21 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+def serve_engine(nodes: int) -> AbstractContextManager[str]:
+    return serve(SyntheticEngine(nodes))
+
+
 @contextmanager
-def serve_engine(nodes: int) -> Iterator[str]:
+def serve(engine: SyntheticEngine) -> Iterator[str]:
     """Serve the cluster on a Unix socket, and yield its address."""
-    engine = SyntheticEngine(nodes)
 
     class EngineHandler(Handler):
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             filters = json.loads(parse_qs(url.query).get("filters", ["{}"])[0])
-            self.reply(engine.get(url.path.rpartition("/")[2], filters))
+            body = engine.get(url.path.rpartition("/")[2], filters)
+            engine.sent_bytes += len(body)
+            self.reply(body)
 
         def do_POST(self) -> None:
             engine.post(urlsplit(self.path).path, json.loads(self.read_body()))
