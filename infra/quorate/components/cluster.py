@@ -228,6 +228,7 @@ class Cluster(pulumi.ComponentResource):
             "vpcCidr": str(ids.blocks[0]),
             "existingVpc": network is None,
             **_service_role_exports(identity),
+            **_awslogs_exports(checked.deployed.awslogs_policies),
             **_access_exports(Arns(naming, region), settings, backups),
             "destroy": destroy_commands(
                 naming,
@@ -296,6 +297,11 @@ class Cluster(pulumi.ComponentResource):
 def _service_role_exports(identity: Identity) -> dict[str, Any]:
     arns = {name: role.arn for name, role in identity.service_roles.items()}
     return {"serviceRoles": arns} if arns else {}
+
+
+def _awslogs_exports(pools: tuple[str, ...] | None) -> dict[str, Any]:
+    """Return the record with which the next update protects nodes that use the awslogs driver."""
+    return {} if pools is None else {"awslogs": {"policies": list(pools)}}
 
 
 def _access_exports(arns: Arns, settings: Settings, backups: Backups | None) -> dict[str, Any]:

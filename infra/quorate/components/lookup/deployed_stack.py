@@ -47,6 +47,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         ingress=DeployedIngress(_balancers_in(outputs)),
         pools=tuple(outputs.get("groups", {}).get("workers", ())),
         zones=tuple(outputs.get("zones", ())),
+        awslogs_policies=tuple(outputs["awslogs"]["policies"]) if "awslogs" in outputs else None,
     )
     plan = _read_plan(cluster)
     if plan is None:
@@ -76,6 +77,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
         zones=tuple(sorted({*known.zones, *plan.zones})),
         managers_schedulable=plan.managers_schedulable,
+        awslogs_policies=known.awslogs_policies,
         ingress_network=deployed_ingress(report),
         volumes=_read_volumes(cluster) if plan.durable_volumes else None,
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from weakref import WeakKeyDictionary
 
 import pulumi
@@ -43,7 +44,7 @@ from quorate.settings import (
     parse,
 )
 from quorate.settings.changes.ingress import check_ingress_changes
-from quorate.settings.changes.logs import check_log_changes
+from quorate.settings.changes.logs import plan_log_changes
 from quorate.settings.changes.pools import check_pool_changes
 from quorate.settings.changes.stack import slot_removal_warnings
 from quorate.settings.changes.volume_zones import check_volume_zones
@@ -163,18 +164,18 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
         check_no_volumes_remain(deployed.volumes, namespace)
     for line in check_changes(settings, deployed, namespace):
         pulumi.log.info(line)
+    template, read_nodes = read_template_user_data(deployed), partial(read_launched_nodes, deployed)
+    logs = plan_log_changes(settings, template, read_nodes, namespace, deployed.awslogs_policies)
     for line in (
         *check_ingress_changes(settings, deployed.ingress, namespace),
         *check_volume_zones(settings, deployed, namespace),
         *check_pool_changes(settings, read_pools(settings, deployed, region), namespace),
-        *check_log_changes(
-            settings, read_template_user_data(deployed), lambda: read_launched_nodes(deployed), namespace
-        ),
+        *logs.warnings,
         *slot_removal_warnings(settings, deployed),
         *ingress_network_warnings(settings, deployed.ingress_network, namespace),
     ):
         pulumi.log.warn(line)
-    return replace(deployed, disks=read_disks(deployed))
+    return replace(deployed, disks=read_disks(deployed), awslogs_policies=logs.awslogs_policies)
 
 
 def _look_up(

@@ -53,6 +53,8 @@ class DeployedStack:
     """None if the cluster does not exist yet."""
     volumes: VolumeRegistry | None = None
     """None without `durableVolumes`, and until the leader has written the registry."""
+    awslogs_policies: tuple[str, ...] | None = None
+    """See `LogChanges.awslogs_policies`."""
 
 
 class ExposureRefused(UsageError):

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from urllib.parse import urlsplit
 
+from quorate.settings.changes.logs import task_roles
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.schema.cluster import Egress, Settings
 from quorate.settings.schema.log_options import is_true
@@ -37,17 +38,13 @@ def _awslogs_findings(settings: Settings, region: str, has_log_group: bool | Non
     options = settings.engine.log_options
     group, create = options["awslogs-group"], is_true(options.get("awslogs-create-group"))
     actions = f"{'logs:CreateLogGroup, ' * create}logs:CreateLogStream and logs:PutLogEvents"
-    policies = {
-        f"workers[{nth}].workerPolicies": pool.worker_policies for nth, pool in enumerate(settings.workers)
-    }
-    if settings.managers_schedulable:
-        policies["managerPolicies"] = settings.manager_policies
-    for key in (key for key, attached in policies.items() if not attached):
+    for role in (role for role in task_roles(settings) if not role.has_policies):
         yield Finding(
-            key,
+            role.key,
             [],
-            f"must allow {actions} on {group} with logDriver: awslogs",
-            "no task could start; attach such a policy, or replace logDriver with logs: true",
+            f"should allow {actions} on {group} with logDriver: awslogs",
+            "no task can start unless you grant this elsewhere; attach such a policy, or use logs: true",
+            blocking=False,
         )
     if has_log_group is False:
         yield Finding(

@@ -68,20 +68,30 @@ def test_logs_that_no_node_has_used_yet_can_be_removed_at_once(account):
     assert account.warned(**KEYS) == []
 
 
-def test_awslogs_needs_its_group_and_permissions_and_keeps_its_endpoint_while_in_use(account):
+def test_awslogs_nodes_keep_their_endpoint_and_policies_until_they_are_replaced(account):
     document = (
         '{"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "logs:*", "Resource": "*"}}'
     )
     policy = account.aws("iam").create_policy(PolicyName="logs", PolicyDocument=document)["Policy"]["Arn"]
     keys = KEYS | {"egress": "endpoints", "workers": [WEB | {"workerPolicies": [policy]}]}
 
-    permissions, group = account.refused(**KEYS, **AWSLOGS)
-    assert "logs:CreateLogStream and logs:PutLogEvents" in permissions and "existing log group" in group
+    (group,) = account.refused(**KEYS, **AWSLOGS)
+    assert "existing log group" in group
 
     account.aws("logs").create_log_group(logGroupName="swarm")
     assert account.warned("up", **keys, **AWSLOGS) == []
-    three_instances(account)
+    old, bare = three_instances(account), keys | {"workers": [WEB]}
     (line,) = account.refused(**keys)
     assert line.startswith("quorate:endpoints = []: must include logs")
-    (warning,) = account.warned(**keys, endpoints=["logs"])
+    (line,) = account.refused(**bare, **AWSLOGS)
+    assert line.startswith("quorate:workers[0].workerPolicies = []: must keep its policy")
+    assert any("must keep its policy" in line for line in account.warned(**bare, **AWSLOGS, preflight="warn"))
+
+    # From here on, only the instances have the driver.
+    (warning,) = account.warned("up", **keys, endpoints=["logs"])
     assert "keep their awslogs settings" in warning
+    endpoint, policies = account.refused(**bare)
+    assert "must include logs" in endpoint and "must keep its policy" in policies
+
+    replace(account, old)
+    assert account.warned(**bare) == []

@@ -18,9 +18,7 @@ RULE = {"to": "10.30.0.0/24", "port": 6514}
     ("driver", "options", "keys", "failed"),
     [
         ("json-file", {}, {}, []),
-        ("awslogs", GROUP, {}, ["workers[0].workerPolicies"]),
-        ("awslogs", GROUP, PERMITTED, []),
-        ("awslogs", GROUP, PERMITTED | {"managersSchedulable": True}, ["managerPolicies"]),
+        ("awslogs", GROUP, {"managersSchedulable": True}, []),
         ("awslogs", GROUP | {"awslogs-region": "eu-west-1"}, PERMITTED, []),
         (
             "awslogs",
@@ -44,9 +42,7 @@ RULE = {"to": "10.30.0.0/24", "port": 6514}
         ("fluentd", {"fluentd-address": "127.0.0.1:24224"}, {}, []),
     ],
 )
-def test_preflight_refuses_a_log_driver_without_permission_or_a_route(
-    settings, driver, options, keys, failed
-):
+def test_preflight_refuses_a_log_driver_without_a_route(settings, driver, options, keys, failed):
     configured = settings(engine={"logDriver": driver, "logOptions": options}, **keys)
 
     findings = log_driver_findings(configured, "us-east-1", has_log_group=None)
@@ -60,3 +56,19 @@ def test_preflight_refuses_a_log_driver_without_permission_or_a_route(
 def test_an_address_that_preflight_could_not_parse_is_refused_earlier(settings, driver, address):
     with pytest.raises(SettingsRefused, match=f"{driver}-address"):
         settings(engine={"logDriver": driver, "logOptions": {f"{driver}-address": address}})
+
+
+@pytest.mark.parametrize(
+    ("keys", "warned"),
+    [
+        ({}, ["workers[0].workerPolicies"]),
+        (PERMITTED, []),
+        (PERMITTED | {"managersSchedulable": True}, ["managerPolicies"]),
+    ],
+)
+def test_awslogs_without_policies_is_a_warning_because_they_may_be_attached_elsewhere(settings, keys, warned):
+    configured = settings(engine={"logDriver": "awslogs", "logOptions": GROUP}, **keys)
+
+    findings = log_driver_findings(configured, "us-east-1", has_log_group=True)
+
+    assert [(finding.key, finding.blocking) for finding in findings] == [(key, False) for key in warned]

@@ -1,0 +1,49 @@
+"""The rules that protect nodes with the awslogs driver. test_log_guard.py runs them in whole updates."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.contract.user_data import UNSET
+from quorate.settings.changes.logs import LaunchedNodes, LogChanges, plan_log_changes
+from quorate.settings.problems import SettingsRefused
+
+from .conftest import ACCEPTED
+
+POOL = ACCEPTED["workers"][0]["name"]
+AWSLOGS = {"logDriver": "awslogs", "logOptions": {"awslogs-group": "swarm"}}
+
+
+def user_data(driver="awslogs", pool=POOL, **options):
+    groups = {"agent_log_group": UNSET, "container_log_group": UNSET}
+    return SimpleNamespace(
+        engine_log_driver=driver, log_options=options, pool=pool, region="us-east-1", **groups
+    )
+
+
+def plan(settings, template, node, record):
+    return plan_log_changes(settings, template, lambda: [LaunchedNodes(node, ["i-1"])], "quorate", record)
+
+
+def test_a_nat_gateway_stays_while_nodes_send_logs_to_another_region(settings):
+    node = user_data(**{"awslogs-region": "eu-west-1"})
+    with pytest.raises(SettingsRefused, match="must be nat while nodes send logs to another region"):
+        plan(settings(egress="endpoints", endpoints=["logs"]), node, node, None)
+
+
+def test_the_record_lasts_until_no_node_has_the_driver(settings):
+    plain = user_data(UNSET)
+    assert plan(settings(), plain, user_data(), ()).awslogs_policies == ()
+    assert plan(settings(), plain, plain, (POOL,)) == LogChanges()
+
+
+def test_a_pool_may_lose_its_policies_if_only_other_nodes_have_the_driver(settings):
+    assert plan(settings(), user_data(UNSET), user_data(pool="other"), (POOL,)).warnings
+
+
+@pytest.mark.parametrize(
+    ("keys", "driver"), [({"egress": "endpoints"}, UNSET), ({"engine": AWSLOGS}, "awslogs")]
+)
+def test_an_update_that_removes_nothing_reads_no_instances(settings, keys, driver):
+    template = user_data(driver, **AWSLOGS["logOptions"])
+    assert not plan_log_changes(settings(**keys), template, None, "quorate", None).warnings
