@@ -162,6 +162,8 @@ class Report(Record):
     """None from an older leader, and if the services could not be read."""
     runs_jobs: bool = False
     """Whether the leader starts scheduled and requested runs of jobs."""
+    limits_jobs: bool = False
+    """Whether the leader stops overdue runs. Such a leader also reads cron macros and packaged time zones."""
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"

@@ -206,6 +206,7 @@ def compose(
         volumes=snapshot.reported_volumes or (),
         note_codes=shortened_texts(note.code for note in decision.notes),
         runs_jobs=True,
+        limits_jobs=True,
     )
 
 
