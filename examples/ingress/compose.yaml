@@ -1,4 +1,4 @@
-# HTTP ingress: quorate cluster deploy ingress examples/ingress/compose.yaml
+# HTTP ingress: INGRESS_BACKEND=STACK_SERVICE quorate cluster deploy ingress examples/ingress/compose.yaml
 version: "3.8"
 services:
   # Runs on every schedulable node. Host mode preserves the client address.
@@ -9,6 +9,7 @@ services:
     # The health service finds its node's proxy by resolving this hostname.
     hostname: "proxy-{{.Node.ID}}"
     environment:
+      # Use the service's full name. A short one, such as web, matches that service of every stack on `edge`.
       BACKEND: ${INGRESS_BACKEND:-web}
       BACKEND_PORT: ${INGRESS_BACKEND_PORT:-8080}
       PROXY_FROM: ${INGRESS_PROXY_FROM:-}

@@ -33,17 +33,29 @@ class PublishedPort:
 
 
 @dataclass(frozen=True)
+class ProxyBackend:
+    """A name in a proxy's routes, and the services that have it. `ambiguous` means in several stacks."""
+
+    proxy: str
+    name: str
+    services: tuple[str, ...] = ()
+    ambiguous: bool = False
+
+
+@dataclass(frozen=True)
 class SwarmIngress:
     """The planned listeners and the published ports.
 
     `without_tasks` names the publishing services that have no running task. `labelled` maps each listener to
-    its expected targets: the instances whose nodes are labelled `quorate.ingress`.
+    its expected targets: the instances whose nodes are labelled `quorate.ingress`. `backends` is None from
+    an older leader.
     """
 
     listeners: tuple[PlannedListener, ...] = ()
     published: tuple[PublishedPort, ...] = ()
     without_tasks: tuple[str, ...] = ()
     labelled: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    backends: tuple[ProxyBackend, ...] | None = None
 
 
 def node_protocol(listener: PlannedListener) -> str:

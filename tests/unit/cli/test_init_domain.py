@@ -36,6 +36,8 @@ def test_the_listener_that_init_generates_forwards_to_the_sample_proxy(generate,
     assert listener["domain"] == result["domain"] == "*.example.com"
     assert proxy["ports"][0]["published"].endswith(f":-{listener['target']}}}")
     assert proxy["environment"]["SCHEME"].endswith(":-https}")
+    stack_name = " ".join(result["next"]).split("cluster deploy ")[1].split()[0]
+    assert proxy["environment"]["BACKEND"].endswith(f":-{stack_name}_web}}")
     assert ("haproxy:" in proxy["image"]) == ("--lab" not in options)
     assert proxy["networks"] == sample["services"]["web"]["networks"]
     mounted = {config["file"].rpartition(":-")[2].rstrip("}") for config in ingress["configs"].values()}

@@ -102,6 +102,7 @@ def _document(
         "whole": not gaps,
         "listeners": listeners,
         "published": [asdict(port) for port in swarm.published],
+        "backends": None if swarm.backends is None else [asdict(backend) for backend in swarm.backends],
         "gaps": [asdict(gap) for gap in gaps],
     }
 
@@ -111,6 +112,10 @@ def _lines(swarm: SwarmIngress, aws: AwsIngress, gaps: Sequence[IngressGap]) -> 
         yield "The stack's configuration has no `ingress`: there is no load balancer."
     for listener in swarm.listeners:
         yield from _listener(listener, swarm, aws)
+    for backend in swarm.backends or ():
+        yield f"{backend.proxy} routes to {backend.name}: {', '.join(backend.services) or 'no service'}"
+    if swarm.backends is None:
+        yield "The proxy's backends were not checked, because the leader has an older node image."
     yield ""
     yield from (f"{gap.about}: {gap.text}" for gap in gaps)
     if not gaps:

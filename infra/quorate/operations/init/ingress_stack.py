@@ -17,6 +17,8 @@ def ingress_files(blueprint: Blueprint) -> dict[str, str]:
     _header, _, stack = (example / "compose.yaml").read_text().partition("\n")
     stack = re.sub(r"(file: .*?)(\w+\.cfg)", r"\1ingress/\2", stack)
     stack = stack.replace("${INGRESS_SCHEME:-http}", "${INGRESS_SCHEME:-https}")
+    # Every stack's `web` has the short name on the shared network.
+    stack = stack.replace("${INGRESS_BACKEND:-web}", "${INGRESS_BACKEND:-hello_web}")
     if blueprint.is_lab:
         stack = re.sub(r"(?<=INGRESS_IMAGE:-)[^}]+", LAB_IMAGE, stack)
     return {

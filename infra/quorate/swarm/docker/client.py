@@ -7,6 +7,7 @@ The Docker CLI is not used because it takes secrets as arguments, which any user
 
 from __future__ import annotations
 
+import base64
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -233,6 +234,10 @@ class Engine:
             read_service(raw)
             for raw in self._ask("service list", lambda api: cast(Any, api).services(filters))
         ]
+
+    def config_data(self, config_id: str) -> bytes:
+        raw = self._ask("config inspect", lambda api: cast(Any, api).inspect_config(config_id))
+        return base64.b64decode(raw["Spec"].get("Data") or "")
 
     def tasks(
         self, *, nodes: Iterable[str] = (), services: Iterable[str] = (), wanted: str = ""

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS
 from quorate.contract.listeners import PlannedListener
-from quorate.contract.published_ports import PublishedPort
+from quorate.contract.published_ports import ProxyBackend, PublishedPort
 from quorate.swarm.state.services import SwarmService, constraints_of
 
 # States of a target: https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_TargetHealth.html
@@ -24,12 +24,14 @@ class IngressState:
     `deleted`: the ARNs of planned groups that do not exist.
     `starting`: the IDs of nodes where a task for a listener is not running yet. It is read only while an
     active node lacks the ingress label.
+    `backends`: where the ingress stack sends requests. It is read only for `quorate cluster ingress`.
     """
 
     targets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     deleted: frozenset[str] = frozenset()
     published: tuple[PublishedPort, ...] = ()
     starting: frozenset[str] = frozenset()
+    backends: tuple[ProxyBackend, ...] = ()
 
 
 def published_ports(service: SwarmService) -> tuple[PublishedPort, ...]:

@@ -32,6 +32,7 @@ def describe_ports(targets: TargetsView, now: Occupancy) -> SwarmIngress:
             )
             for listener in targets.listeners
         },
+        backends=snapshot.ingress.backends,
     )
 
 

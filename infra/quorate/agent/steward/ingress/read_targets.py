@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from quorate.agent.steward.ingress.backends import find_backends
 from quorate.contract.labels import LABEL_INGRESS
 from quorate.contract.plan import Plan
 from quorate.contract.requests import PORTS
@@ -83,4 +84,5 @@ def read_ingress(
         starting=frozenset(
             task.node for task in tasks if task.wanted in {"ready", "running"} and task.state != "running"
         ),
+        backends=tuple(find_backends(services, engine.config_data)) if wanted else (),
     )

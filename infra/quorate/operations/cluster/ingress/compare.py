@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.port_numbers import HEALTH_PORT, PROXY_HEALTH_PORT
-from quorate.contract.published_ports import PublishedPort, SwarmIngress, node_protocol
+from quorate.contract.published_ports import ProxyBackend, PublishedPort, SwarmIngress, node_protocol
 from quorate.operations.cluster.ingress.load_balancers import (
     EVERY_PROTOCOL,
     AwsIngress,
@@ -59,7 +59,15 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
                 f"to `ingress` in the stack's configuration, or pass --ignore {port.port}"
             )
             gaps.append(IngressGap(f"service {port.service}", "listener", text))
-    return gaps
+    return gaps + [_ambiguous(backend) for backend in swarm.backends or () if backend.ambiguous]
+
+
+def _ambiguous(backend: ProxyBackend) -> IngressGap:
+    text = (
+        f"its backend {backend.name} is a name of {', '.join(backend.services)}, so they share its requests. "
+        f"Deploy it with one full name, such as INGRESS_BACKEND={backend.services[0]}, or edit its routes"
+    )
+    return IngressGap(f"service {backend.proxy}", "service", text)
 
 
 def _is_reached(port: PublishedPort, swarm: SwarmIngress) -> bool:

@@ -216,7 +216,7 @@ class ServedCluster:
         plan = replace(found.plan, listeners=(self.listener,), deregistration_seconds=self.balancer.delay)
         workload = self.swarm.workload()
         services = [*workload.services, *GLOBAL[self.replicated :]]
-        engine: Any = SimpleNamespace(services=lambda: services, tasks=self._proxy_tasks)
+        engine: Any = SimpleNamespace(config_data={}.get, services=lambda: services, tasks=self._proxy_tasks)
         aws: Any = self.balancer
         complain = self.troubles.append
         return replace(

@@ -107,7 +107,7 @@ def site(account: Account, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captu
     workers = tuple(
         sorted(instance.id for instance in account.cloud.instances() if instance.group in listeners[0].groups)
     )
-    made = Site(account, SwarmIngress(listeners, labelled={"web": workers}), capsys)
+    made = Site(account, SwarmIngress(listeners, labelled={"web": workers}, backends=()), capsys)
     for instance in workers:
         made.record(instance, passed=True)
     monkeypatch.setattr(follow, "forecast", made.answer)
