@@ -26,6 +26,7 @@ from quorate.placement.offers import Offer, takes
 from quorate.placement.simulation import Simulation
 from quorate.plurals import counted
 from quorate.swarm.rules.node_template import node_template, successor_template
+from quorate.swarm.rules.volume_surge import surge_obstacle
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.snapshot import Group
 from quorate.swarm.state.volume_zone import required_zone
@@ -215,16 +216,14 @@ class _Launcher:
         retry = self.memory.surge_retry.get(pool, Retry())
         if retry.at > self.draft.now:
             return retry.reason
-        # By then every other zone is fuller, so Auto Scaling must have tried this one.
-        enough = len(group.zones) * (1 + sum(instance.zone == need.zone for instance in group.instances))
-        if group.desired >= group.largest:
-            wanted = max(enough, group.largest + 1)
-            reason = f"is at its max of {group.largest}. Raise `max` to {wanted} and run `pulumi up`"
-        elif surge and group.desired >= surge.size + enough:
-            reason = "launched its new nodes in other zones. Check its Auto Scaling activity"
-        else:
-            return ""
-        if surge:
+        registry = self.view.snapshot.volumes
+        volumes = sum(volume.zone == need.zone for volume in (registry.volumes if registry else ()))
+        nodes = {zone: sum(i.zone == zone and i.stays for i in group.instances) for zone in group.zones}
+        size = surge.size if surge else group.desired
+        reason = surge_obstacle(
+            need.zone, nodes, size=size, desired=group.desired, largest=group.largest, useful=size + volumes
+        )
+        if surge and reason:
             retries = {**self.memory.surge_retry, pool: retry.failed(self.draft.now, reason)}
             self.memory = replace(self.memory, surge_retry=retries)
         return reason

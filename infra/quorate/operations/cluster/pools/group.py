@@ -86,6 +86,10 @@ class PoolGroup:
             suspended=frozenset(entry["ProcessName"] for entry in raw.get("SuspendedProcesses", ())),
         )
 
+    def zones(self) -> tuple[str, ...]:
+        """Return the names of the zones in which the group launches."""
+        return tuple(self._describe()["AvailabilityZones"])
+
     def autoscaled(self) -> bool:
         """Return whether the pool uses autoscaling."""
         return any(tag["Key"] == TAG_AUTOSCALE for tag in self._describe().get("Tags", ()))

@@ -47,7 +47,7 @@ from quorate.operations.cluster.pools.termination import (
     request_termination_check,
 )
 from quorate.operations.cluster.pools.time_window import TimeWindow
-from quorate.operations.cluster.pools.volume_room import make_room_for_volumes
+from quorate.operations.cluster.pools.volume_room import check_room_for_volumes, make_room_for_volumes
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.plurals import counted
@@ -141,9 +141,10 @@ def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
         return DrainForecast("")
     found = pool.size()
     spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
-    return request_termination_check(
+    plan = request_termination_check(
         table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare
     )
+    return check_room_for_volumes(table, pool, request, plan) if spare else plan
 
 
 def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request, say: Say) -> Scaling:

@@ -7,15 +7,43 @@ The extra nodes serve as successors in later steps, and the roll removes the res
 from __future__ import annotations
 
 import secrets
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from quorate.contract.forecasts import DrainForecast
+from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.requests import ReasonCode, Request
 from quorate.operations.cluster.follow import RequestFailed, Say, forecast, now
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.rules.volume_surge import size_to_reach, surge_obstacle
 from quorate.swarm.state.services import Leaving
+
+_ZONE_REMOVED = "no longer launches there. Run `quorate cluster volume move` first"
+
+
+def check_room_for_volumes(
+    table: RequestTable, pool: PoolGroup, request: Request, plan: DrainForecast
+) -> DrainForecast:
+    """Return the roll's plan, refused if the pool may not be able to launch a node that a volume needs."""
+    if not plan.durable or plan.refused or request.force:
+        return plan
+    instances, nodes, largest = pool.instances(), _nodes_by_zone(pool), pool.size().largest
+    for zone in sorted({instance.zone for instance in instances}):
+        leaving = [each.id for each in instances if each.zone == zone and each.id in plan.chosen]
+        if zone not in nodes:
+            reason = _ZONE_REMOVED
+        # With several nodes to replace in a zone, the successor of one can take the tasks of the next.
+        elif len(leaving) == 1 and largest < (enough := size_to_reach(zone, nodes)):
+            reason = (
+                f"may reach its max of {largest} before Auto Scaling chooses that zone. Raise `max` to "
+                f"{enough} and run `pulumi up`"
+            )
+        else:
+            continue
+        if stuck := _stuck_services(table, leaving, request, plan):
+            return replace(plan, refused=_cannot_move(stuck, pool, reason), code=ReasonCode.NO_CAPACITY)
+    return plan
 
 
 def make_room_for_volumes(
@@ -30,38 +58,54 @@ def make_room_for_volumes(
 ) -> None:
     """Call `launch` with ever larger sizes until the durable tasks on the `leaving` instances fit elsewhere.
 
-    Raises Failed if that cannot happen, unless the request is forced. No task has stopped by then.
+    Raises Failed once another node cannot help, unless the request is forced. No task has stopped by then.
     """
-    nodes = tuple(filter(None, map(plan.chosen.get, leaving)))
-    while plan.durable and nodes:
-        check = replace(request, id=secrets.token_hex(8), kind="drain", nodes=nodes, at=now())
-        stuck = ", ".join(
-            entry.service
-            for entry in forecast(table, check).services
-            if entry.fate == Leaving.NOWHERE and entry.service in plan.durable
-        )
-        if not stuck:
-            return
-        if reason := _reason_not_to_grow(pool, leaving):
+    if not (stuck := _stuck_services(table, leaving, request, plan)):
+        return
+    size, tasks = pool.size().desired, sum(entry.tasks for entry in stuck)
+    zones = {instance.zone for instance in pool.instances() if instance.id in leaving}
+    useful = {zone: count + tasks for zone, count in _nodes_by_zone(pool).items() if zone in zones}
+    while stuck:
+        found, nodes = pool.size(), _nodes_by_zone(pool)
+        # The forecast does not say in which of these zones the tasks are.
+        reasons = [
+            surge_obstacle(zone, nodes, size=size, desired=found.desired, largest=found.largest, useful=limit)
+            for zone, limit in useful.items()
+            if zone in nodes
+        ]
+        if all(reasons):
             if request.force:
                 return
-            raise RequestFailed(
-                f"{stuck} cannot move, because no other node in its volume's zone can run it, and "
-                f"{reason}. To stop it until a node is there, use --force",
-                ReasonCode.NO_CAPACITY,
-            )
-        say(pool.pool, f"launching another node, because {stuck} needs one in its volume's zone")
-        launch(pool.size().desired + 1)
+            reason = "; or it ".join(dict.fromkeys(reasons)) or _ZONE_REMOVED
+            raise RequestFailed(_cannot_move(stuck, pool, reason), ReasonCode.NO_CAPACITY)
+        say(pool.pool, f"launching another node, because {_names(stuck)} needs one in its volume's zone")
+        launch(found.desired + 1)
+        stuck = _stuck_services(table, leaving, request, plan)
 
 
-def _reason_not_to_grow(pool: PoolGroup, leaving: Sequence[str]) -> str:
-    size, instances = pool.size(), pool.instances()
-    old = [instance for instance in instances if instance.id in leaving]
-    if all(instance.zone_removed for instance in old):
-        return "the pool no longer launches there. Run `quorate cluster volume move` first"
-    if size.desired < size.largest:
-        return ""
+def _stuck_services(
+    table: RequestTable, leaving: Sequence[str], request: Request, plan: DrainForecast
+) -> list[ServiceForecast]:
+    """Return the services with durable volumes that no other node could run."""
+    nodes = tuple(filter(None, map(plan.chosen.get, leaving)))
+    if not plan.durable or not nodes:
+        return []
+    check = replace(request, id=secrets.token_hex(8), kind="drain", nodes=nodes, at=now())
+    services = forecast(table, check).services
+    return [entry for entry in services if entry.fate == Leaving.NOWHERE and entry.service in plan.durable]
+
+
+def _nodes_by_zone(pool: PoolGroup) -> dict[str, int]:
+    counts = Counter(instance.zone for instance in pool.instances())
+    return {zone: counts[zone] for zone in pool.zones()}
+
+
+def _names(services: Sequence[ServiceForecast]) -> str:
+    return ", ".join(entry.service for entry in services)
+
+
+def _cannot_move(services: Sequence[ServiceForecast], pool: PoolGroup, reason: str) -> str:
     return (
-        f"the pool is at its max of {size.largest}. New nodes fill the emptiest zones first, so raise `max` "
-        "to allow one more node in each zone, run `pulumi up`, and roll again"
+        f"{_names(services)} cannot move, because no other node in its volume's zone can run it, and pool "
+        f"{pool.pool} {reason}. To stop it until a node is there, use --force"
     )

@@ -7,6 +7,7 @@ import pytest
 from quorate.contract.durable_volumes import DurableVolume, DurableVolumesConfig, Phase, VolumeRegistry
 from quorate.contract.labels import LABEL_SURGE, LABEL_ZONE
 from quorate.contract.volume_options import DRIVER, VolumeOptions
+from quorate.swarm.rules.volume_surge import surge_obstacle
 
 from .played_pools import ZONES, Fleet, PlayedPools
 
@@ -152,3 +153,19 @@ def test_a_fixed_pool_is_not_polled_while_no_task_waits_for_a_durable_volume():
     cluster.swarm.deploy("too-large", 1, cpus=3)
     cluster.run(30)
     assert not cluster.reads
+
+
+@pytest.mark.parametrize(
+    ("nodes", "size", "expected"),
+    [
+        ({"a": 30, "b": 31, "c": 31}, 90, ""),
+        ({"a": 30, "b": 32, "c": 32}, 90, "in other zones"),
+        ({"a": 5, "b": 4, "c": 4}, 5, ""),
+        ({"a": 0, "b": 9, "c": 9}, 18, ""),
+        ({"a": 0, "b": 4, "c": 0}, 1, "in other zones"),
+        ({"a": 2, "b": 2, "c": 2}, 1, "none can run"),
+    ],
+)
+def test_a_surge_stops_only_once_another_node_cannot_help(nodes, size, expected):
+    found = surge_obstacle("a", nodes, size=size, desired=sum(nodes.values()), largest=200, useful=size + 1)
+    assert expected in found and bool(found) is bool(expected)

@@ -16,23 +16,28 @@ from .simulated_pool import NEW, Pool, World
 class ZonalPool(Pool):
     """Launches into the emptiest zone, and into zone c last."""
 
+    with_capacity = "abc"
+
     def __init__(self, world):
         super().__init__(world)
-        self.zones = {node.instance: node.labels[LABEL_ZONE] for node in world.snapshot().nodes}
+        self.zone_of = {node.instance: node.labels[LABEL_ZONE] for node in world.snapshot().nodes}
+
+    def zones(self):
+        return ("a", "b", "c")
 
     def launch(self):
         while len(self.members) < self.desired:
-            zone = min("abc", key=Counter(map(self.zones.get, self.members)).__getitem__)
+            zone = min(self.with_capacity, key=Counter(map(self.zone_of.get, self.members)).__getitem__)
             self.launched += 1
             name = f"w{self.launched}"
-            self.members[f"i-{name}"], self.zones[f"i-{name}"] = NEW, zone
+            self.members[f"i-{name}"], self.zone_of[f"i-{name}"] = NEW, zone
             self.world.scene = changed(
                 self.world.scene, {"hosts": {name: {"assignment": "general", "zone": zone}}}
             )
             self.world.swarm.available[f"n-{name}"] = "active"
 
     def instances(self):
-        return tuple(replace(instance, zone=self.zones[instance.id]) for instance in super().instances())
+        return tuple(replace(instance, zone=self.zone_of[instance.id]) for instance in super().instances())
 
 
 @pytest.fixture
@@ -49,7 +54,7 @@ def world(monkeypatch):
         "ContainerSpec": {"Mounts": [MOUNT]},
         "Placement": {"Constraints": [f"node.labels.{LABEL_ZONE}==c"]},
     }
-    db.fits = lambda node: pool.zones[f"i-{node[2:]}"] == "c"
+    db.fits = lambda node: pool.zone_of[f"i-{node[2:]}"] == "c"
     while not db.running():
         world.swarm.tick()
     return world
@@ -63,11 +68,39 @@ def test_a_roll_launches_nodes_until_one_is_in_a_durable_volumes_zone_then_shrin
     assert world.db.running() and any("needs one in its volume's zone" in line for line in world.lines)
 
 
-def test_a_roll_at_the_pools_max_fails_rather_than_stop_a_task_with_a_durable_volume(world):
-    world.pool.largest, (task,) = 4, world.db.tasks
-    with pytest.raises(Failed, match=r"db cannot move.*at its max of 4"):
+@pytest.mark.parametrize("largest", [4, 5])
+def test_a_roll_is_refused_before_any_launch_if_max_may_leave_no_room_for_a_durable_task(world, largest):
+    world.pool.largest, world.pool.writes = largest, []
+    assert "Raise `max` to 6" in world.check_roll(interrupt=True).refused
+    with pytest.raises(Failed, match=rf"db cannot move.*max of {largest}"):
         world.roll(interrupt=True)
-    assert world.db.tasks == [task] and world.pool.desired == 3
+    assert world.pool.writes == []
+
+
+def test_a_roll_succeeds_with_the_max_that_its_refusal_names(world):
+    world.pool.largest = 6
+    world.roll(interrupt=True)
+    assert list(world.pool.members.values()) == [NEW] * 3 and world.db.running()
+
+
+def peak_of_failed_roll(world, message):
+    world.pool.largest, (task,) = 30, world.db.tasks
+    with pytest.raises(Failed, match=message) as failure:
+        world.roll(interrupt=True)
+    assert world.db.tasks == [task] and world.pool.desired == 3 and "`max`" not in str(failure.value)
+    return max(size for size in world.pool.writes if isinstance(size, int))
+
+
+@pytest.mark.parametrize(("with_capacity", "peak"), [("ab", 7), ("a", 10)])
+def test_a_roll_stops_launching_if_the_volumes_zone_has_no_capacity(world, with_capacity, peak):
+    world.pool.with_capacity = with_capacity
+    assert peak_of_failed_roll(world, "launched its new nodes in other zones") <= peak
+
+
+def test_a_roll_stops_launching_if_a_new_node_in_the_volumes_zone_cannot_run_the_task(world):
+    constraints = world.db.spec["TaskTemplate"]["Placement"]["Constraints"]
+    constraints += [f"node.id!=n-w{number}" for number in range(5, 40)]
+    assert peak_of_failed_roll(world, "none can run the task") <= 9
 
 
 def test_a_forced_roll_finishes_even_if_a_durable_volumes_zone_has_no_spare_node(world):
@@ -88,4 +121,4 @@ def test_a_roll_that_moves_a_task_with_a_durable_volume_needs_the_interrupt_opti
 def test_scale_in_keeps_the_last_node_in_the_zone_of_a_durable_volume(world):
     (task,) = world.db.tasks
     world.scale(1, interrupt=True, force=True, accept_exposure=True)
-    assert world.db.tasks == [task] and [world.pool.zones[key] for key in world.pool.members] == ["c"]
+    assert world.db.tasks == [task] and [world.pool.zone_of[key] for key in world.pool.members] == ["c"]
