@@ -7,6 +7,7 @@ from typing import IO, Any
 
 import yaml
 from yaml.composer import Composer
+from yaml.scanner import ScannerError
 
 from quorate.errors import UsageError
 
@@ -57,11 +58,17 @@ class LimitedLoader(_Composer, _SafeLoader):  # type: ignore[misc]
 
     def __init__(self, stream: str | bytes | IO[Any]) -> None:
         if isinstance(stream, str | bytes):
-            _check_limits(_SafeLoader(stream))
+            content = stream
         else:
-            start = stream.tell()
+            content = stream.read()
+            stream.seek(0)
+        try:
             _check_limits(_SafeLoader(stream))
-            stream.seek(start)
+        except ScannerError as error:
+            error.problem += _hint(content, error.problem_mark)
+            raise
+        if not isinstance(stream, str | bytes):
+            stream.seek(0)
         _SafeLoader.__init__(self, stream)
         _Composer.__init__(self)
 
@@ -101,3 +108,13 @@ def _check_limits(parser: Any) -> None:
                 problem=f"more than {limit}, counting each use of aliases; remove some",
                 problem_mark=event.start_mark,
             )
+
+
+def _hint(content: str | bytes, mark: yaml.Mark) -> str:
+    """Name the likely cause of a scanner error, which is often invisible."""
+    text = content if isinstance(content, str) else content.decode("utf-8-sig", errors="replace")
+    if "\xa0" in text[max(mark.index - 200, 0) : mark.index]:
+        return "; replace the non-breaking space before it"
+    return {"\t": "; indent with spaces, not tabs", "`": "; remove the backticks, or quote the value"}.get(
+        text[mark.index : mark.index + 1], ""
+    )
