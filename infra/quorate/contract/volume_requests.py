@@ -21,6 +21,8 @@ IMPORT_COMMAND = "quorate cluster volume import"
 """The remedy that messages about local data name."""
 COPY_STEP, REMOVE_STEP = "copy", "remove"
 """The steps of an import in which the operator's command streams the data, and removes the local volume."""
+OF_RETIRED = "/retired/"
+"""Part of a snapshot's request tag if its volume was retired, so that its data is older than its time."""
 
 
 @dataclass(frozen=True)
@@ -56,12 +58,19 @@ class VolumeRequest(Record):
     volume_ids: tuple[str, ...] = ()
     """The EBS volumes that are adopted, detached or deleted."""
     local_removed: bool = False
+    retired_volume: str = ""
+    """The retired EBS volume to take a snapshot of. An older leader drops it, and takes the current one."""
 
     _name = "volume request"
 
     @property
     def subject(self) -> str:
         return f"volume {self.kind} {self.name}".rstrip()
+
+    @property
+    def is_streamed(self) -> bool:
+        """Whether an import's data passes through the operator's machine."""
+        return self.target != self.node
 
 
 @dataclass(frozen=True)

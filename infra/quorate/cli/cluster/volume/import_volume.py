@@ -25,8 +25,10 @@ from quorate.contract.volume_requests import (
 DESCRIPTION = """\
 Stop the service, copy a local volume into a new durable one, verify the copy,
 and take a snapshot. Only then is the local volume removed, and the service
-started on the copy. If the node has no volume plugin, the data is streamed
-through this machine. Needs the same access as `quorate cluster shell`."""
+started on the copy. From a node without the volume plugin, or into another
+zone, the data is streamed through this machine at about 25 minutes per GiB,
+which --timeout does not limit. Needs the same access as `quorate cluster
+shell`."""
 EXAMPLES = """\
 quorate cluster volume import shop_db --check
 quorate cluster volume import shop_db --size 50
@@ -63,6 +65,7 @@ def import_volume(arguments: argparse.Namespace) -> int:
 class _Import(VolumeCommand):
     interrupted = f"The service stays stopped until you repeat the command, or run `{PROGRAM} cancel`"
     unchanged = "it is already durable"
+    _estimate: tuple[str, ...] = ()
 
     def __init__(self, arguments: argparse.Namespace) -> None:
         from quorate.operations.cluster.volumes.local_volume import ImportSteps
@@ -71,16 +74,20 @@ class _Import(VolumeCommand):
         self._steps = ImportSteps(self.client)
 
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
-        from quorate.operations.cluster.volumes.local_volume import choose_size, measure
+        from quorate.operations.cluster.volumes.local_volume import choose_size, describe_stream, measure
 
         if not preview.effects:
             return preview
         used = measure(self.client, preview.request)
         size = choose_size(used, self.arguments.size)
         effects = (f"create a volume of {size} GiB for {used / 2**20:,.0f} MiB of data", *preview.effects)
-        return replace(
-            preview, request=replace(preview.request, options=VolumeOptions(size)), effects=effects
-        )
+        request = replace(preview.request, options=VolumeOptions(size))
+        self._estimate = (describe_stream(used),) if request.is_streamed else ()
+        return replace(preview, request=request, effects=effects, notes=(*self._estimate, *preview.notes))
+
+    def prepare(self) -> None:
+        for text in self._estimate if self.arguments.yes else ():
+            self.client.report(self.arguments.name, text)
 
     def take_part(self, operation: VolumeOperation) -> None:
         self._steps(operation)

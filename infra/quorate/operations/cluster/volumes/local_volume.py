@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import json
 import math
+import os
 import shlex
 import subprocess
 import tempfile
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import IO
 
 from quorate.contract.volume_requests import COPY_STEP, REMOVE_STEP, VolumeOperation, VolumeRequest
@@ -20,13 +23,16 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
 from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
 from quorate.operations.cluster.access.ssh import require_ssh
-from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.operations.cluster.volumes.client import PROGRESS_SECONDS, VolumeClient
 from quorate.operations.waiting import polls
+from quorate.plurals import counted
 from quorate.swarm.volume_copy import digest_command, pack_command, receive_command
 
 MIN_DEFAULT_GIB = 10
 OVERHEAD = 1.15  # ext4's journal, inode tables and reserved blocks
 UNUSED_SECONDS = 60.0  # Swarm removes the containers of stopped tasks in the background
+_STREAM_BYTES_PER_SECOND = 700_000  # Session Manager pauses after each KiB, on any instance type
+_CHUNK_BYTES = 2**16
 _RECEIVER_BUSY = "another import is writing"  # The receiver of an interrupted run has not ended yet.
 _STOPPED = frozenset({"created", "exited", "dead"})
 _CONTAINER = '{{.Names}} {{.State}} {{.Label "com.docker.swarm.task.id"}}'
@@ -56,6 +62,14 @@ class _LocalVolume:
         if "device" in (volume.get("Options") or {}):
             raise Failed(f"volume {self.name} only points to other storage, so there is nothing to import")
         return str(volume["Mountpoint"])
+
+    def size(self) -> int:
+        # du also fails if a running task deletes a file.
+        command = f"{_as_root(['du', '-sk', self.directory()])} 2>&1 | tail -n 1"
+        output = self.login.run(command, b"").decode(errors="replace")
+        if not (kibibytes := output.partition("\t")[0]).isdecimal():
+            raise Unknown(f"cannot measure {self.name} on {self.login.node}: {output.strip():.200}")
+        return int(kibibytes) * 1024
 
     def containers(self) -> list[_Container]:
         listed = self._docker("ps", "--all", f"--filter=volume={self.name}", f"--format={_CONTAINER}")
@@ -89,16 +103,46 @@ def measure(client: VolumeClient, request: VolumeRequest) -> int:
     """Return the local volume's size in bytes. Raises Failed if it cannot be imported."""
     with _login(client, request.node) as login:
         volume = _LocalVolume(login, request.name)
-        directory = volume.directory()
+        size = volume.size()
         if other := next((found.name for found in volume.containers() if not found.task), ""):
             raise Failed(f"container {other} on {login.node} has {request.name} mounted. Remove that first")
-        # du also fails if a running task deletes a file.
-        output = login.run(f"{_as_root(['du', '-sk', directory])} 2>&1 | tail -n 1", b"").decode(
-            errors="replace"
-        )
-    if not (kibibytes := output.partition("\t")[0]).isdecimal():
-        raise Unknown(f"cannot measure {request.name} on {login.node}: {output.strip():.200}")
-    return int(kibibytes) * 1024
+    if request.is_streamed:
+        with _login(client, request.target) as target:  # A denied login must not cost the service a stop.
+            target.run(_as_root(["true"]), b"")
+    return size
+
+
+def describe_stream(used_bytes: int) -> str:
+    """Say how long a streamed import keeps its service stopped."""
+    return (
+        f"the copy takes about {_approximately(used_bytes / _STREAM_BYTES_PER_SECOND)}, or less if the data "
+        f"compresses, because Session Manager carries {_STREAM_BYTES_PER_SECOND / 10**6} MB/s. The service "
+        "is stopped meanwhile, and this machine must stay connected"
+    )
+
+
+def _approximately(seconds: float) -> str:
+    minutes = max(1, math.ceil(seconds / 60))
+    return counted(minutes, "minute") if minutes < 120 else counted(round(minutes / 60), "hour")
+
+
+@dataclass
+class _Progress:
+    """Reports a stream's progress at intervals. `total` is an estimate, because tar adds headers."""
+
+    report: Callable[[str], None]
+    total: int
+    clock: Callable[[], float] = time.monotonic
+
+    def __post_init__(self) -> None:
+        self._started = self._reported = self.clock()
+
+    def __call__(self, sent: int) -> None:
+        if (now := self.clock()) - self._reported < PROGRESS_SECONDS:
+            return
+        self._reported, total = now, max(self.total, sent)
+        left = _approximately((now - self._started) * (total - sent) / sent)
+        self.report(f"sent {sent / 2**20:,.0f} of {total / 2**20:,.0f} MiB; about {left} left")
 
 
 def choose_size(used_bytes: int, given: int | None) -> int:
@@ -122,7 +166,7 @@ class ImportSteps:
         request = operation.request
         if operation.step == self._done or request.cancel:
             return
-        if operation.step == COPY_STEP and request.target != request.node:
+        if operation.step == COPY_STEP and request.is_streamed:
             self._copy(request)
         elif operation.step == REMOVE_STEP:
             self._remove(request)
@@ -163,19 +207,23 @@ def stream(client: VolumeClient, request: VolumeRequest) -> None:
         volume = _LocalVolume(source, request.name)
         directory = volume.directory()
         volume.await_unused()
+        size = volume.size()
         digest = source.run(_as_root(digest_command(directory)), b"").decode().strip()
         with _login(client, request.target) as target:
             client.report(request.name, f"streaming from {source.node} to {target.node}")
             pack, receive = pack_command(directory), receive_command(request.name, digest)
             for _ in polls(2.0, UNUSED_SECONDS):
-                error = _pipe(source.argv(_as_root(pack)), target.argv(_as_root(receive)))
+                progress = _Progress(partial(client.report, request.name), size)
+                error = _pipe(source.argv(_as_root(pack)), target.argv(_as_root(receive)), progress)
                 if _RECEIVER_BUSY not in error:
                     break
     if error:
         raise Failed(error)
 
 
-def _pipe(sender: Sequence[str], receiver: Sequence[str]) -> str:
+def _pipe(
+    sender: Sequence[str], receiver: Sequence[str], progress: Callable[[int], None] = lambda _: None
+) -> str:
     """Return why the copy failed, or an empty string. The receiver's digest covers the sender's errors."""
     with (
         tempfile.TemporaryFile() as send_errors,
@@ -183,15 +231,30 @@ def _pipe(sender: Sequence[str], receiver: Sequence[str]) -> str:
         subprocess.Popen(
             sender, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=send_errors
         ) as send,
+        subprocess.Popen(
+            receiver, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=receive_errors
+        ) as receive,
     ):
+        assert send.stdout is not None and receive.stdin is not None
         try:
-            code = subprocess.call(
-                receiver, stdin=send.stdout, stdout=subprocess.DEVNULL, stderr=receive_errors
-            )
+            _forward(send.stdout, receive.stdin, progress)
+            code = receive.wait()
         finally:
             send.terminate()
+            receive.terminate()
         errors = filter(None, map(_last_line, (receive_errors, send_errors)))
         return ("; ".join(errors) or f"the copy ended with exit code {code}") if code else ""
+
+
+def _forward(source: IO[bytes], target: IO[bytes], progress: Callable[[int], None]) -> None:
+    """Copy until either side ends, and close the target. `progress` receives the bytes sent so far."""
+    sent = 0
+    with suppress(BrokenPipeError), target:
+        while chunk := os.read(source.fileno(), _CHUNK_BYTES):
+            target.write(chunk)
+            target.flush()
+            sent += len(chunk)
+            progress(sent)
 
 
 def _last_line(file: IO[bytes]) -> str:
