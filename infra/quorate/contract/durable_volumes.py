@@ -67,6 +67,14 @@ class Phase(StrEnum):
 
 
 @dataclass(frozen=True)
+class PastRestore:
+    """The snapshot from which data was restored, or an empty string if it never was, and the Unix time."""
+
+    snapshot: str
+    at: float
+
+
+@dataclass(frozen=True)
 class DurableVolume:
     """One EBS volume. `zone` is a zone ID."""
 
@@ -104,6 +112,12 @@ class DurableVolume:
     """Set by an import: FROM_LOCAL or FROM_STREAM."""
     prepare_on: str = ""
     """Set by an import: the instance that fills the staged volume."""
+    inherited_restore: PastRestore | None = None
+    """Set by a move: the `last_restore` of the volume that it has copied."""
+
+    @property
+    def last_restore(self) -> PastRestore:
+        return self.inherited_restore or PastRestore(self.snapshot, self.serial / 1000)
 
     damaged: bool = False
     """Whether a node has reported errors in the file system, and none has mounted it cleanly since."""
@@ -124,8 +138,8 @@ class VolumeRegistry(Record):
     """Every durable volume of a cluster, and the operation that is running or finished last.
 
     `revision` increases with each write. It starts at the Unix time in milliseconds, so that a rebuilt
-    registry repeats no generation. `deleted` has the names that an operator has deleted: they may get a blank
-    volume although their snapshots remain.
+    registry repeats no generation. `deleted` has the names that an operator has deleted: once their volumes
+    are gone, they may get a blank one although their snapshots remain.
     """
 
     revision: int

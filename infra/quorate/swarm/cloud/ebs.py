@@ -77,13 +77,16 @@ class Ebs(Aws):
         return f"{policy_id} is in the state {policy['State']}{details}"
 
     def other_owners(self, cluster: str, names: Sequence[str]) -> dict[str, str]:
-        """Return, for each of these volume names, another cluster that has a volume or snapshot of it."""
+        """Return, for each of these volume names, the other clusters with its data, separated by commas."""
         found: list[EbsVolume | EbsSnapshot] = []
         for start in range(0, len(names), FILTER_VALUES):
             filters = [{"Name": f"tag:{TAG_VOLUME}", "Values": list(names[start : start + FILTER_VALUES])}]
             found += [*self._snapshots(filters), *self._volumes(Filters=filters, MaxResults=500)]
-        owners = ((item.name, item.tags.get(TAG_DATA_OF, cluster)) for item in found)
-        return {name: owner for name, owner in owners if owner != cluster}
+        owners: dict[str, set[str]] = {}
+        for item in found:
+            if (owner := item.tags.get(TAG_DATA_OF, cluster)) != cluster:
+                owners.setdefault(item.name, set()).add(owner)
+        return {name: ", ".join(sorted(clusters)) for name, clusters in owners.items()}
 
     def _snapshots(self, filters: list[dict[str, Any]]) -> list[EbsSnapshot]:
         arguments = {"OwnerIds": ["self"], "Filters": filters, "MaxResults": 1000}

@@ -41,6 +41,8 @@ class EbsVolume:
     attachment: Attachment | None = None
     tags: Mapping[str, str] = field(default_factory=dict)
     created: float = 0.0
+    snapshot: str = ""
+    """The snapshot that it was created from."""
 
     @property
     def name(self) -> str:
@@ -127,6 +129,7 @@ def read_volume(raw: Mapping[str, Any], zone_ids: Mapping[Any, str]) -> EbsVolum
         attachment=next(attachments, None),
         tags=_tags(raw),
         created=raw["CreateTime"].timestamp(),
+        snapshot=raw.get("SnapshotId", ""),
     )
 
 

@@ -44,9 +44,14 @@ def rebuild(draft: VolumeDraft, found: Iterable[EbsVolume], request: VolumeReque
 
 
 def register_tagged(draft: VolumeDraft, found: Iterable[EbsVolume]) -> None:
-    """Record the volumes that the registry lacks. Of several with one name, the latest ready one wins."""
+    """Record the volumes that the registry lacks. Of several with one name, the latest ready one wins.
+
+    A copy that was made with a volume's tags has the same serial, and loses to the original.
+    """
     known = {volume.volume_id for volume in draft.registry.volumes}
-    ranked = sorted(found, key=lambda ebs: (ebs.tags.get(TAG_STATE) != READY, -ebs.serial, ebs.id))
+    ranked = sorted(
+        found, key=lambda ebs: (ebs.tags.get(TAG_STATE) != READY, -ebs.serial, ebs.created, ebs.id)
+    )
     for ebs in ranked:
         if ebs.exists and ebs.id not in known and VOLUME_NAME.fullmatch(ebs.name):
             volume = draft.register(ebs)
@@ -76,6 +81,13 @@ def register_name(view: VolumeView, draft: VolumeDraft, claims: Sequence[Claim])
         register_tagged(draft, (ebs for ebs in view.tagged if ebs.name == name))
     if draft.registry.active(name):
         return
+    if name in draft.registry.deleted and any(ebs.exists and ebs.name == name for ebs in view.tagged):
+        # The task is not refused, because EC2 can list a volume for a moment after its deletion.
+        draft.waiting[name] = (
+            f"its deletion is incomplete. Repeat `quorate cluster volume delete {name}` to start empty, or "
+            f"run `quorate cluster volume restore {name}`"
+        )
+        return
     if reason := _existing_data(view, draft, name):
         for claim in claims:
             draft.refuse(claim, reason)
@@ -95,12 +107,14 @@ def _existing_data(view: VolumeView, draft: VolumeDraft, name: str) -> str:
             )
     if name in draft.registry.deleted:
         return ""
-    if owner := (view.elsewhere or {}).get(name):
-        return (
-            f"this swarm was restored from another stack, and cluster {owner} has data of this name. Run "
-            f"`quorate cluster volume adopt --from {owner}`, or remove restoreFrom to start empty"
-        )
     has_snapshots = any(snapshot.name == name for snapshot in view.snapshots or ())
+    if owners := (view.elsewhere or {}).get(name):
+        # Only the operator knows which cluster this one replaces.
+        other = f"`volume restore {name}`" if has_snapshots else "remove restoreFrom to start empty"
+        return (
+            f"this swarm was restored, and other clusters have data of this name: {owners:.200}. Run "
+            f"`quorate cluster volume adopt --from CLUSTER` with the one that took the backup, or {other}"
+        )
     if has_snapshots or draft.registry.named(name):
         return (
             f"only {'snapshots' if has_snapshots else 'retired volumes'} of it remain. Run `quorate cluster "

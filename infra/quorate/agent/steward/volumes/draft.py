@@ -61,6 +61,8 @@ class VolumeDraft:
         """Why a Mount must fail, by instance and volume name."""
         self.waiting: dict[str, str] = {}
         """Why a task does not have its volume, by volume name."""
+        self.stopped_services: dict[str, str] = {}
+        """The service that an operation keeps stopped, by volume name."""
         self.watched_zones: dict[str, float] = {}
         self.awaited_instances: dict[str, float] = {}
         """With `watched_zones`: the seconds between two reads of what the rules wait for."""
@@ -96,7 +98,8 @@ class VolumeDraft:
         active = state in {READY, BLANK} and self.registry.active(found.name) is None
         role = Role.ACTIVE if active else Role.RETIRED
         volume = DurableVolume(found.id, found.name, found.zone, found.options, role, found.id)
-        volume = replace(volume, ready=state != BLANK, serial=found.serial)
+        ready = state != BLANK
+        volume = replace(volume, ready=ready, serial=found.serial, snapshot=found.snapshot if ready else "")
         attachment = found.attachment
         in_use = attachment is not None and attachment.state in {"attaching", "attached"}
         if active and volume.ready and attachment and in_use and self.view.in_cluster(attachment.instance):

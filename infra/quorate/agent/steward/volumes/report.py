@@ -56,9 +56,9 @@ class VolumeReporter:
         for name, reason in draft.waiting.items():
             since = self._waits[name][0].waiting_since if name in self._waits else view.utc
             short_name, text = shortened_texts([name, reason])
-            wait = ReportedVolume(
-                short_name, services=_services(view, name), waiting=text, waiting_since=since
-            )
+            stopped = draft.stopped_services.get(name)
+            services = (stopped,) if stopped else _services(view, name)
+            wait = ReportedVolume(short_name, services=services, waiting=text, waiting_since=since)
             self._waits[name] = wait, view.now
 
 

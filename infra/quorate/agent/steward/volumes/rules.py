@@ -8,10 +8,11 @@ from quorate.agent.steward.volumes.attachment import advance_attachment
 from quorate.agent.steward.volumes.creation import advance_creation, register_name
 from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.operations.advance import advance_operation
+from quorate.agent.steward.volumes.operations.stopped_services import watch_stopped_services
 from quorate.agent.steward.volumes.retention import keep_last_snapshot, record_damage
 from quorate.agent.steward.volumes.upkeep import add_stack_tags, follow_options, mirror_tags
 from quorate.agent.steward.volumes.view import VolumeView
-from quorate.agent.steward.volumes.waiting import explain_waits
+from quorate.agent.steward.volumes.waiting import explain_missing_zones, explain_waits
 from quorate.agent.steward.volumes.zone_constraints import constrain_services
 
 _STEPS = (
@@ -43,6 +44,8 @@ def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
                 if volume := draft.volume(key):
                     step(view, draft, volume)
 
+    explain_missing_zones(view, draft)
+    watch_stopped_services(draft)
     constrain_services(view, draft)
 
     # A deleted name that has new data is protected again.

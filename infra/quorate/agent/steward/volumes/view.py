@@ -36,7 +36,7 @@ class VolumeView:
     tagged: tuple[EbsVolume, ...] | None = None
     """All volumes with the cluster's tag. Read only for an unregistered name or an open request."""
     elsewhere: Mapping[str, str] | None = field(default_factory=dict)
-    """With `restoreFrom`: for each unregistered name, another cluster that has data of that name."""
+    """With `restoreFrom`: for each unregistered name, the other clusters that have data of that name."""
     snapshots: tuple[EbsSnapshot, ...] | None = None
     """Those of the unregistered names and of an open request's names, or None until they have been read."""
     mounts: Mapping[str, Mounts] = field(default_factory=dict)

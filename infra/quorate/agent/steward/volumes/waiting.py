@@ -15,6 +15,7 @@ from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.view import VolumeView
 from quorate.contract.codec import without_control_characters
 from quorate.contract.durable_volumes import DurableVolume, Phase, Role
+from quorate.contract.labels import LABEL_ZONE_PIN
 
 
 def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
@@ -47,6 +48,17 @@ def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -
             )
         elif reason := _reason(view, volume, claim):
             draft.waiting[volume.name] = reason
+
+
+def explain_missing_zones(view: VolumeView, draft: VolumeDraft) -> None:
+    """Explain why a service from another stack's backup has no node: its volume's zone was left out."""
+    zones = {service.name: service.labels.get(LABEL_ZONE_PIN, "") for service in view.services}
+    for name, service in view.unscheduled.items():
+        if zones[service] not in {"", *view.zones} and not draft.registry.active(name):
+            draft.waiting[name] = (
+                f"it was in {zones[service]:.40}, which this cluster does not use. See "
+                "docs/operations/restore.md#restore-during-a-zone-outage"
+            )
 
 
 def _loss(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -33,7 +33,8 @@ addition to operatorPolicy. A new cluster with the same name finds its volumes
 without this command."""
 EXAMPLES = """\
 quorate cluster volume adopt --from shop-old --check
-quorate cluster volume adopt --from shop-old shop_db"""
+quorate cluster volume adopt --from shop-old shop_db
+quorate cluster volume adopt --from shop-old --snapshots-only"""
 
 
 def parser() -> Parser:
@@ -41,6 +42,15 @@ def parser() -> Parser:
     parser.add_argument("names", type=volume_name, nargs="*", metavar="NAME", help="Volumes (default: all)")
     parser.add_argument(
         "--from", dest="owner", type=identifier, required=True, metavar="CLUSTER", help="Their cluster's name"
+    )
+    part = parser.add_mutually_exclusive_group()
+    part.add_argument(
+        "--snapshots-only",
+        action="store_true",
+        help="Leave the volumes, such as those in a zone that is down. Restore them afterwards",
+    )
+    part.add_argument(
+        "--retired", action="store_true", help="Take the volumes as retired copies, which no task gets"
     )
     return parser
 
@@ -63,34 +73,56 @@ class _Adopt(VolumeCommand):
         from quorate.operations.cluster.volumes.ownership import find_adoptable
 
         owner, names = self.arguments.owner, set(self.arguments.names)
-        found = self._adoption = find_adoptable(self.client, owner, names)
-        effects = [f"take over {ebs.name} ({ebs.id}, {ebs.size} GiB in {ebs.zone})" for ebs in found.volumes]
+        snapshots_only, retired = self.arguments.snapshots_only, self.arguments.retired
+        found = find_adoptable(self.client, owner, names, snapshots_only=snapshots_only, retired=retired)
+        self._adoption, role = found, " as a retired copy" * retired
+        effects = [
+            f"take over {ebs.name} ({ebs.id}, {ebs.size} GiB in {ebs.zone}){role}" for ebs in found.volumes
+        ]
         if found.snapshots:
             effects.append(
                 f"take over the snapshots of {', '.join(sorted({s.name for s in found.snapshots}))}"
             )
         self._require_known(names, {ebs.name for ebs in found.volumes} | {s.name for s in found.snapshots})
-        plan = self.client.table.plan()
-        notes = tuple(
-            f"{ebs.name} is outside this cluster's zones: run `{PROGRAM} move {ebs.name} --zone ID`"
-            for ebs in found.volumes
-            if plan and ebs.zone not in plan.zones
-        )
+        notes = tuple(self._notes(found))
         request = replace(preview.request, volume_ids=tuple(ebs.id for ebs in found.volumes))
         self._preview = replace(preview, request=request, effects=(*effects, *preview.effects), notes=notes)
         return self._preview
 
+    def _notes(self, found: Adoption) -> Iterator[str]:
+        owner, plan, registry = self.arguments.owner, self.client.table.plan(), self.client.registry()
+        if (found.volumes or found.snapshots) and self.client.ebs.is_running(owner):
+            yield (
+                f"cluster {owner} is still running, and loses access to this data. To give it back, run "
+                f"`{PROGRAM} adopt --from {self.client.table.cluster}` on that cluster"
+            )
+        for ebs in found.volumes:
+            if found.retired:
+                yield f"to use its data, run `{PROGRAM} snapshot {ebs.name} --retired-volume {ebs.id}`"
+            elif plan and ebs.zone not in plan.zones:
+                yield f"{ebs.name} is outside this cluster's zones: run `{PROGRAM} move {ebs.name} --zone ID`"
+        for name in sorted({snapshot.name for snapshot in found.snapshots}):
+            if self.arguments.snapshots_only and not registry.active(name):
+                yield f"{name} has no volume yet: run `{PROGRAM} restore {name} --zone ID`"
+
     def _require_known(self, names: set[str], adoptable: set[str]) -> None:
         """Tell a mistyped name from a repeated command."""
         ebs, cluster = self.client.ebs, self.client.table.cluster
-        own: list[EbsVolume | EbsSnapshot] = [*ebs.tagged_volumes(cluster), *ebs.snapshots(cluster)]
+        volumes = [] if self.arguments.snapshots_only else ebs.tagged_volumes(cluster)
+        own: list[EbsVolume | EbsSnapshot] = [*volumes, *ebs.snapshots(cluster)]
         known = adoptable | {item.name for item in own}
         if names - known or not known:
-            missing = f"volume or snapshot {min(names - known)}" if names else "volumes or snapshots"
+            kinds = ["snapshot"] if self.arguments.snapshots_only else ["volume", "snapshot"]
+            missing = " ".join([" or ".join(kinds), *sorted(names - known)[:1]])
             raise Failed(
                 f"cluster {self.arguments.owner} has no {missing} in this region. Check the tag "
                 "quorate:data-of of your EBS volumes"
             )
+
+    def authorize(self, preview: VolumeOperation) -> None:
+        from quorate.operations.cluster.volumes.ownership import authorize_adoption
+
+        authorize_adoption(self.client, self._adoption)
 
     def prepare(self) -> None:
         from quorate.operations.cluster.volumes.ownership import take_over

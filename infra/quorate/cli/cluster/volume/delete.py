@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Sequence
+from dataclasses import replace
 
 from quorate.cli.cluster.volume.operation import (
+    PROGRAM,
     VolumeCommand,
     add_name,
     new_parser,
@@ -18,9 +20,9 @@ from quorate.contract.volume_requests import (
 )
 
 DESCRIPTION = """\
-Take a final snapshot of a volume that no service mounts, and delete it and the
-retired volumes of its name. Snapshots are never deleted. Needs recoveryPolicy
-in addition to operatorPolicy."""
+Delete a volume that no service mounts, and the retired volumes of its name,
+each after a final snapshot. Snapshots are never deleted, so `restore` undoes
+this. Needs recoveryPolicy in addition to operatorPolicy."""
 EXAMPLES = """\
 quorate cluster volume delete shop_db --check
 quorate cluster volume delete shop_db --retired"""
@@ -47,11 +49,20 @@ class _Delete(VolumeCommand):
     interrupted = "Repeat the command to complete the deletion"
     unchanged = "nothing to delete"
 
+    def authorize(self, preview: VolumeOperation) -> None:
+        for volume_id in filter(None, preview.request.volume_ids):
+            self.client.ebs.delete_volume(volume_id, dry_run=True)
+
     def complete(self, operation: VolumeOperation) -> VolumeOperation:
         from quorate.operations.cluster.volumes.ownership import delete_retired
 
-        delete_retired(self.client, operation.request)
-        return operation
+        request = operation.request
+        delete_retired(self.client, request)
+        if not operation.snapshot:
+            return operation
+        undo = f"{PROGRAM} restore {request.name} --snapshot {operation.snapshot} --zone ID"
+        note = f"to get the data back, run `{undo}{' --as NEW' * request.retired_only}`"
+        return replace(operation, notes=(*operation.notes, note))
 
     def summary(self, operation: VolumeOperation) -> str:
         request = operation.request

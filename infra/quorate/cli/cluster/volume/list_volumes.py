@@ -80,4 +80,5 @@ def _advice(volumes: Sequence[ListedVolume]) -> list[str]:
         lines.append(f"Local data is lost with its instance. `{PROGRAM} import NAME` makes a volume durable.")
     if any(volume.storage == "retired" for volume in volumes):
         lines.append(f"Retired volumes are billed until you run `{PROGRAM} delete NAME --retired`.")
+        lines.append(f"To use the data of one, run `{PROGRAM} snapshot NAME --retired`, and restore that.")
     return ["", *lines] if lines else []

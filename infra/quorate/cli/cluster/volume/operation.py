@@ -94,6 +94,9 @@ class VolumeCommand:
         """Complete the leader's preview, without changing anything."""
         return preview
 
+    def authorize(self, preview: VolumeOperation) -> None:
+        """Raise Failed if the operator lacks a permission that a later step needs. Change nothing."""
+
     def prepare(self) -> None:
         """Act after the confirmation, before the leader does."""
 
@@ -124,8 +127,11 @@ class VolumeCommand:
                 return self._print(VolumeOperation(request, effects=(f"follow the earlier {request.kind}",)))
         else:
             preview = self.refine(client.preview(wanted))
-            if self.arguments.check or not preview.effects:
+            if not preview.effects:
                 return self._print(preview)
+            if self.arguments.check:
+                return self._print(self._with_denial(preview))
+            self.authorize(preview)
             self._confirm(preview)
             self.prepare()
             request = client.submit(replace(preview.request, check=False))
@@ -135,6 +141,14 @@ class VolumeCommand:
         sys.stdout.flush()
         client.acknowledge(request)
         return EXIT_SUCCESS
+
+    def _with_denial(self, preview: VolumeOperation) -> VolumeOperation:
+        """A check needs only operatorPolicy, so a missing permission is a note."""
+        try:
+            self.authorize(preview)
+        except Failed as denial:
+            return replace(preview, notes=(*preview.notes, f"in a dry run, {denial}"))
+        return preview
 
     def _confirm(self, preview: VolumeOperation) -> None:
         if self.arguments.yes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from quorate.cli import output
 from quorate.cli.cluster import common
@@ -14,6 +14,7 @@ from quorate.cli.cluster.volume.operation import (
 )
 from quorate.cli.command import Parser
 from quorate.contract.durable_volumes import TAG_REQUEST
+from quorate.contract.volume_requests import OF_RETIRED
 from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
@@ -48,6 +49,7 @@ def snapshots(arguments: argparse.Namespace) -> int:
             "size_gib": snapshot.size,
             "volume_id": snapshot.volume_id,
             "taken_by": snapshot.tags.get(TAG_REQUEST, "schedule").partition("/")[0],
+            "of_retired": OF_RETIRED in snapshot.tags.get(TAG_REQUEST, ""),
         }
         for snapshot in sorted(client.ebs.snapshots(cluster), key=lambda s: (s.name, s.started))
         if arguments.name in {None, snapshot.name}
@@ -55,7 +57,12 @@ def snapshots(arguments: argparse.Namespace) -> int:
     if arguments.json:
         print(json.dumps({"schema": 1, "cluster": cluster, "snapshots": found}))
     elif found:
-        print(*output.table([COLUMNS, *([str(cell) for cell in row.values()] for row in found)]), sep="\n")
+        print(*output.table([COLUMNS, *map(_row, found)]), sep="\n")
     else:
         print(f"no snapshots of {arguments.name or 'any volume'} in {cluster}")
     return EXIT_SUCCESS
+
+
+def _row(snapshot: Mapping[str, object]) -> list[str]:
+    *cells, taken_by, of_retired = snapshot.values()
+    return [*map(str, cells), f"{taken_by}{' (retired volume)' if of_retired else ''}"]

@@ -1,7 +1,8 @@
 """Submits a volume request to the leader, and follows it.
 
 A request stays in the table until its result has been shown. That is how a repeated command tells an
-interrupted run, which it continues, from a finished one.
+interrupted run, which it continues, from a finished one. The next request replaces it, so a finished restore
+is recognized by its volume's record instead (see `repeated_restore.py`).
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.requests import DONE
 from quorate.contract.volume_requests import (
     ADOPT,
+    RESTORE,
     SNAPSHOT,
     VOLUME_REQUEST_ITEM,
     VolumeOperation,
@@ -39,13 +41,17 @@ PROGRESS_SECONDS = 15.0
 
 @dataclass
 class VolumeClient:
-    """`report` receives a subject and a progress message. `timeout` limits each wait."""
+    """`report` receives a subject and a progress message. `timeout` limits each wait.
+
+    The command's own part, such as streaming an import, does not count as waiting.
+    """
 
     table: RequestTable
     ebs: OperatorEbs
     report: Callable[[str, str], None]
     timeout: float
     _shown: int = 0
+    _own_seconds: float = 0.0
 
     def is_enabled(self) -> bool:
         plan = self.table.plan()
@@ -78,7 +84,7 @@ class VolumeClient:
         if operation is None or stored.after == operation.request.id:
             return stored
         missed = stored.id == operation.request.id and operation.state == DONE and operation.events
-        if not missed or wanted.kind in {SNAPSHOT, ADOPT}:
+        if not missed or wanted.kind in {SNAPSHOT, ADOPT, RESTORE}:
             return None
         age = time.time() - parse_timestamp(operation.events[-1].at).timestamp()
         return stored if age < REPLAY_SECONDS else None
@@ -112,13 +118,16 @@ class VolumeClient:
             self.acknowledge(request)
             notes = "".join(f"\nnote: {note}" for note in operation.notes)
             raise Failed(list_obstacles(f"{request.subject}: {operation.state}", operation.reason) + notes)
+        if request.retired_volume and not operation.request.retired_volume:
+            self.acknowledge(request)
+            raise Failed("the leader's agent cannot snapshot a retired volume. Run `quorate cluster upgrade`")
         return operation
 
     def wait(
         self, request: VolumeRequest, take_part: Callable[[VolumeOperation], None] = lambda _: None
     ) -> VolumeOperation:
         """Return the operation once it has finished in any way."""
-        self._shown, progress_at = 0, 0.0
+        self._shown, self._own_seconds, progress_at = 0, 0.0, 0.0
         for elapsed, operation in self._operations():
             if operation is None or operation.request.id != request.id:
                 request = self._await_acceptance(request, operation, elapsed)
@@ -128,7 +137,9 @@ class VolumeClient:
             self._shown = len(operation.events)
             if operation.finished:
                 return operation
+            began = time.monotonic()
             take_part(operation)
+            self._own_seconds += time.monotonic() - began
             if operation.snapshot and elapsed - progress_at >= PROGRESS_SECONDS:
                 progress_at = elapsed
                 with suppress(Unknown):
@@ -165,15 +176,19 @@ class VolumeClient:
         self.table.write(VOLUME_REQUEST_ITEM, request=request.id, document=request.to_json())
 
     def _operations(self) -> Iterator[tuple[float, VolumeOperation | None]]:
+        """Yield the seconds spent waiting, and the leader's operation."""
         read_at = 0.0
-        for elapsed in polls(POLL_SECONDS, self.timeout):
+        for elapsed in polls(POLL_SECONDS):
+            waited = elapsed - self._own_seconds
             try:
-                operation, read_at = self.registry().operation, elapsed
+                operation, read_at = self.registry().operation, waited
             except Unknown:
-                if elapsed - read_at >= OUTAGE_SECONDS:
+                if waited - read_at >= OUTAGE_SECONDS:
                     raise
             else:
-                yield elapsed, operation
+                yield waited, operation
+            if waited >= self.timeout:
+                return
 
     def _await_acceptance(
         self, request: VolumeRequest, last: VolumeOperation | None, elapsed: float
@@ -211,7 +226,14 @@ class VolumeClient:
 
 def _repeats(wanted: VolumeRequest, earlier: VolumeRequest) -> bool:
     def essence(request: VolumeRequest) -> object:
-        return request.kind, request.name, request.origin, request.force, request.retired_only
+        return (
+            request.kind,
+            request.name,
+            request.origin,
+            request.force,
+            request.retired_only,
+            request.retired_volume,
+        )
 
     same_choices = (
         wanted.zone in {"", earlier.zone}

@@ -111,11 +111,12 @@ def _durable_volumes(client: VolumeClient, listing: Listing) -> Iterator[ListedV
 def _registered(
     volume: DurableVolume, ebs: EbsVolume | None, reported: ReportedVolume | None, *, missing: bool
 ) -> ListedVolume:
+    holder = volume.holder or (ebs.attachment.instance if ebs and ebs.attachment else "")
     states = (
         (volume.failure or (ebs and ebs.state == "error"), "failed"),
         (not volume.ready and volume.role is not Role.RETIRED, "creating"),
         (missing, "missing"),
-        (volume.holder, "attached"),
+        (holder, "attached"),
     )
     row = ListedVolume(
         volume.name,
@@ -124,7 +125,7 @@ def _registered(
         volume.volume_id,
         volume.zone,
         ebs.size if ebs else volume.options.size,
-        instance=volume.holder,
+        instance=holder,
     )
     if reported is None or reported.volume_id != volume.volume_id:
         return row

@@ -19,8 +19,20 @@ def delete_retired(client: VolumeClient, request: VolumeRequest) -> None:
     """Delete the request's EBS volumes, provided that the registry lists them as retired."""
     for volume in client.registry().named(request.name):
         if volume.volume_id and volume.volume_id in request.volume_ids and volume.role is Role.RETIRED:
-            _delete(client, volume.volume_id)
+            try:
+                _delete(client, volume.volume_id)
+            except (Failed, Unknown) as error:
+                raise type(error)(f"{error}. {_describe_remains(request, volume.volume_id)}") from error
             client.report(request.name, f"deleted {volume.volume_id}")
+
+
+def _describe_remains(request: VolumeRequest, volume_id: str) -> str:
+    if request.retired_only:
+        return f"{volume_id} remains until you repeat the command"
+    return (
+        f"{volume_id} remains, but is retired. Repeat the command, or get the data back with "
+        f"`quorate cluster volume restore {request.name}`"
+    )
 
 
 def _delete(client: VolumeClient, volume_id: str) -> None:
@@ -40,34 +52,49 @@ def _delete(client: VolumeClient, volume_id: str) -> None:
 
 @dataclass(frozen=True)
 class Adoption:
-    """Another cluster's volumes, the latest first, and its snapshots."""
+    """Another cluster's volumes, the latest first, and its snapshots.
+
+    With `retired`, the volumes become retired copies of this cluster's.
+    """
 
     volumes: tuple[EbsVolume, ...]
     snapshots: tuple[EbsSnapshot, ...]
+    retired: bool = False
 
 
-def find_adoptable(client: VolumeClient, owner: str, names: set[str]) -> Adoption:
+def find_adoptable(
+    client: VolumeClient, owner: str, names: set[str], *, snapshots_only: bool = False, retired: bool = False
+) -> Adoption:
     """Return what `owner` has of these names, or of all. Raises Failed if any of it cannot be adopted."""
     if owner == client.table.cluster:
         return Adoption((), ())
-    volumes = [
-        ebs for ebs in client.ebs.tagged_volumes(owner) if ebs.exists and (ebs.name in names or not names)
-    ]
+    tagged = [] if snapshots_only else client.ebs.tagged_volumes(owner)
+    volumes = [ebs for ebs in tagged if ebs.exists and (ebs.name in names or not names)]
     snapshots = [found for found in client.ebs.snapshots(owner) if found.name in names or not names]
     registry = client.registry()
     for ebs in volumes:
         if ebs.attachment:
             raise Failed(
                 f"{ebs.name} ({ebs.id}) is attached to {ebs.attachment.instance}. Remove its service from "
-                f"{owner} or destroy that stack, or name only the other volumes"
+                f"{owner} or destroy that stack, or name only the other volumes. If {ebs.zone} is down, pass "
+                "--snapshots-only, and then restore the volume in another zone"
             )
         own = registry.active(ebs.name)
-        if own and own.volume_id != ebs.id and ebs.tags.get(TAG_STATE) in {READY, BLANK}:
+        if own and not retired and own.volume_id != ebs.id and ebs.tags.get(TAG_STATE) in {READY, BLANK}:
             raise Failed(
                 f"this cluster already has a volume {ebs.name}. Run `quorate cluster volume delete "
-                f"{ebs.name}` first, or name only the other volumes"
+                f"{ebs.name}` first, pass --retired to keep both, or name only the other volumes"
             )
-    return Adoption(tuple(sorted(volumes, key=lambda ebs: -ebs.serial)), tuple(snapshots))
+    ranked = sorted(volumes, key=lambda ebs: (-ebs.serial, ebs.created))
+    return Adoption(tuple(ranked), tuple(snapshots), retired)
+
+
+def authorize_adoption(client: VolumeClient, adoption: Adoption) -> None:
+    """Raise Failed unless the operator may retag each volume, and a snapshot of each name."""
+    for snapshot in {snapshot.name: snapshot for snapshot in adoption.snapshots}.values():
+        client.ebs.assign(snapshot.id, client.table.cluster, dry_run=True)
+    for ebs in adoption.volumes:
+        client.ebs.assign(ebs.id, client.table.cluster, retired=adoption.retired, dry_run=True)
 
 
 def take_over(client: VolumeClient, adoption: Adoption) -> None:
@@ -75,5 +102,5 @@ def take_over(client: VolumeClient, adoption: Adoption) -> None:
     for snapshot in adoption.snapshots:
         client.ebs.assign(snapshot.id, client.table.cluster)
     for ebs in adoption.volumes:
-        client.ebs.assign(ebs.id, client.table.cluster)
+        client.ebs.assign(ebs.id, client.table.cluster, retired=adoption.retired)
         client.report(ebs.name, f"{ebs.id} now belongs to {client.table.cluster}")

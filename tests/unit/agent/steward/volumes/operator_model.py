@@ -7,7 +7,7 @@ from quorate.cli import output
 from quorate.cli.cluster.volume import cancel, list_volumes, main, operation, snapshots
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
-from quorate.operations.cluster.volumes import client, listing, local_volume, ownership
+from quorate.operations.cluster.volumes import client, listing, local_volume, ownership, repeated_restore
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.cloud.table import Table
@@ -31,6 +31,9 @@ class _Ebs(OperatorEbs):
         self._operator.act(operation)
         if operation in {"delete_volume", "create_tags"} and not self._operator.has_recovery_policy:
             raise aws_error("UnauthorizedOperation")
+        if operation == "describe_instances":
+            cluster = next(found for found in arguments["Filters"] if found["Name"] == "tag:quorate:cluster")
+            return {"Reservations": [{}] if {*cluster["Values"]} & self._operator.running_clusters else []}
         return getattr(self._operator.world.aws, operation)(**arguments)
 
 
@@ -57,13 +60,16 @@ class Operator:
     def __init__(self, monkeypatch):
         self.world, self.has_recovery_policy = World(tick=0.5), True
         self.on_action, self.actions = lambda name: None, 0
+        self.running_clusters = set()
         self.local = {}
         """The names of the local volumes, by instance."""
         for module in (operation, cancel, list_volumes, snapshots):
             monkeypatch.setattr(module, "open_client", self._open_client)
         for module in (client, ownership):
             monkeypatch.setattr(module, "polls", self._polls)
-        monkeypatch.setattr(client, "time", SimpleNamespace(time=lambda: EPOCH + self.world.now))
+        clocks = SimpleNamespace(time=lambda: EPOCH + self.world.now, monotonic=lambda: self.world.now)
+        for module in (client, repeated_restore):
+            monkeypatch.setattr(module, "time", clocks)
         monkeypatch.setattr(listing, "running_nodes", lambda table: [])
         monkeypatch.setattr(local_volume, "measure", lambda client, request: 2**30)
         monkeypatch.setattr(local_volume, "stream", self._stream)

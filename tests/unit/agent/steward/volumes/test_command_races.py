@@ -24,7 +24,7 @@ def during_confirmation(monkeypatch, event):
 
 
 def restore(operator):
-    operator.run("restore db --yes")
+    operator.run(f"restore db --replace {disk(operator.world).id} --yes")
     operator.world.committed["db"] = list(disk(operator.world).rows)
 
 

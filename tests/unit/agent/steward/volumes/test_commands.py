@@ -321,6 +321,8 @@ def test_volume_restore_under_a_new_name_leaves_the_service_running(operator):
     tasks = list(world.tasks)
     operator.run("restore db --as copy --yes")
     assert disk(world, "copy").rows and list(world.tasks) == tasks
+    assert operator.run("restore db --as copy --yes") == 0 and len(existing(world)) == 2
+    operator.run("snapshot db")
     with pytest.raises(Failed, match="copy already exists"):
         operator.run("restore db --as copy --yes")
 

@@ -136,7 +136,7 @@ def test_another_clusters_durable_volume_blocks_its_name_only_in_a_restored_swar
     world.committed.clear()
     world.deploy()
     if restore_from:
-        assert "volume adopt --from old" in refusal(world) and len(world.aws.disks) == 1
+        assert "data of this name: old. Run" in refusal(world) and len(world.aws.disks) == 1
     else:
         world.run_until(world.host_of)
 

@@ -10,7 +10,7 @@ from quorate.operations.cluster.volumes.ownership import delete_retired
 
 from .operator_model import Operator
 from .test_commands import deploy, disk
-from .world import ZONE_B, World
+from .world import UNRESPONSIVE, ZONE_B, World
 
 
 @pytest.fixture
@@ -40,7 +40,7 @@ def test_delete_keeps_the_volume_until_its_final_snapshot_has_completed(operator
         return response
 
     def observe(call):
-        if call == "delete_volume":
+        if call == "delete_volume" and not world.registry.operation.request.check:
             states.extend(snapshot["State"] for snapshot in world.aws.snapshots.values())
 
     world.aws.create_snapshot, operator.on_action = start_slow_snapshot, observe
@@ -55,6 +55,17 @@ def test_the_command_deletes_no_volume_that_the_leader_has_not_retired(operator)
     request = VolumeRequest("1", DELETE, "db", volume_ids=(disk(world).id,))
     delete_retired(operation.open_client(argparse.Namespace()), request)
     assert disk(world).state == "available"
+
+
+def test_a_failed_read_of_a_silent_holder_does_not_count_as_a_stopped_instance():
+    world = World(tick=0.5)
+    world.deploy()
+    world.run_until(world.host_of)
+    holder = world.host_of()
+    world.fault = lambda call: "error" if call == "describe_instances" else None
+    world.partition(holder)
+    world.run(UNRESPONSIVE / 2)
+    assert "describe_instances" in world.calls and holder.containers and not world.volume().forced
 
 
 def test_a_move_fences_a_partitioned_writer_before_the_final_snapshot(operator):

@@ -128,7 +128,7 @@ def _advance(run: Run, step: Step) -> bool:
         return False
     if waited >= step.seconds:
         reason = f"timed out after {step.seconds:.0f} s while {step.activity}{detail}"
-        _abort(run, FAILED, f"{reason}. Check `quorate cluster status`")
+        _abort(run, FAILED, f"{reason}. {step.advice}")
     return False
 
 
@@ -143,7 +143,7 @@ def _abort(run: Run, outcome: str, reason: str) -> None:
         run.update(outcome=outcome, reason=reason, notes=())
         _enter(run, _RESUME)
         return
-    reasons = filter(None, (run.operation.reason, reason, "Deploy the stopped service again"))
+    reasons = filter(None, (run.operation.reason, reason, "The leader keeps trying to start the service"))
     run.update(outcome=outcome, reason=". ".join(reasons))
     _finish(run)
 

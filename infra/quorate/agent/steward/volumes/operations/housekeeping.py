@@ -36,13 +36,27 @@ def _select(run: Run, volumes: Iterable[DurableVolume]) -> None:
     run.resolve(volume_ids=ids)
 
 
+def _snapshot_source(run: Run) -> DurableVolume:
+    if not (wanted := run.request.retired_volume):
+        return run.active
+    for volume in run.draft.registry.named(run.name):
+        if (volume.volume_id, volume.role) == (wanted, Role.RETIRED) and volume.ready:
+            return volume
+    raise Abort(
+        f"{run.name} has no retired volume {wanted!r:.40} with data. Check `quorate cluster volume list`"
+    )
+
+
 def _plan_snapshot(run: Run) -> None:
-    run.effect(f"take a snapshot of {run.active.volume_id}")
+    volume = _snapshot_source(run)
+    run.effect(f"take a snapshot of {volume.volume_id}")
+    if volume.role is Role.RETIRED and volume.holder:
+        run.note(f"{volume.holder} has not released {volume.volume_id}, and may still write to it")
 
 
 def _snapshot(run: Run) -> bool:
     """End without waiting for the snapshot to complete, so that other operations can run meanwhile."""
-    return start_snapshot(run, run.active) is not None
+    return start_snapshot(run, _snapshot_source(run)) is not None
 
 
 def _plan_detach(run: Run) -> None:
@@ -87,7 +101,8 @@ def _plan_delete(run: Run) -> None:
         _require_unused(run)
         run.effect(f"delete {active.volume_id or 'the empty volume'}, after a final snapshot")
     for volume in retired:
-        run.effect(f"delete the retired {volume.volume_id}, without a snapshot")
+        how = "after a final snapshot" if _has_data(run, volume) else "which is incomplete or has failed"
+        run.effect(f"delete the retired {volume.volume_id}, {how}")
     if not request.retired_only and run.name not in draft.registry.deleted:
         run.effect(f"let the next task that mounts {run.name} start on an empty volume")
         run.note(f"its snapshots remain, and are billed: see `quorate cluster volume snapshots {run.name}`")
@@ -100,19 +115,30 @@ def _require_unused(run: Run) -> None:
         raise Abort(f"{users[0]} mounts {run.name}. Remove the service first, or pass --retired")
 
 
+def _has_data(run: Run, volume: DurableVolume) -> bool:
+    ebs = run.view.ebs.get(volume.volume_id)
+    lost = is_missing(run.view, run.draft, volume) or (ebs is not None and ebs.state == "error")
+    return volume.ready and not lost
+
+
 def _retire(run: Run) -> bool:
+    """Retire the current volume once every volume to be deleted has a final snapshot."""
     draft = run.draft
-    if run.request.retired_only:
-        return True
-    if volume := draft.registry.active(run.name):
+    active = None if run.request.retired_only else draft.registry.active(run.name)
+    if active:
         _require_unused(run)
-        ebs = run.view.ebs.get(volume.volume_id)
-        lost = is_missing(run.view, draft, volume) or (ebs is not None and ebs.state == "error")
-        if volume.ready and not lost and not complete_snapshot(run, volume):
-            return False
-        draft.retire(volume.key)
-    if run.name not in draft.registry.deleted:
-        draft.registry = replace(draft.registry, deleted=(*draft.registry.deleted, run.name)[-MAX_VOLUMES:])
+    # The current volume comes last, so that its snapshot is the operation's.
+    volumes = [*(v for v in _selected(run) if v.role is Role.RETIRED), *filter(None, [active])]
+    completed = [complete_snapshot(run, volume) for volume in volumes if _has_data(run, volume)]
+    if not all(completed):
+        return False
+    if active:
+        draft.retire(active.key)
+    # With --retired, the remains of an incomplete deletion can go, but the preview has not mentioned an
+    # empty volume.
+    others = [name for name in draft.registry.deleted if name != run.name]
+    deleted = others if run.request.retired_only else [*others, run.name]
+    draft.registry = replace(draft.registry, deleted=tuple(deleted[-MAX_VOLUMES:]))
     return True
 
 
@@ -148,7 +174,7 @@ DELETE_VOLUME = Procedure(
     _plan_delete,
     [
         _DETACH,
-        Step("retire", "taking a final snapshot of any current volume", _retire),
+        Step("retire", "taking the final snapshots", _retire),
         Step("tag", "marking it as retired", _await_tags, STEP_SECONDS, final=True),
     ],
 )

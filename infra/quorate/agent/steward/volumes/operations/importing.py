@@ -185,7 +185,7 @@ def _copy(run: Run) -> bool:
     _require_stopped(run)
     if not run.operation.staged:
         assert request.options is not None
-        source = FROM_LOCAL if request.target == request.node else FROM_STREAM
+        source = FROM_STREAM if request.is_streamed else FROM_LOCAL
         staged = run.draft.stage(
             run.name, request.zone, request.options, source=source, prepare_on=request.target
         )
@@ -198,7 +198,7 @@ def _copy(run: Run) -> bool:
     response = run.view.response(run.staged)
     if response and response.error and run.lasted("error") >= NODE_ERROR_SECONDS:
         raise Abort(f"{request.target} reports: {without_control_characters(response.error[:300])}")
-    if request.target != request.node:
+    if request.is_streamed:
         _warn_if_unattended(run)
     return False
 

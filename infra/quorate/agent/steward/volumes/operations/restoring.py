@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.agent.steward.volumes.operations.run import (
+    FAILING_SECONDS,
     STEP_SECONDS,
     Abort,
     Procedure,
@@ -22,9 +23,12 @@ from quorate.agent.steward.volumes.operations.services import (
     require_restartable,
     stop_services,
 )
-from quorate.contract.durable_volumes import Phase, Role
+from quorate.agent.steward.volumes.upkeep import is_tagged
+from quorate.contract.durable_volumes import TAG_REQUEST, Phase, Role
 from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import VolumeOptions
+from quorate.contract.volume_requests import MOVE, OF_RETIRED
+from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.ebs import EbsSnapshot
 from quorate.swarm.state.volume_zone import excluding_constraints
 from quorate.timestamps import format_timestamp
@@ -35,14 +39,19 @@ OLD_WRITER_SECONDS = 30.0  # until a responsive node that keeps the retired volu
 def _plan_restore(run: Run) -> None:
     request, registry = run.request, run.draft.registry
     replaced, origin = registry.active(run.name), request.origin or run.name
-    if replaced and origin != run.name:
-        raise Abort(f"volume {run.name} already exists. Pass an unused name to --as")
     snapshot = _choose_snapshot(run, origin)
+    if replaced and origin != run.name:
+        if replaced.snapshot != snapshot.id or request.zone not in {"", replaced.zone}:
+            raise Abort(f"volume {run.name} already exists. Pass an unused name to --as")
+        run.note(f"{run.name} was already created from {snapshot.id}, and keeps its writes since")
+        return
     latest_first = sorted(registry.named(origin), key=lambda volume: -volume.serial)
     model = registry.active(origin) or next(iter(latest_first), None)
     zone = request.zone or (model.zone if model else "")
     if not zone:
         refuse_zone(run, f"{origin} has no volume whose zone could be used")
+    if not request.zone and model and model.volume_id and model.volume_id not in run.view.ebs:
+        refuse_zone(run, f"EC2 cannot describe {model.volume_id}, so its zone, {zone}, may be down")
     require_room(run, zone)
     options = model.options if model else VolumeOptions(snapshot.size)
     options = replace(options, size=max(options.size, snapshot.size), zone="")
@@ -52,8 +61,16 @@ def _plan_restore(run: Run) -> None:
     )
     if replaced:
         run.effect(f"retire {replaced.volume_id or 'the empty volume'}, which keeps all later writes")
-    for service in durable_users(run):
+    if replaced and replaced.ready:
+        run.note(f"to undo the restore, start with `quorate cluster volume snapshot {run.name} --retired`")
+    for service in (service for service in durable_users(run) if service.replicas != 0):
         run.effect(f"restart {service.name} on the restored data")
+        others = [name for name in durable_names(run, service) if name != run.name]
+        if others and len(durable_mounts(service.template)) > 1:
+            run.note(
+                f"{service.name} also mounts {', '.join(others):.200}, which this does not restore. If they "
+                f"must match, scale {service.name} to 0 first, and restore each volume"
+            )
         if service.may_give_up:
             run.note(f"the restart policy of {service.name} may leave it stopped: then deploy it again")
     if problem := _placement_problem(run):
@@ -71,6 +88,12 @@ def _choose_snapshot(run: Run, origin: str) -> EbsSnapshot:
             f"Check `quorate cluster volume snapshots {origin}`"
         )
     own = [s for s in found if current and (s.volume_id == current.volume_id or s.id == current.snapshot)]
+    found = [s for s in found if wanted or OF_RETIRED not in s.tags.get(TAG_REQUEST, "")]
+    if not (own or found):
+        raise Abort(
+            f"{origin} has only snapshots of retired volumes. Pass --snapshot with one from `quorate cluster "
+            f"volume snapshots {origin}`"
+        )
     return max(own or found, key=lambda snapshot: snapshot.started)
 
 
@@ -121,7 +144,10 @@ def _create(run: Run) -> bool:
         snapshot = run.operation.snapshot or request.snapshot
         size = max([request.options.size, *(found.size for found in run.snapshots if found.id == snapshot)])
         options = replace(request.options, size=size)
-        run.update(staged=run.draft.stage(run.name, request.zone, options, snapshot=snapshot).key)
+        staged = run.draft.stage(run.name, request.zone, options, snapshot=snapshot)
+        if request.kind == MOVE:
+            run.draft.put(replace(staged, inherited_restore=run.active.last_restore))
+        run.update(staged=staged.key)
     if run.staged.ready:
         run.draft.activate(run.staged.key)
         run.report(f"{run.staged.volume_id} in {request.zone} is now the current volume")
@@ -143,6 +169,17 @@ def _await_old_writer(run: Run) -> bool:
     return not holders
 
 
+def _settle(run: Run) -> bool:
+    """Also wait for the new volume's tags, without which a rebuilt registry would undo the restore."""
+    tagged = is_tagged(run.view, run.active)
+    if not tagged and run.lasted() >= FAILING_SECONDS:
+        raise Abort(
+            f"the data is restored, but no task gets {run.active.volume_id} until the leader can tag it. "
+            "Check `quorate cluster status`"
+        )
+    return _await_old_writer(run) and tagged
+
+
 def _snapshot(run: Run) -> bool:
     return complete_snapshot(run, run.active)
 
@@ -153,10 +190,16 @@ def _stop(run: Run) -> bool:
     return stop_services(run, durable_users(run)) & release(run, [run.active])
 
 
-_CREATE = Step("create", "creating the new volume", _create, STEP_SECONDS)
+_CREATE = Step(
+    "create",
+    "creating the new volume",
+    _create,
+    STEP_SECONDS,
+    advice="If its zone is down, pass --zone with another one",
+)
 RESTORE_VOLUME = Procedure(
     _plan_restore,
-    [_CREATE, Step("fence", "stopping any task on the old volume", _await_old_writer, final=True)],
+    [_CREATE, Step("fence", "stopping any task on the old volume", _settle, final=True)],
 )
 MOVE_VOLUME = Procedure(
     _plan_move,

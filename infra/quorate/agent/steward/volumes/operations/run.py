@@ -11,9 +11,9 @@ from quorate.agent.steward.volumes.actions import TakeSnapshot, VolumeAction
 from quorate.agent.steward.volumes.creation import MAX_VOLUMES
 from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.view import VolumeView
-from quorate.contract.durable_volumes import TAG_REQUEST, DurableVolume, Phase
+from quorate.contract.durable_volumes import TAG_REQUEST, DurableVolume, Phase, Role
 from quorate.contract.requests import MAX_EVENTS, ProgressEvent
-from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
+from quorate.contract.volume_requests import OF_RETIRED, VolumeOperation, VolumeRequest
 from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
 from quorate.timestamps import format_timestamp
 
@@ -102,13 +102,17 @@ class Run:
 
 @dataclass(frozen=True)
 class Step:
-    """`advance` returns whether the step is complete. A `final` step is past the point of no return."""
+    """`advance` returns whether the step is complete. A `final` step is past the point of no return.
+
+    `advice` is the next step after a timeout.
+    """
 
     name: str
     activity: str
     advance: Callable[[Run], bool]
     seconds: float = math.inf
     final: bool = False
+    advice: str = "Check `quorate cluster status`"
 
 
 @dataclass(frozen=True)
@@ -134,6 +138,8 @@ def require_room(run: Run, zone: str) -> None:
 def start_snapshot(run: Run, volume: DurableVolume) -> EbsSnapshot | None:
     """Return the current step's snapshot once EC2 lists it. A new leader may take a second one."""
     tag = f"{run.request.kind}/{run.request.id}/{run.operation.step}"
+    if volume.role is Role.RETIRED:
+        tag += f"{OF_RETIRED}{volume.volume_id}"
     taken = [snapshot for snapshot in run.snapshots if snapshot.tags.get(TAG_REQUEST) == tag]
     if not taken:
         run.write(TakeSnapshot(volume.volume_id, volume.name, tag), f"take a snapshot of {volume.volume_id}")

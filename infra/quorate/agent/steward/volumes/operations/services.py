@@ -7,10 +7,11 @@ from dataclasses import replace
 
 from quorate.agent.steward.volumes.actions import UpdateService
 from quorate.agent.steward.volumes.operations.run import Abort, Run
+from quorate.agent.steward.volumes.operations.stopped_services import started_spec, stopped_spec
 from quorate.contract.labels import LABEL_ZONE
 from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.durable_mounts import durable_mounts, other_volume_mounts, volume_names
-from quorate.swarm.state.reduced_count import counted_spec, intended_count
+from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
@@ -78,7 +79,7 @@ def stop_services(run: Run, services: Sequence[SwarmService]) -> bool:
         if service.id not in run.operation.stopped:
             require_restartable(run, service)
             run.update(stopped={**run.operation.stopped, service.id: intended_count(service)})
-        update_service(run, service, counted_spec(service, 0))
+        update_service(run, service, stopped_spec(service, run.operation.stopped[service.id], run.name))
     return not any(is_running(run, service) for service in services)
 
 
@@ -90,13 +91,10 @@ def is_running(run: Run, service: SwarmService) -> bool:
 
 def start_services(run: Run) -> bool:
     """Restore the replica counts, and return whether that is done. A count that a user has set stays."""
-    stopped, volume = run.operation.stopped, run.draft.registry.active(run.name)
+    stopped = run.operation.stopped
     waiting = [service for service in run.view.services if service.id in stopped and service.replicas == 0]
     for service in waiting:
-        spec: Raw = counted_spec(service, stopped[service.id])
-        if volume and run.name in durable_names(run, service):
-            spec = with_volume_zone(spec, volume.zone)
-        update_service(run, service, spec)
+        update_service(run, service, started_spec(run.draft, service, stopped[service.id], run.name))
     return not stopped or (not waiting and run.lasted("started") >= SETTLE_SECONDS)
 
 

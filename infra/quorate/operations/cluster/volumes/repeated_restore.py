@@ -1,0 +1,69 @@
+"""Tells a repeated restore from a new one, because restoring twice would discard the writes in between.
+
+The command decides, and not the leader, so that the rule also holds with a leader of an older release.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.contract.durable_volumes import DurableVolume, Phase, Role, VolumeRegistry
+from quorate.contract.volume_requests import VolumeOperation
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.volumes.client import VolumeClient
+from quorate.timestamps import format_timestamp
+
+RECENT_SECONDS = 24 * 3600.0  # how long a restore without a snapshot ID may be a repetition of the last one
+_LISTED_SECONDS = 30.0
+
+
+def without_repetition(
+    client: VolumeClient, preview: VolumeOperation, *, chosen: bool, replaces: str
+) -> VolumeOperation:
+    """Return the preview, without effects if the volume is already its result. Raises Failed if in doubt.
+
+    `chosen` says whether the operator has named the snapshot, and `replaces` is the value of --replace.
+    """
+    request, registry = preview.request, client.registry()
+    volume = registry.active(request.name)
+    if volume is None or not preview.effects or (replaces and replaces == volume.volume_id):
+        return preview
+    last = volume.last_restore
+    same = last.snapshot == request.snapshot
+    # The latest snapshot may have been taken since the first run.
+    recent = bool(last.snapshot) and not chosen and time.time() - last.at < RECENT_SECONDS
+    if not (same or recent or replaces) or _is_lost(client, volume):
+        return preview
+    history = f"{volume.name} was restored from {last.snapshot} at {format_timestamp(last.at)}"
+    again = f"To restore it again, which retires its writes since, pass --replace {volume.volume_id}"
+    if same and request.zone == volume.zone:
+        return replace(
+            preview, effects=(), notes=(f"{history}. {again}", *_old_writers(registry, volume.name))
+        )
+    if replaces:
+        raise Failed(
+            f"--replace {replaces} is not the current volume of {volume.name}, so nothing changed. That is "
+            f"{volume.volume_id}"
+        )
+    raise Failed(f"{history}, so this may be a repetition, and nothing changed. {again}")
+
+
+def _is_lost(client: VolumeClient, volume: DurableVolume) -> bool:
+    """Return whether EC2 says so. A new volume is exempt, because EC2 can omit it for a while."""
+    with suppress(Unknown):
+        found = client.ebs.volumes([volume.volume_id])
+        settled = time.time() - volume.serial / 1000 >= _LISTED_SECONDS
+        return any(not ebs.exists or ebs.state == "error" for ebs in found) or (settled and not found)
+    return False
+
+
+def _old_writers(registry: VolumeRegistry, name: str) -> Iterator[str]:
+    for volume in registry.named(name):
+        if (volume.role, volume.phase) == (Role.RETIRED, Phase.RELEASE):
+            yield (
+                f"{volume.holder} has not released the retired {volume.volume_id}, and its task may still "
+                f"write to it. Run `quorate cluster volume detach {name} --force`"
+            )

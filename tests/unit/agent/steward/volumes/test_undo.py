@@ -1,0 +1,329 @@
+"""A command that is denied changes nothing, a repeated one keeps later writes, and each can be undone."""
+
+import json
+import re
+from dataclasses import replace
+
+import pytest
+
+from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
+from quorate.contract.labels import LABEL_STOPPED
+from quorate.errors import Failed, Unknown
+
+from .fake_aws import aws_error
+from .operator_model import Operator
+from .test_commands import deploy, disk, import_scenario, kill_at_step, printed_json
+from .world import ZONE_A, ZONE_B, Leader
+
+
+@pytest.fixture
+def operator(monkeypatch):
+    return Operator(monkeypatch)
+
+
+def scheduled_snapshot(world, source):
+    """Take a snapshot with the volume's tags, as Data Lifecycle Manager does, and return its ID."""
+    tags = [{"Key": key, "Value": value} for key, value in source.tags.items()]
+    taken = world.aws.create_snapshot(source.id, [{"Tags": tags}])
+    world.run(2)
+    return taken["SnapshotId"]
+
+
+def await_task(world):
+    world.run_until(lambda: world.host_of() and disk(world).id in world.host_of().containers)
+    world.run(1)
+
+
+def restore_once(operator):
+    """Restore `db`, let it commit again, and return the world and the retired volume."""
+    world = deploy(operator)
+    retired = disk(world)
+    scheduled_snapshot(world, retired)
+    operator.run("restore db --snapshot latest --yes")
+    await_task(world)
+    return world, retired
+
+
+def lose_registry(world):
+    del world.aws.items[VOLUMES_ITEM]
+    world.leader = Leader(world)
+    world.run(2)
+
+
+def test_a_denied_delete_leaves_the_database_on_its_volume(operator, capsys):
+    world = deploy(operator)
+    original, operator.has_recovery_policy = disk(world), False
+    world.remove("db")
+    world.run(3)
+
+    with pytest.raises(Failed, match="recoveryPolicy"):
+        operator.run("delete db --yes")
+    assert operator.run("delete db --check") == 0 and "recoveryPolicy" in capsys.readouterr().out
+
+    world.deploy()
+    await_task(world)
+    assert disk(world) is original and not world.aws.snapshots
+
+
+def test_a_name_stays_without_an_empty_volume_until_its_deletion_has_happened(operator):
+    world = deploy(operator)
+    world.remove("db")
+    world.run(3)
+
+    def fail_after_the_dry_run(call):
+        if call == "delete_volume" and world.registry.deleted:
+            raise aws_error("InternalError")
+
+    operator.on_action = fail_after_the_dry_run
+    with pytest.raises(Unknown, match=r"is retired.*volume restore db"):
+        operator.run("delete db --yes")
+    world.deploy()
+    world.run(65)
+    assert len(world.aws.disks) == 1 and "deletion is incomplete" in world.warnings()["volume-waiting"]
+
+    operator.on_action = lambda _: None
+    operator.run("delete db --retired --yes")
+    world.run_until(lambda: world.refusals)
+    operator.run(f"restore db --zone {ZONE_A} --yes")
+    await_task(world)  # The model checks that the task finds every row.
+
+
+@pytest.mark.parametrize("meanwhile", ["snapshot queue", "lost registry", f"move db --zone {ZONE_B} --yes"])
+def test_repeating_an_interrupted_restore_keeps_the_writes_since(operator, meanwhile, capsys):
+    world = deploy(operator)
+    world.deploy("queue")
+    source = scheduled_snapshot(world, disk(world))
+    kill_at_step(operator, "create", command := f"restore db --snapshot {source} --yes --json")
+    world.run(10)
+    lose_registry(world) if meanwhile == "lost registry" else operator.run(meanwhile)
+    current = disk(world)
+
+    assert operator.run(command) == 0
+
+    result = printed_json(capsys)
+    assert disk(world) is current and not result["changed"]
+    assert f"--replace {current.id}" in result["notes"][0]
+
+
+def test_a_restore_succeeds_only_once_a_rebuilt_registry_would_agree(operator):
+    world = deploy(operator)
+    source, until = scheduled_snapshot(world, disk(world)), world.now + 20
+    world.fault = lambda call: "denied" if call == "create_tags" and world.now < until else None
+    operator.run("restore db --yes")
+    lose_registry(world)
+    assert world.volume().snapshot == source
+
+
+def test_a_newer_snapshot_does_not_turn_a_repeated_restore_into_a_second_one(operator):
+    world, _ = restore_once(operator)
+    current = disk(world)
+    newer = scheduled_snapshot(world, current)
+
+    with pytest.raises(Failed, match=f"may be a repetition.*--replace {current.id}"):
+        operator.run("restore db --yes")
+    assert disk(world) is current
+
+    world.now += 24 * 3600
+    operator.run("restore db --yes")
+    assert world.volume().snapshot == newer
+
+
+def test_restore_with_replace_restores_again_but_only_once(operator):
+    world, _ = restore_once(operator)
+    first = disk(world)
+    operator.run(command := f"restore db --replace {first.id} --yes")
+    second = disk(world)
+
+    operator.run(command)
+    newer = scheduled_snapshot(world, second)
+    with pytest.raises(Failed, match="not the current volume"):
+        operator.run(f"{command} --snapshot {newer}")
+
+    assert first is not second is disk(world)
+
+
+def test_a_restored_volume_that_is_lost_is_restored_again_without_an_option(operator):
+    world, _ = restore_once(operator)
+    world.remove("db")
+    world.run_until(lambda: world.volume().phase is Phase.FREE)
+    disk(world).state = "deleted"
+    operator.run("restore db --yes")
+    assert disk(world).state == "available"
+
+
+def test_the_first_restore_after_a_move_is_not_taken_for_a_repetition(operator):
+    world = deploy(operator)
+    operator.run(f"move db --zone {ZONE_B} --yes")
+    moved = disk(world)
+    operator.run("restore db --yes")
+    assert disk(world) is not moved
+
+
+def test_a_restore_is_undone_by_the_commands_that_it_prints(operator, capsys):
+    world, retired = restore_once(operator)
+    for consent in ("", " --yes"):
+        (advised,) = re.findall(r"`quorate cluster volume (.+?)`", capsys.readouterr().out)
+        operator.run(advised + consent)
+    await_task(world)
+    assert disk(world).rows[: len(retired.rows)] == retired.rows
+
+
+def test_a_snapshot_of_a_retired_volume_is_never_the_default(operator, capsys):
+    world, retired = restore_once(operator)
+    world.remove("db")
+    current = scheduled_snapshot(world, disk(world))
+    operator.run(f"snapshot db --retired-volume {retired.id}")
+    world.run_until(lambda: world.volume().phase is Phase.FREE)
+    retired.state = disk(world).state = "deleted"
+    lose_registry(world)
+
+    operator.run(f"restore db --zone {ZONE_A} --yes")
+
+    assert world.volume().snapshot == current
+    operator.run("snapshots --json")
+    assert [found["of_retired"] for found in printed_json(capsys)["snapshots"]] == [False, False, True]
+
+
+def test_restore_prefers_the_current_volumes_snapshots_to_a_later_one_of_another(operator):
+    world, retired = restore_once(operator)
+    own = scheduled_snapshot(world, disk(world))
+    scheduled_snapshot(world, retired)
+    operator.run(f"restore db --replace {disk(world).id} --yes")
+    assert world.volume().snapshot == own
+
+
+@pytest.mark.parametrize("option", ["--retired", "--retired-volume vol-1"])
+def test_a_snapshot_of_a_retired_volume_that_does_not_exist_is_refused(operator, option):
+    world = deploy(operator)
+    with pytest.raises(Failed, match="has no retired volume"):
+        operator.run(f"snapshot db {option}")
+    assert not world.aws.snapshots
+
+
+def test_an_older_leader_does_not_pass_off_the_current_volume_as_the_retired_one(operator):
+    world, _ = restore_once(operator)
+    poll = world.snapshot
+
+    def poll_as_an_older_leader():
+        found = poll()
+        request = found.volume_request and replace(found.volume_request, retired_volume="")
+        return replace(found, volume_request=request)
+
+    world.snapshot = poll_as_an_older_leader
+    with pytest.raises(Failed, match="quorate cluster upgrade"):
+        operator.run("snapshot db --retired")
+    assert len(world.aws.snapshots) == 1
+
+
+@pytest.mark.parametrize("option", ["--retired", ""])
+def test_every_deleted_volume_has_a_completed_final_snapshot(operator, option):
+    world, retired = restore_once(operator)
+    doomed = [retired] if option else [retired, disk(world)]
+    world.remove("db")
+    world.run(3)
+    world.aws.delay = 3
+
+    operator.run(f"delete db {option} --yes")
+
+    copies = [found["rows"] for found in world.aws.snapshots.values() if found["State"] == "completed"]
+    assert all(volume.state == "deleted" and volume.rows in copies for volume in doomed)
+
+
+def test_restoring_one_of_two_volumes_names_the_other(operator, capsys):
+    world = deploy(operator)
+    spec = json.loads(json.dumps(world.services["db"].spec))
+    mounts = spec["TaskTemplate"]["ContainerSpec"]["Mounts"]
+    mounts.append({**mounts[0], "Source": "uploads"})
+    world.update("db", spec)
+    scheduled_snapshot(world, disk(world))
+    operator.run("restore db --check --json")
+    assert any("uploads" in note and "scale db to 0" in note for note in printed_json(capsys)["notes"])
+
+
+def test_a_restore_into_a_zone_that_is_down_is_refused_at_once(operator):
+    world = deploy(operator)
+    scheduled_snapshot(world, disk(world))
+    world.aws.down.add(ZONE_A)
+    world.run(61)
+    began = world.now
+    with pytest.raises(Failed, match=r"may be down\. Pass --zone"):
+        operator.run("restore db --yes")
+    assert world.now - began < 10
+
+
+def test_a_service_that_a_move_keeps_stopped_counts_as_waiting(operator):
+    world = deploy(operator)
+    world.aws.delay = 4
+    kill_at_step(operator, "final-snapshot", f"move db --zone {ZONE_B} --yes")
+    world.run_until(lambda: len(world.aws.snapshots) == 2)
+    list(world.aws.snapshots.values())[-1]["due"] = float("inf")
+
+    world.run(65)
+
+    assert world.warnings()["volume-waiting"].startswith(
+        "db is waiting for volume db: `quorate cluster volume move"
+    )
+    operator.run("cancel")
+    await_task(world)
+    assert not world.warnings() and LABEL_STOPPED not in world.services["db"].labels
+
+
+@pytest.mark.parametrize("step", ["final-snapshot", "create"])
+def test_a_stopped_service_starts_again_if_the_registry_is_lost_during_a_move(operator, step):
+    world = deploy(operator)
+    world.aws.delay = 4
+    kill_at_step(operator, step, f"move db --zone {ZONE_B} --yes")
+    lose_registry(world)
+    await_task(world)
+    assert world.services["db"].replicas == 1 and LABEL_STOPPED not in world.services["db"].labels
+
+
+def test_a_count_that_a_user_has_set_replaces_the_stored_one(operator):
+    world = deploy(operator)
+    for replicas, labels in ((1, {LABEL_STOPPED: "3/db"}), (0, {})):
+        spec = world.services["db"].spec
+        changes = {"Labels": spec["Labels"] | labels, "Mode": {"Replicated": {"Replicas": replicas}}}
+        world.update("db", spec | changes)
+        world.run(2)
+        assert world.services["db"].replicas == replicas
+
+
+def test_an_import_that_loses_its_record_does_not_start_the_service_beside_its_copy(operator):
+    command, _ = import_scenario(operator)
+    world = operator.world
+    world.leader.update_service = lambda service, spec, login=None: (
+        None if world.volume() else world.update(service.id, spec)
+    )
+    kill_at_step(operator, "switch", command)
+    world.run(2)
+    lose_registry(world)
+    world.run(65)
+    assert [volume.role for volume in world.registry.volumes] == [Role.ACTIVE]
+    assert world.services["db"].replicas == 0 and "cut short" in world.warnings()["volume-waiting"]
+
+
+def test_list_names_the_outside_instance_that_has_a_volume(operator, capsys):
+    world = deploy(operator)
+    operator.set_local("i-1", set())
+    world.remove("db")
+    world.run_until(lambda: world.volume().phase is Phase.FREE)
+    found = disk(world)
+    found.state, found.instance, found.device, found.attachment = "in-use", "i-rescue", "/dev/sdf", "attached"
+
+    operator.run("list --json")
+
+    (row,) = printed_json(capsys)["volumes"]
+    assert (row["state"], row["instance"]) == ("attached", "i-rescue")
+
+
+def test_a_streamed_import_states_its_duration_first_and_outlasts_the_timeout(operator, capsys):
+    command, check = import_scenario(operator, has_plugin=False)
+
+    def stream_slowly(action):
+        if action == "stream":
+            assert "about 26 minutes" in capsys.readouterr().err
+            operator.world.run(40)
+
+    operator.on_action = stream_slowly
+    assert operator.run(f"{command} --timeout 30s") == 0
+    check()
