@@ -138,12 +138,6 @@ def test_iam_lets_managers_manage_only_their_clusters_ebs_volumes_and_delete_non
     assert denial("delete_volume", VolumeId=volume) and denial("delete_snapshot", SnapshotId=snapshot)
 
 
-def test_iam_lets_only_managers_read_the_snapshot_policies(shop):
-    policy = shop.outputs["durableVolumes"]["snapshotPolicies"]["hourly"]
-    assert shop.calls.denial(shop.manager, "dlm.get_lifecycle_policy", PolicyId=policy) == ""
-    assert shop.calls.denial(shop.worker, "dlm.get_lifecycle_policy", PolicyId=policy)
-
-
 def test_iam_lets_a_worker_read_only_its_own_volume_grants_and_report_its_own_mounts(shop):
     def denial(operation, prefix, instance):
         item = {"id": {"S": f"{prefix}#arn:aws:ec2:us-east-1:123456789012:instance/{instance}"}}

@@ -24,7 +24,7 @@ from quorate.swarm.cloud.ebs import Ebs
 from quorate.swarm.cloud.volume_table import VolumeTable
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.durable_mounts import durable_mounts
-from quorate.swarm.state.ebs import EbsVolume
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node, Snapshot
 
@@ -61,6 +61,8 @@ class VolumeObserver:
     _zones: dict[str, dict[str, EbsVolume | None]] = field(default_factory=dict)
     _mounts: Mapping[str, Mounts] = field(default_factory=dict)
     _tagged: tuple[EbsVolume, ...] | None = None
+    _snapshots: tuple[EbsSnapshot, ...] | None = None
+    _elsewhere: Mapping[str, str] | None = None
     _search: tuple[object, float] = (None, 0.0)
     """What the tags are being read for, and since when."""
 
@@ -93,9 +95,16 @@ class VolumeObserver:
             drilling=snapshot.drill is not None,
             config=snapshot.plan.durable_volumes,
         )
-        seconds = self._read_tags(view)
-        view = self.snapshots.add_to(view, seconds, restored=bool(snapshot.plan.restore_from))
-        return replace(view, tagged=self._tagged, stopped=self._read_stopped(view, snapshot.instance_id))
+        self._read_tags(view, restored=bool(snapshot.plan.restore_from))
+        return replace(
+            view,
+            tagged=self._tagged,
+            elsewhere=self._elsewhere,
+            snapshots=self._snapshots,
+            history=self.snapshots.history(view),
+            policy_errors=self.snapshots.policy_errors(view),
+            stopped=self._read_stopped(view, snapshot.instance_id),
+        )
 
     def _read_swarm(self, snapshot: Snapshot, registry: VolumeRegistry, *, awaiting: bool) -> None:
         operating = is_operating(registry, snapshot.volume_request)
@@ -153,11 +162,8 @@ class VolumeObserver:
             self._mounts = self._mounts if found is None else found
         return self._mounts
 
-    def _read_tags(self, view: VolumeView) -> float:
-        """Read by tag for each new name and each step of an operation, and then less and less often.
-
-        Return the current interval between two reads.
-        """
+    def _read_tags(self, view: VolumeView, *, restored: bool) -> None:
+        """Read by tag for each new name and each step of an operation, and then less and less often."""
         registry, listing = view.registry, "the tagged volumes"
         unknown = sorted(name for name in view.claims if registry.active(name) is None)
         search = (unknown, view.request, registry.operation) if unknown or view.operating else None
@@ -170,7 +176,8 @@ class VolumeObserver:
             self.problems.pop(listing, None)
         elif searching:
             self._tagged = self._try(listing, lambda: tuple(self.ebs.tagged_volumes(view.cluster)))
-        return 0.0 if is_new else seconds
+        found = self.snapshots.search(view, 0.0 if is_new else seconds, restored=restored)
+        self._snapshots, self._elsewhere = found or (None, None)
 
     def _read_stopped(self, view: VolumeView, own_instance: str) -> frozenset[str]:
         """Return only what EC2 reports in this step, because a stopped instance can start again."""

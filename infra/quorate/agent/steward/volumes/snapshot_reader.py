@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from functools import partial
 
 from quorate.agent.steward.volumes.listing import Listing, Start
@@ -14,14 +13,18 @@ from quorate.swarm.state.ebs import EbsSnapshot
 
 HISTORY_SECONDS = 300.0
 _CLAIM_GAP_SECONDS = 60.0  # a refused task's name stays in the search until its successor claims it
+_Found = tuple[tuple[EbsSnapshot, ...], Mapping[str, str]]
 
 
 class SnapshotReader:
-    """`connect` returns a client for one listing, because clients are not thread-safe."""
+    """`connect` returns a client for one listing, because clients are not thread-safe.
+
+    The methods return the latest results, and start the reads that are due.
+    """
 
     def __init__(self, connect: Callable[[], Ebs], start: Start, clock: Callable[[], float]) -> None:
         self._search_ebs, self._history_ebs, self._policy_ebs = connect(), connect(), connect()
-        self._search = Listing[VolumeView](start, clock)
+        self._search = Listing[_Found](start, clock)
         self._history = Listing[list[EbsSnapshot]](start, clock)
         self._policies = Listing[dict[str, str]](start, clock)
         self._claimed_at: dict[str, float] = {}
@@ -40,18 +43,8 @@ class SnapshotReader:
         }
         return {source: error for source, error in errors.items() if error}
 
-    def add_to(self, view: VolumeView, search_seconds: float, *, restored: bool) -> VolumeView:
-        """Return the view with the latest results, and start the reads that are due."""
-        found = self._read_search(view, search_seconds, restored=restored)
-        return replace(
-            view,
-            snapshots=found.snapshots if found else None,
-            elsewhere=found.elsewhere if found else None,
-            history=self._read_history(view),
-            policy_errors=self._read_policies(view),
-        )
-
-    def _read_search(self, view: VolumeView, seconds: float, *, restored: bool) -> VolumeView | None:
+    def search(self, view: VolumeView, seconds: float, *, restored: bool) -> _Found | None:
+        """Return the snapshots of the names that the rules ask about, and other clusters with those names."""
         self._claimed_at = {
             name: at
             for name, at in (self._claimed_at | dict.fromkeys(view.claims, view.now)).items()
@@ -66,16 +59,16 @@ class SnapshotReader:
         names = {*unknown, *(name for request in requests for name in (request.name, request.origin))} - {""}
         every_name = any(not request.name for request in requests)
 
-        def search() -> VolumeView:
+        def read() -> _Found:
             ebs, cluster = self._search_ebs, view.cluster
             snapshots = ebs.snapshots(cluster) if every_name else ebs.snapshots_of(cluster, sorted(names))
             elsewhere = ebs.other_owners(cluster, unknown) if restored and unknown else {}
-            return replace(view, snapshots=tuple(snapshots), elsewhere=elsewhere)
+            return tuple(snapshots), elsewhere
 
         query = (tuple(unknown), frozenset(request.id for request in requests))
-        return self._search.poll(query, seconds, search)
+        return self._search.poll(query, seconds, read)
 
-    def _read_history(self, view: VolumeView) -> list[EbsSnapshot] | None:
+    def history(self, view: VolumeView) -> list[EbsSnapshot] | None:
         if not view.registry.volumes:
             self._history.clear()
             return None
@@ -84,7 +77,7 @@ class SnapshotReader:
         read = partial(self._history_ebs.snapshots, view.cluster)
         return self._history.poll(view.cluster, 0.0 if ended else HISTORY_SECONDS, read)
 
-    def _read_policies(self, view: VolumeView) -> Mapping[str, str]:
+    def policy_errors(self, view: VolumeView) -> Mapping[str, str]:
         used = {volume.options.snapshots for volume in view.registry.volumes if volume.role is Role.ACTIVE}
         policies = tuple(entry for entry in view.config.policies if entry[0] in used)
         if not policies:

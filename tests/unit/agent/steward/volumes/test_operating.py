@@ -232,6 +232,6 @@ def test_a_steward_lists_snapshots_in_another_thread(monkeypatch):
     )
     mover = BackgroundMover(user_data, "unused", metadata, None, None, None)._mover
 
-    mover.observer.snapshots.add_to(VolumeView(0, 0, "prod", running().registry), 1, restored=False)
+    mover.observer.snapshots.history(VolumeView(0, 0, "prod", running().registry))
 
     assert listed.wait(30) and threads != [threading.get_ident()]
