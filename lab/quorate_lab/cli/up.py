@@ -52,7 +52,7 @@ def up(lab: Lab, arguments: argparse.Namespace) -> int:
     with Steps() as steps:
         cluster = lab.up(overrides(arguments.config), steps, arguments.patience)
         if missing := describe_missing(ACCESS_PACKAGES):
-            steps.note(f"logins and deployments need {missing}")
+            steps.note(f"logins, deployments, drills and durable volumes need {missing}")
         if note := engine_note(node.engine for node in cluster.nodes):
             steps.note(note)
         seconds = steps.seconds

@@ -41,8 +41,10 @@ ACCESS_PACKAGES = {
     "ssh": "openssh-client",
     "/usr/sbin/sshd": "openssh-server",
     "/usr/bin/python3": "python3",
+    "/usr/sbin/nft": "nftables",
+    "mkfs.ext4": "e2fsprogs",
 }
-"""The packages needed for logins and deployments. A cluster can form without them."""
+"""The packages needed for logins, deployments, drills and durable volumes. A cluster forms without them."""
 
 SBIN = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin")
 

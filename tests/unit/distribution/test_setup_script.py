@@ -1,10 +1,13 @@
 """scripts/setup in an empty checkout, with only POSIX tools on PATH, as on macOS."""
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+
+from quorate_lab.hosts import requirements
 
 ROOT = Path(__file__).parents[3]
 RECORDING_TOOL = '#!/bin/sh\necho "$*" >>calls\n[ ! -e offline ] || [ "$2" != sync ]\n'
@@ -119,3 +122,23 @@ def test_setup_requires_docker_cli_only_from_debian_13(setup, tmp_path, release,
 
     assert message.startswith("setup: missing packages: ") and "docker.io" in message
     assert ("docker-cli" in message) == separate_cli
+
+
+def test_setup_doctor_and_the_tutorial_cover_the_same_lab_packages(setup, tmp_path):
+    script = tmp_path / "scripts/setup"
+    script.write_text(
+        script.read_text().replace('command -v "${pair%%:*}"', "false")
+    )  # Nothing is installed.
+    for name in ("sort", "tr"):
+        (tmp_path / ".venv/bin" / name).symlink_to(shutil.which(name))
+    installed = set(setup("system").stderr.split("no apt-get: ")[1].split(". Install")[0].split())
+    tutorial = set(
+        re.findall(r"[\w.-]+", (ROOT / "docs/start/local.md").read_text().partition("## Create")[0])
+    )
+    checked = set((requirements.PACKAGES | requirements.ACCESS_PACKAGES).values())
+    essential = {"util-linux", "mount", "hostname", "python3"}  # in every Debian installation with Python
+    dependencies = {"containerd", "runc", "openssh-client"}  # of docker.io and openssh-server
+
+    assert {"nftables", "e2fsprogs"} <= checked
+    assert installed <= checked
+    assert checked - essential - dependencies <= installed & tutorial
