@@ -29,15 +29,22 @@ jobs:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
-    # The lab uses Debian 12's packages and creates namespaces. Go builds the Pulumi CLI.
+    # The lab uses Debian 12's packages and creates namespaces and loop devices. Go builds the Pulumi CLI.
     container:
       image: golang:1.26-bookworm
-      options: --privileged --init --cgroupns=host --volume /tmp
+      options: --privileged --init --cgroupns=host --volume /tmp --volume /dev:/dev
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
           fetch-depth: 0 # some parts run a released agent
+      - name: Let root read the runner's checkout
+        run: git config --system --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v3 # some parts use programs from conda-forge
+        with:
+          micromamba-version: 2.9.0-0
+          init-shell: none
+          generate-run-shell: false
       - run: make test-all
         env:
           PART: ${{ matrix.part }}

@@ -1,0 +1,29 @@
+name: CI
+
+on:
+  push:
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # The lab uses Debian 12's packages and creates namespaces and loop devices. Go builds the Pulumi CLI and actionlint.
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init --cgroupns=host --volume /tmp --volume /dev:/dev
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the compatibility tests read earlier releases
+      - name: Let root read the runner's checkout
+        run: git config --system --add safe.directory '*'
+      - run: .ci/run
