@@ -1,7 +1,7 @@
 # Each target sets up what it needs and may be repeated or interrupted at any moment.
 SHELL := /bin/bash
 .SHELLFLAGS := -o pipefail -c
-.PHONY: image bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference transcripts venv system help
+.PHONY: image bench-image up down soak test test-all test-release test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference transcripts venv system help
 .DEFAULT_GOAL := help
 # Containers often set this, which makes every Python process recompile all its modules.
 unexport PYTHONDONTWRITEBYTECODE
@@ -38,6 +38,9 @@ test-pulumi: venv engines  ## create, change and destroy a cluster with the real
 
 test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
 	@scripts/setup tests && $(python) tests/parts.py $(PART)
+
+test-release: venv engines  ## the tests for a release; resumes on the same commit (STAGE=name runs one stage)
+	@scripts/setup tests && $(python) -m tests.release $(STAGE)
 
 engines:
 	@tests/can-run-engines || { echo "These tests need root and Linux namespaces. Run them as root, or run: make test" >&2; exit 1; }

@@ -62,8 +62,9 @@ def part_of(item: pytest.Item) -> str | None:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Adds --part, by which `make test-all` runs the tests that `make test` leaves out."""
+    """Add the options that select the long tests, for `make test-all` and `make test-release`."""
     parser.addoption("--part", metavar="NAME", help="run only the tests marked part(NAME)")
+    parser.addoption("--any-part", action="store_true", help="run only the tests that belong to a part")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
@@ -74,16 +75,18 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Leaves out the tests of other parts."""
-    wanted = config.getoption("part")
+    wanted, any_part = config.getoption("part"), config.getoption("any_part")
 
     def is_wanted(item: pytest.Item) -> bool:
         part = part_of(item)
+        if any_part:
+            return part is not None
         if wanted in ENGINE_PARTS and item.get_closest_marker("every_engine"):
             return True
         return part == wanted or (part is None and wanted == PROPERTIES and tests_a_property(item))
 
     # A test that is named by its node id runs, whatever part it belongs to.
-    if wanted or not any("::" in argument for argument in config.args):
+    if wanted or any_part or not any("::" in argument for argument in config.args):
         config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
         items[:] = [item for item in items if is_wanted(item)]
 

@@ -87,6 +87,17 @@ def command(name):
     ]
 
 
+def run(command, cwd=None):
+    """Run a test command and return its exit code. Ctrl-C propagates once the command has ended."""
+    process = subprocess.Popen(command, cwd=cwd)
+    try:
+        return process.wait()
+    except KeyboardInterrupt:
+        # pytest received the same Ctrl-C, and needs time to remove its labs and report.
+        process.wait()
+        raise
+
+
 def main(arguments):
     """Run every requested part, even after a failure, and return the exit code."""
     if arguments == ["--json"]:
@@ -100,13 +111,10 @@ def main(arguments):
     failed = []
     for name in arguments or PARTS:
         print(f"part {name}: {PARTS[name]}", flush=True)
-        process = subprocess.Popen(command(name))
         try:
-            if process.wait():
+            if run(command(name)):
                 failed.append(name)
         except KeyboardInterrupt:
-            # pytest received the same Ctrl-C, and needs time to remove its labs and report.
-            process.wait()
             return 128 + signal.SIGINT
     if failed:
         print(f"failed: {', '.join(failed)}", file=sys.stderr)

@@ -1,0 +1,146 @@
+"""Runs `make test-release`: every stage that must pass on the commit of a release.
+
+python -m tests.release [STAGE ...]    run these stages, or all that have not passed on this commit
+python -m tests.release --check        print each stage's state on this commit, and run nothing
+"""
+
+import json
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from .parts import run
+
+ROOT = Path(__file__).parents[1]
+RECORD = ".release-tests.json"
+"""The commit, and the duration in seconds of each stage that has passed on it."""
+STAGE_MINUTES, TOTAL_MINUTES = 45, 150
+
+
+def long_tests(*tests, workers=2):
+    """Return the command that runs these files' tests of any part. Each file starts its cluster once."""
+    options = ["--any-part", "-q", f"-n{workers}", "--dist=loadfile", "--timeout=1800", "--durations=10"]
+    return [sys.executable, "-m", "pytest", *options, *(f"tests/{test}" for test in tests)]
+
+
+STAGES = {
+    "ci": [".ci/run"],
+    "data": long_tests(
+        "lab/cluster/test_volume_commands.py",
+        "lab/cluster/test_volume_follows_task.py",
+        "lab/cluster/test_pins.py",
+        "lab/cluster/test_local_data.py",
+        "lab/cluster/test_manager_data.py",
+    ),
+    "recovery": long_tests(
+        "lab/cluster/test_upgrade_from_release.py",
+        "lab/cluster/test_restore.py",
+        "lab/cluster/test_restore_data.py",
+        "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",
+        "compat/test_released_readers.py",
+    ),
+    "applications": long_tests(
+        "lab/cluster/test_application_guide.py",
+        "lab/cluster/test_releases.py",
+        "lab/cluster/test_scheduled_jobs.py",
+        "lab/cluster/test_role_credentials.py::test_managers_issue_a_role_only_to_the_node_that_runs_the_task",
+        "lab/cluster/test_verify.py::test_a_healthy_cluster_passes_every_check_and_is_left_unchanged",
+    ),
+    "operations": long_tests(
+        "lab/cluster/test_operators.py::test_scale_killed_after_each_write_resumes_with_the_nodes_it_had_chosen",
+        "lab/agent/test_drains_killed.py::test_a_drain_loses_no_task_when_the_steward_is_killed_after_each_step",
+        "lab/agent/test_frozen_engines.py"
+        "::test_closing_its_connections_releases_a_frozen_leader_without_a_restart",
+        "lab/ingress/test_no_lost_request.py::test_no_request_fails_while_workers_are_drained_rolled_and_replaced",
+        "lab/cluster/test_drill.py::test_a_drill_of_the_leaders_zone_matches_its_prediction_and_loses_no_instance",
+        "lab/monitoring/test_alarms.py"
+        "::test_losing_a_zone_and_then_quorum_raises_alarms_that_clear_after_recovery",
+        "lab/cluster/test_scaled_pools.py"
+        "::test_a_pool_scales_from_two_to_four_nodes_and_back_without_a_failed_request",
+    ),
+    "official-provider": long_tests(
+        "unit/lab/official_provider/test_every_feature.py",
+        "unit/lab/official_provider/test_policies.py",
+        "unit/lab/official_provider/test_lookups.py",
+        workers=3,
+    ),
+    **{name: ["make", f"test-{name}"] for name in ("image-disk", "image-swarm", "image-volumes")},
+}
+
+
+def git(*arguments):
+    return subprocess.check_output(["git", "-C", ROOT, *arguments], text=True).strip()
+
+
+def clean_commit():
+    """Return the checked-out commit, or None if the working tree differs from it."""
+    return None if git("status", "--porcelain") else git("rev-parse", "HEAD")
+
+
+def read_passed(commit):
+    """Return the duration of each stage that has passed on this commit."""
+    try:
+        record = json.loads((ROOT / RECORD).read_text())
+    except (FileNotFoundError, ValueError):  # ValueError: the run was killed while it wrote the file
+        return {}
+    return record["passed"] if record["commit"] == commit else {}
+
+
+def write_passed(commit, passed):
+    (ROOT / RECORD).write_text(json.dumps({"commit": commit, "passed": passed}))
+
+
+def duration(seconds, limit):
+    excess = f", over the limit of {limit} minutes" if seconds > 60 * limit else ""
+    return f"{int(seconds // 60)}:{int(seconds % 60):02}{excess}"
+
+
+def print_summary(commit, passed, failed):
+    print(f"release tests of {commit[:12]}")
+    for name in STAGES:
+        state = "passed" if name in passed else "FAILED" if name in failed else "not run"
+        seconds = (passed | failed).get(name)
+        print(f"  {name:<19}{state:<9}{'' if seconds is None else duration(seconds, STAGE_MINUTES)}".rstrip())
+    print(f"  {'total':<28}{duration(sum((passed | failed).values()), TOTAL_MINUTES)}")
+
+
+def main(arguments):
+    """Run the requested stages, even after a failure, and return the exit code."""
+    check = arguments == ["--check"]
+    if not check and (unknown := [name for name in arguments if name not in STAGES]):
+        print(f"unknown stage {unknown[0]!r}; choose one of: {', '.join(STAGES)}", file=sys.stderr)
+        return 2
+    if not (commit := clean_commit()):
+        print(
+            "the working tree has changes, and results belong to a commit. Commit them first", file=sys.stderr
+        )
+        return 2
+    passed, failed = read_passed(commit), {}
+    pending = arguments or [name for name in STAGES if name not in passed]
+    if check:
+        print_summary(commit, passed, failed)
+        return int(passed.keys() < STAGES.keys())
+    try:
+        for name in pending:
+            print(f"stage {name}", flush=True)
+            started = time.monotonic()
+            code = run(STAGES[name], cwd=ROOT)
+            if clean_commit() != commit:
+                print(f"the checkout changed during stage {name}, so its result is void", file=sys.stderr)
+                return 1
+            passed.pop(name, None)
+            (failed if code else passed)[name] = seconds = time.monotonic() - started
+            write_passed(commit, passed)
+            print(f"stage {name} {'failed' if code else 'passed'} in {duration(seconds, STAGE_MINUTES)}")
+    except KeyboardInterrupt:
+        print("interrupted; run `make test-release` again to resume", file=sys.stderr)
+        return 128 + signal.SIGINT
+    finally:
+        print_summary(commit, passed, failed)
+    return int(bool(failed))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,103 @@
+"""The runner behind `make test-release`."""
+
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from .. import parts, release
+
+ROOT = Path(__file__).parents[2]
+
+
+def commit(folder):
+    identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"]
+    subprocess.run(["git", "add", "."], cwd=folder, check=True)
+    subprocess.run(["git", *identity, "commit", "-qm", "change", "--allow-empty"], cwd=folder, check=True)
+
+
+@pytest.fixture
+def checkout(tmp_path, monkeypatch):
+    """A repository with three stages. A stage fails while the file `NAME.fails` exists."""
+    subprocess.run(["git", "init", "-q", tmp_path], check=True)
+    (tmp_path / ".gitignore").write_text((ROOT / ".gitignore").read_text() + "*.fails\n")
+    commit(tmp_path)
+    stages = {name: ["sh", "-c", f"echo ran {name}; [ ! -e {name}.fails ]"] for name in ("a", "b", "c")}
+    monkeypatch.setattr(release, "ROOT", tmp_path)
+    monkeypatch.setattr(release, "STAGES", stages)
+    return tmp_path
+
+
+@pytest.fixture
+def run(checkout, capfd):
+    def stages_that_ran(*arguments, code=0):
+        assert release.main(list(arguments)) == code
+        return re.findall(r"^ran (\w)", capfd.readouterr().out, re.MULTILINE)
+
+    return stages_that_ran
+
+
+def test_a_repeated_run_on_the_same_commit_runs_only_the_stages_that_have_not_passed(checkout, run):
+    (checkout / "b.fails").touch()
+    assert run(code=1) == ["a", "b", "c"]
+    assert run("--check", code=1) == []
+
+    (checkout / "b.fails").unlink()
+    assert run() == ["b"]
+    assert run() == run("--check") == []
+
+
+def test_a_new_commit_voids_every_result(checkout, run):
+    run()
+    commit(checkout)
+    assert run("--check", code=1) == []
+    assert run() == ["a", "b", "c"]
+
+
+def test_a_stage_that_fails_when_it_is_repeated_no_longer_counts_as_passed(checkout, run):
+    run()
+    (checkout / "b.fails").touch()
+    assert run("b", code=1) == ["b"]
+    run("--check", code=1)
+
+
+def test_an_interrupted_run_resumes_with_the_interrupted_stage(run, monkeypatch):
+    def interrupt_b(command, cwd):
+        if command == release.STAGES["b"]:
+            raise KeyboardInterrupt
+        return parts.run(command, cwd=cwd)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(release, "run", interrupt_b)
+        assert run(code=130) == ["a"]
+    assert run() == ["b", "c"]
+
+
+def test_uncommitted_changes_are_refused_before_and_during_a_stage(checkout, run):
+    release.STAGES["b"] = ["touch", "edited"]
+    assert run(code=1) == ["a"]
+    assert run(code=2) == []
+
+    (checkout / "edited").unlink()
+    release.STAGES["b"] = ["echo", "ran b"]
+    assert run() == ["b", "c"]
+
+
+def test_the_summary_gives_each_duration_and_marks_those_over_a_limit(checkout, capfd):
+    release.print_summary("0123456789abcdef", {"a": 61.0}, {"b": 151 * 60.0})
+    assert [" ".join(line.split()) for line in capfd.readouterr().out.splitlines()] == [
+        "release tests of 0123456789ab",
+        "a passed 1:01",
+        "b FAILED 151:00, over the limit of 45 minutes",
+        "c not run",
+        "total 152:01, over the limit of 150 minutes",
+    ]
+
+
+def test_every_test_and_part_that_a_stage_names_exists():
+    for name, command in release.STAGES.items():
+        assert command[0] != "make" or name in parts.PARTS
+        for test in (argument for argument in command if argument.startswith("tests/")):
+            file, _, function = test.partition("::")
+            assert f"def {function or 'test_'}" in (ROOT / file).read_text(), test
