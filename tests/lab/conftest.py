@@ -12,29 +12,13 @@ from quorate_lab.hosts.engines import ENGINE_VARIABLE, IMAGE_ENGINE
 from quorate_lab.hosts.fork_server import AGENTS, DAEMON, ForkServer
 from quorate_lab.lab import Lab
 
-from ..conftest import part_of
 from ..parts import ENGINE_PARTS
 from .diagnostics import dump_diagnostics
+from .engine_version import check_healthy_labs
 from .folder_labs import end_labs_of_folder
 from .guard import watch
 
 LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss"}
-CLUSTER_FOLDERS = {"agent", "cluster", "ingress", "outages"}
-IMAGE_ENGINE_PARTS = {
-    None,
-    "drains",
-    "drill",
-    "everyday",
-    "frozen-engines",
-    "leaders",
-    "outages",
-    "replacements",
-    "roles",
-    "silent-deaths",
-    "verify",
-    "volumes",
-}
-"""In these parts and in CI, tests in CLUSTER_FOLDERS run the default image's engine."""
 ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 
 
@@ -60,6 +44,13 @@ def _guard() -> Iterator[None]:
 
 
 @pytest.fixture(scope="session", autouse=True)
+def _engine_check() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        check_healthy_labs(patch)
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
 def _last_folder(_fork_server: None, _guard: None) -> Iterator[None]:
     """Stop the last folder's labs before the fork server and guard, even in an interrupted run."""
     yield
@@ -68,13 +59,10 @@ def _last_folder(_fork_server: None, _guard: None) -> Iterator[None]:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_setup(item: pytest.Item):
-    """Selects the engine of the labs that this test starts. Other tests use the machine's engine."""
+    """Selects the engine of the labs that this test starts. It defaults to the node image's."""
     item.stash[ENVIRONMENT] = patch = pytest.MonkeyPatch()
     engine = ENGINE_PARTS.get(item.config.getoption("part")) or os.environ.get(ENGINE_VARIABLE)
-    if not engine and item.path.parent.name in CLUSTER_FOLDERS and part_of(item) in IMAGE_ENGINE_PARTS:
-        engine = IMAGE_ENGINE
-    if engine:
-        patch.setenv(ENGINE_VARIABLE, engine)
+    patch.setenv(ENGINE_VARIABLE, engine or IMAGE_ENGINE)
     return (yield)
 
 

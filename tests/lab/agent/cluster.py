@@ -22,6 +22,7 @@ from quorate_lab.hosts.states import HostState
 from quorate_lab.lab import Lab
 from quorate_lab.status import CERTIFICATE
 
+from ..engine_version import assert_nodes_run_selected_engine
 from ..waiting import eventually
 from .manual_layout import ManualLayout
 
@@ -139,7 +140,9 @@ class Cluster:
     def form(self) -> tuple[Node, ...]:
         """Launch all groups, and return the nodes from the first poll at which the cluster is healthy."""
         self.layout.launch()
-        return eventually(lambda: nodes if self._are_whole(nodes := self.nodes_now()) else None)
+        formed = eventually(lambda: nodes if self._are_whole(nodes := self.nodes_now()) else None)
+        assert_nodes_run_selected_engine(self.lab, formed)
+        return formed
 
     def slot_of(self, node: Node) -> str:
         return node.labels["quorate.slot"]

@@ -12,6 +12,7 @@ import pytest
 
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.dockerd import Dockerd, engine_settings
+from quorate_lab.hosts.engines import install_engine, requested_engine
 from quorate_lab.hosts.fabric import Fabric, NetworkAttachment
 from quorate_lab.hosts.host import Host, HostSpec
 from quorate_lab.hosts.names import Names
@@ -19,7 +20,8 @@ from quorate_lab.hosts.requirements import check_machine
 from quorate_lab.hosts.sweep import sweep
 from quorate_lab.lab import Lab
 
-from .. import docker_cli
+from .. import docker_cli, engine_api
+from ..engine_version import assert_selected_engine
 from ..waiting import PATIENCE, eventually
 
 
@@ -61,6 +63,8 @@ class BareHosts:
         host = Host(self.names, self.fabric, HostSpec(plug, "manager", f"use1-az{subnet}"))
         settings = engine_settings(self.names.cgroup(plug.instance_id), "overlay2")
         host.write_etc({"docker/daemon.json": settings})
+        if engine := requested_engine():
+            install_engine(host.disk, engine)
         self._hosts.append(host)
         return host
 
@@ -69,6 +73,9 @@ class BareHosts:
         engines = [self.started(host, **options) for host in hosts]
         for engine in engines:
             assert engine.up.wait(PATIENCE), (engine.host.log / "engine.log").read_text()[-2000:]
+        assert_selected_engine(
+            engine_api.ask(f"unix://{host.socket}", "/version")["Version"] for host in hosts
+        )
         return engines
 
     def started(self, host: Host, **options: object) -> Dockerd:
