@@ -9,6 +9,8 @@ table.py       the earlier readers of table items
 documents.py   the operator's earlier client for single documents
 signed_polls.py  the earlier client for repeated reads
 *_cli.py       the earlier ways to register subcommands
+deploy.py      the earlier checks and planner of deployments
+merged_fields.py  lets a dataclass accept and serve its earlier fields too
 signatures.py  lets a function accept its earlier parameters too
 
 Every command loads this file, so it holds only the import hook. The tables are loaded the first time that

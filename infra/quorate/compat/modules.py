@@ -278,7 +278,7 @@ MOVED_MODULES: dict[str, str | tuple[str, ...]] = {
     "quorate.operations.deploy.convert": "quorate.operations.deploy.read.convert",
     "quorate.operations.deploy.data_warnings": "quorate.operations.deploy.check.data_warnings",
     "quorate.operations.deploy.dependencies": "quorate.operations.deploy.read.dependencies",
-    "quorate.operations.deploy.durable_checks": "quorate.operations.deploy.check.durable_checks",
+    "quorate.operations.deploy.durable_checks": "quorate.operations.deploy.plan.durable_checks",
     "quorate.operations.deploy.durable_zones": "quorate.operations.deploy.plan.durable_zones",
     "quorate.operations.deploy.env_files": "quorate.operations.deploy.read.env_files",
     "quorate.operations.deploy.env_values": "quorate.operations.deploy.read.env_values",
@@ -297,7 +297,7 @@ MOVED_MODULES: dict[str, str | tuple[str, ...]] = {
     "quorate.operations.deploy.rollout_order": "quorate.operations.deploy.write.rollout_order",
     "quorate.operations.deploy.schedules": "quorate.operations.deploy.plan.schedules",
     "quorate.operations.deploy.secret_sources": "quorate.operations.deploy.read.secret_sources",
-    "quorate.operations.deploy.service_roles": "quorate.operations.deploy.plan.service_roles",
+    "quorate.operations.deploy.service_roles": "quorate.operations.deploy.check.service_roles",
     "quorate.operations.deploy.stack_file": "quorate.operations.deploy.read.stack_file",
     "quorate.operations.deploy.validation": "quorate.operations.deploy.check.validation",
     "quorate.operations.deploy.write": (

@@ -188,6 +188,8 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "POOL_INTERRUPTED": "quorate.compat.constants",
     },
     "quorate.cli.cluster_deploy": {
+        "ACTIONS": "quorate.cli.cluster.render.deploy",
+        "OLD_CLI": "quorate.operations.deploy.read.files",
         "add_deploy": "quorate.compat.cluster_cli",
         "ABOUT": ":DESCRIPTION",
         "DEPLOY_EXAMPLES": ":EXAMPLES",
@@ -442,6 +444,33 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     },
     "quorate.operations.deploy.leader_calls": {"OVERTAKEN": ":CONCURRENT_WRITE"},
     "quorate.operations.deploy.revisions": {"MOST_REVISIONS": ":MAX_REVISIONS"},
+    "quorate.operations.deploy.addresses": {
+        "AddressCheck": "quorate.compat.deploy",
+        "check_addresses": "quorate.compat.deploy",
+    },
+    "quorate.operations.deploy.data_warnings": {"data_warnings": "quorate.compat.deploy"},
+    "quorate.operations.deploy.durable_zones": {
+        "read_volume_facts": "quorate.operations.deploy.read.cluster"
+    },
+    "quorate.operations.deploy.ignored_keys": {"ignored_key_warnings": "quorate.compat.deploy"},
+    "quorate.operations.deploy.pinning": {"read_pinning": "quorate.operations.deploy.read.cluster"},
+    "quorate.operations.deploy.planner": {"Planner": "quorate.compat.deploy"},
+    "quorate.operations.deploy.prepare": {"prepare": "quorate.compat.deploy"},
+    "quorate.operations.deploy.rollout_order": {"order_problems": "quorate.compat.deploy"},
+    "quorate.operations.deploy.service_roles": {
+        "RoleFindings": "quorate.compat.deploy",
+        "check_roles": "quorate.compat.deploy",
+        "RoleNames": "quorate.operations.deploy.read.cluster",
+        "read_role_names": "quorate.operations.deploy.read.cluster",
+        "with_role_variables": "quorate.operations.deploy.read.specs",
+    },
+    "quorate.operations.deploy.stack_specs": {"Problem": "quorate.compat.deploy"},
+    "quorate.operations.deploy.validation": {
+        "find_problems": "quorate.compat.deploy",
+        "label_warnings": "quorate.compat.deploy",
+        "network_warnings": "quorate.compat.deploy",
+        "MISSPELLED_PREFIX": "quorate.operations.deploy.check.labels",
+    },
     "quorate.operations.image.amis": {"asking": ":translate_image_errors"},
     "quorate.operations.image.aws": {"Region": ":ImageRegion"},
     "quorate.operations.image.base": {"Base": "quorate.operations.image.build_paths:BaseDisk"},

@@ -12,16 +12,18 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.cluster import common
+from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, refusal_text, schedule_lines
 from quorate.cli.command import (
     Parser,
     printable,
 )
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
+from quorate.operations.deploy.findings import Finding, InvalidFiles, Level, RefusalPolicy
 
 if TYPE_CHECKING:
     from quorate.operations.deploy.deploy_stack import DeployOutcome, StackDeploy
-    from quorate.operations.deploy.plan.planner import ComposeFiles
     from quorate.operations.deploy.plan.preview import DeployPreview
+    from quorate.operations.deploy.read.files import ComposeFiles
     from quorate.operations.deploy.revisions import Revision
 
 DESCRIPTION = """\
@@ -44,14 +46,8 @@ Requires the Docker CLI, the OpenSSH client and the AWS session-manager-plugin.
 
 exit codes: 0 all services converged; 1 refused or failed; 2 usage error or
 invalid Compose file; 3 no response from AWS or the swarm"""
-OLD_CLI = "`docker stack config` requires Docker CLI 23 or newer"
-ACTIONS = {
-    "create": "will be created",
-    "update": "will be updated",
-    "unchanged": "is unchanged",
-    "remove": "will be removed",
-    "leave": "is no longer defined and will be kept; --prune removes it",
-}
+_LATER_OPTIONS = {"env_file": None, "content_names": False, "strict": False}
+"""The defaults for a caller that builds the arguments itself."""
 
 
 def parser() -> Parser:
@@ -66,6 +62,7 @@ def parser() -> Parser:
     common.add_check(parser)
     parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
     parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
+    parser.add_argument("--strict", action="store_true", help="Refuse hazards instead of warning about them")
     parser.add_argument(
         "--with-registry-auth", action="store_true", help="Send your `docker login` credentials to the nodes"
     )
@@ -89,7 +86,7 @@ def run(argv: Sequence[str]) -> int:
 def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.read.compose import check_files, check_stack_name
 
-    arguments = argparse.Namespace(**{"env_file": None, "content_names": False, **vars(arguments)})
+    arguments = argparse.Namespace(**{**_LATER_OPTIONS, **vars(arguments)})
     check_stack_name(arguments.stack)
     if [bool(arguments.files), arguments.revision is not None, arguments.revisions].count(True) != 1:
         raise UsageError(
@@ -106,11 +103,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
-    from quorate.operations.deploy.plan.durable_zones import read_volume_facts
-    from quorate.operations.deploy.plan.pinning import read_pinning
-    from quorate.operations.deploy.plan.service_roles import read_role_names
-    from quorate.operations.deploy.read.pool_growth import read_offers
-    from quorate.operations.deploy.read.secret_sources import AwsSecrets
+    from quorate.operations.deploy.read.cluster import cluster_readers
     from quorate.operations.deploy.revisions import read_revisions
     from quorate.swarm.retry import Deadline
 
@@ -130,12 +123,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     arguments.prune,
                     deadline,
                     output.print_event,
-                    pools=lambda now: read_offers(table, now),
-                    pinning=read_pinning(table),
-                    volume_facts=lambda: read_volume_facts(table),
-                    read_secret=AwsSecrets(table.session).read,
-                    role_names=lambda: read_role_names(table),
-                    read_report=table.report,
+                    readers=cluster_readers(table),
                 ),
                 arguments,
                 ProbeOutput(table).describe,
@@ -146,43 +134,17 @@ def deploy(arguments: argparse.Namespace) -> int:
 
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     from quorate.operations.cluster.access.leader_engine import require_docker
-    from quorate.operations.deploy.read.compose import stack_config
-    from quorate.operations.deploy.read.compose_document import read_document
-    from quorate.operations.deploy.read.dependencies import read_dependencies
-    from quorate.operations.deploy.read.env_files import read_env_files
+    from quorate.operations.deploy.read.files import read_files
 
     require_docker()
-    warnings: list[str] = []
-    variables = read_env_files(arguments.env_file or (), warnings.append)
-    printed = stack_config(arguments.files, variables)
-    # Report a mistake in `depends_on` before connecting.
-    read_dependencies(arguments.stack, [read_document(name) for name in arguments.files], variables)
-
-    from quorate.operations.deploy.plan.planner import ComposeFiles
-    from quorate.operations.deploy.read.stack_file import read_stack_file
-
-    files = ComposeFiles(
-        arguments.files,
-        None,
-        arguments.with_registry_auth,
-        variables=variables,
-        content_names=arguments.content_names,
-        warnings=warnings,
+    try:
+        files = read_files(arguments.stack, arguments.files, arguments.env_file or ())
+    except InvalidFiles as error:
+        _report([], error.findings, arguments, str, UsageError)
+        raise
+    return replace(
+        files, with_registry_auth=arguments.with_registry_auth, content_names=arguments.content_names
     )
-    if printed is None:
-        output.print_event(arguments.stack, f"changed settings are not listed: {OLD_CLI}")
-        return files
-    services = read_stack_file(arguments.stack, printed)
-    if not services:
-        raise UsageError(
-            f"{', '.join(arguments.files):.200} defines no services. To remove a stack, use `docker stack rm`"
-        )
-    for name, service in services.items():
-        if not service.image:
-            raise UsageError(
-                f"service {name:.80} has no image, and Swarm does not build images. Push one and set `image`"
-            )
-    return replace(files, services=services)
 
 
 def _execute(
@@ -227,48 +189,31 @@ def _execute(
 
 
 def _approve(preview: DeployPreview, arguments: argparse.Namespace, names: Callable[[str], str]) -> None:
-    """Print the preview, with hostnames from `names`. Raises Failed if it has problems."""
-    from quorate.operations.deploy.check.capacity import describe
-
-    lines = [
-        f"{change.service} {ACTIONS[change.action]}"
-        + (f": {'; '.join(change.details)}" if change.details else "")
-        for change in preview.changes
-    ]
-    lines += [f"{name} {_migration_text(name, preview, arguments)}" for name in preview.migrations]
-    lines += [
-        f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
-    ]
-    lines += [
-        f"{name} runs in {zone}, with its volumes" for name, zone in sorted(preview.volume_zones.items())
-    ]
-    lines += [f"Pool {pool} will grow by {n} node{'s' * (n != 1)}" for pool, n in preview.growth.items()]
-    lines += [
-        f"An outage of {zone} would stop {describe(progress)}"
-        for zone, short in preview.zone_loss.items()
-        for progress in short
-    ]
-    lines += [f"warning: {warning}" for warning in preview.warnings]
-    lines += [f"warning: {problem.message}" for problem in preview.placement_problems if arguments.force]
-    errors = [*preview.problems, *(() if arguments.force else preview.placement_problems)]
-    lines += [f"error: {problem.message}" for problem in errors if len(errors) > 1]
-    lines = [printable(names(line)) for line in lines]
-    print(*lines, sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
-    if errors:
-        count = f" ({len(errors)} errors)" if len(errors) > 1 else ""
-        force = "" if preview.problems else ". To deploy anyway, pass --force"
-        raise Failed(
-            f"{arguments.stack} cannot be deployed{count}; nothing was changed: {errors[0].message}{force}"
-        )
+    """Print the preview, with hostnames from `names`. Raises Failed if a finding is refused."""
+    _report(preview_lines(preview, rollback=not arguments.files), preview.findings, arguments, names, Failed)
+    _print(schedule_lines(preview), arguments, names)
 
 
-def _migration_text(name: str, preview: DeployPreview, arguments: argparse.Namespace) -> str:
-    if preview.migrations[name] == "skip":
-        reason = "has already completed" if arguments.files else "is a migration"
-        return f"{reason}, and will not run again"
-    dependents = ", ".join(other for other, awaited in preview.dependencies.items() if name in awaited)
-    after = f" after {', '.join(preview.dependencies[name])} and" if name in preview.dependencies else ""
-    return f"will run to completion{after} before {dependents}"
+def _report(
+    lines: Sequence[str],
+    findings: Sequence[Finding],
+    arguments: argparse.Namespace,
+    names: Callable[[str], str],
+    refusal: type[QuorateError],
+) -> None:
+    """Print the lines and the findings. Raises `refusal` if any of those is refused."""
+    policy = RefusalPolicy(strict=arguments.strict, force=arguments.force)
+    refused = [finding for finding in findings if policy.refuses(finding)]
+    # The error repeats the first of them, so a single one is not listed.
+    listed = [finding for finding in findings if [finding] != refused]
+    _print([*lines, *finding_lines(listed, policy)], arguments, names)
+    if refused:
+        raise refusal(refusal_text(arguments.stack, refused))
+
+
+def _print(lines: Sequence[str], arguments: argparse.Namespace, names: Callable[[str], str]) -> None:
+    for line in lines:
+        print(printable(names(line)), file=sys.stderr if arguments.json else sys.stdout, flush=True)
 
 
 def _print_logs(outcome: DeployOutcome) -> None:
@@ -321,6 +266,10 @@ def _document(
     stack: str, outcome: DeployOutcome, back: str | None, error: QuorateError | None
 ) -> dict[str, Any]:
     preview = outcome.preview
+    findings = preview.findings if preview else ()
+    problems = sorted(
+        (found for found in findings if found.level is Level.PROBLEM), key=lambda found: found.forceable
+    )
     return {
         "schema": 1,
         "stack": stack,
@@ -334,9 +283,10 @@ def _document(
         "services": [asdict(progress) for progress in outcome.services],
         "former_revision": outcome.former and outcome.former.number,
         "way_back": back,
-        "warnings": preview and list(preview.warnings),
+        "findings": preview and [finding.to_json() for finding in findings],
+        "warnings": preview and [finding.message for finding in findings if finding not in problems],
         "problems": preview
-        and [asdict(problem) for problem in (*preview.problems, *preview.placement_problems)],
+        and [{"code": found.code, "subject": found.subject, "message": found.message} for found in problems],
         "growth": preview and dict(preview.growth),
         "pins": preview and dict(preview.pins),
         "volume_zones": preview and dict(preview.volume_zones),

@@ -4,10 +4,11 @@ Start with deploy_stack.py, which runs these steps in order:
 
 read/    turn Compose files, variables and secrets into Engine API specs
 plan/    decide what to write, and preview the changes
-check/   find what cannot run, or would not run as the user meant
+check/   find what cannot run, or would not run as the user meant; checks.py has the list
 write/   write the objects and services, in dependency order
 follow/  decide whether each service has converged or failed
 
+findings.py      how every step reports a note, a hazard or a problem; codes.py lists them
 stack_specs.py   the specs of a stack and their references
 revisions.py     store previous specs in the swarm
 deploy_lock.py   allow one deployment per stack at a time

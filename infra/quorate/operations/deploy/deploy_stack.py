@@ -1,4 +1,4 @@
-"""Deploy a stack: lock it, preview, record the current revision, update, and wait for the tasks.
+"""Deploy a stack: read, plan, check, write and follow, under the stack's lock.
 
 Every step is idempotent, so a deployment can resume after an interruption or a leader change.
 """
@@ -6,36 +6,29 @@ Every step is idempotent, so a deployment can resume after an interruption or a 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import TypeVar
 
-from quorate.contract.reports import Report
+from quorate.compat.merged_fields import merged_fields
 from quorate.errors import Failed, QuorateError, UsageError
-from quorate.operations.deploy.check.capacity import Offers
-from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.follow.convergence import ServiceProgress, has_converged
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.plan.content_names import unused_versions
-from quorate.operations.deploy.plan.durable_zones import VolumeFacts
 from quorate.operations.deploy.plan.migrations import running_migrations, unstarted_migrations
-from quorate.operations.deploy.plan.pinning import Pinning
-from quorate.operations.deploy.plan.planner import ComposeFiles, Planner, fingerprints_of, has_versions
-from quorate.operations.deploy.plan.preview import (
-    DeployPreview,
-)
-from quorate.operations.deploy.plan.service_roles import RoleNames
+from quorate.operations.deploy.plan.planner import has_versions, plan_stack
+from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.cluster import ClusterReaders
 from quorate.operations.deploy.read.dependencies import migrations_of
-from quorate.operations.deploy.read.secret_sources import (
-    SecretSource,
-    read_without_aws,
-)
-from quorate.operations.deploy.read.stack_file import Fingerprints
+from quorate.operations.deploy.read.files import ComposeFiles
+from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.read.specs import fingerprints_of, read_specs
 from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
-from quorate.operations.deploy.stack_specs import FILE_KINDS, StackSpecs
+from quorate.operations.deploy.stack_specs import FILE_KINDS, Fingerprints, StackSpecs
 from quorate.operations.deploy.write.rollout import Rollout
 from quorate.operations.deploy.write.rollout_order import moving_services
 from quorate.swarm.docker.stack_client import StackEngine
@@ -71,6 +64,11 @@ class DeployOutcome:
     logs: dict[str, list[str]] = field(default_factory=dict)
 
 
+@merged_fields(
+    "readers",
+    "leader stack source prune deadline say outcome _lock pools pinning volume_facts read_secret role_names "
+    "read_report",
+)
 @dataclass
 class StackDeploy:
     """A deployment of `source`, either files or a revision number. `say` takes a subject and a message."""
@@ -83,12 +81,7 @@ class StackDeploy:
     say: Callable[[str, str], None]
     outcome: DeployOutcome = field(default_factory=DeployOutcome)
     _lock: DeployLock | None = None
-    pools: Offers | None = None
-    pinning: Pinning | None = None
-    volume_facts: Callable[[], VolumeFacts] = VolumeFacts
-    read_secret: Callable[[SecretSource], bytes] = read_without_aws
-    role_names: RoleNames = lambda: None
-    read_report: Callable[[], Report | None] = lambda: None
+    readers: ClusterReaders = field(default_factory=ClusterReaders, kw_only=True)
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -96,36 +89,35 @@ class StackDeploy:
 
     def run(self, approve: Callable[[DeployPreview], None]) -> None:
         """Deploy unless `approve` raises. Return when no service is converging, or on timeout."""
-        lock = DeployLock(self.stack)
-        try:
-            self._wait_for_lock(lock)
+        with self._locked():
             before = self._wait_until_idle()
             source = self._read_source()
             prepared = self._prepare(source, before)
             approve(prepared.preview)
-            if prepared.preview.problems:
-                raise Failed(prepared.preview.problems[0].message)
+            if prepared.blockers:
+                raise Failed(prepared.blockers[0].message)
             self._record_before(before)
             self._roll_out(source, prepared, before)
-        finally:
-            with suppress(QuorateError):  # An unreleased lock expires.
-                self.leader.ask_once(lock.release)
+
+    def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
+        """Read, plan and check. None of these steps changes the swarm."""
+        self._wait_for_nodes()
+        given = read_specs(self._request, source)
+        plan = plan_stack(self._request, given, before)
+        prepared = check_plan(self._request, plan)
+        self.outcome.preview = prepared.preview
+        return prepared
 
     @cached_property
-    def _planner(self) -> Planner:
-        return Planner(
-            self._ask,
-            self.say,
-            self._continue,
-            self.stack,
-            self.source if isinstance(self.source, ComposeFiles) else None,
-            self.prune,
-            self.pools,
-            self.pinning,
-            self.volume_facts,
-            self.read_secret,
-            self.role_names,
-            self.read_report,
+    def _request(self) -> DeployRequest:
+        return DeployRequest(
+            stack=self.stack,
+            files=self.source if isinstance(self.source, ComposeFiles) else None,
+            prune=self.prune,
+            ask=self._ask,
+            say=self.say,
+            meanwhile=self._continue,
+            readers=self.readers,
         )
 
     def _ask(self, call: Callable[[StackEngine], T]) -> T:
@@ -154,14 +146,21 @@ class StackDeploy:
             "changed. Run the command again, or increase --timeout"
         )
 
-    def _wait_for_lock(self, lock: DeployLock) -> None:
-        self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
-        self._lock = lock
+    @contextmanager
+    def _locked(self) -> Iterator[None]:
+        lock = DeployLock(self.stack)
+        try:
+            self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
+            self._lock = lock
+            yield
+        finally:
+            with suppress(QuorateError):  # An unreleased lock expires.
+                self.leader.ask_once(lock.release)
 
     def _wait_until_idle(self) -> StackState:
         """Wait for drains, and for migrations that an interrupted deployment has left running."""
         snapshots: list[StackState] = []
-        migrations = migrations_of(self._planner.dependencies)
+        migrations = migrations_of(self._request.dependencies)
         # Limit this wait: a task may be unschedulable, or deleted with its node.
         tasks_due = time.monotonic() + _TASK_CREATION_SECONDS
 
@@ -194,13 +193,10 @@ class StackDeploy:
             f"{self.stack} has no revision {number} (available: {known}). List them with --revisions"
         )
 
-    def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
+    def _wait_for_nodes(self) -> None:
         for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
-        prepared = self._planner.prepare(source, before)
-        self.outcome.preview = prepared.preview
-        return prepared
 
     def _record_before(self, before: StackState) -> None:
         """Store the current specs and select the rollback revision, before changing anything."""
@@ -221,7 +217,7 @@ class StackDeploy:
             self.say,
             stack=self.stack,
             prepared=prepared,
-            dependencies=self._planner.dependencies,
+            dependencies=self._request.dependencies,
             before=before,
             rollback=isinstance(source, Revision),
         )

@@ -15,7 +15,7 @@ import zlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.operations.deploy.read.stack_file import Fingerprints
+from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK, by_path

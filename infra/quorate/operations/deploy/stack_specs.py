@@ -1,4 +1,4 @@
-"""The Engine API specs that make up a stack, and the problems that prevent deploying them."""
+"""The Engine API specs that make up a stack, and their references."""
 
 from __future__ import annotations
 
@@ -13,6 +13,10 @@ FILE_KINDS = ("config", "secret")
 PREDEFINED_NETWORKS = frozenset({"bridge", "host", "none"})
 Objects = Mapping[str, Mapping[str, Raw]]
 """Networks, configs or secrets by kind and name."""
+Ports = Mapping[str, str]
+"""Publish modes by port, such as `80/tcp`."""
+Fingerprints = Mapping[str, str]
+"""A digest of each service setting, keyed by its path in the file, such as `deploy.replicas`."""
 
 
 @dataclass(frozen=True)
@@ -40,15 +44,6 @@ class StackSpecs:
         return replace(self, services={**self.services, **changed})
 
 
-@dataclass(frozen=True)
-class Problem:
-    """A reason to refuse a deployment. `code` is stable, and `subject` names the service or object."""
-
-    code: str
-    subject: str
-    message: str
-
-
 def container_of(spec: Raw) -> Raw:
     return spec["TaskTemplate"].get("ContainerSpec") or {}
 
@@ -62,6 +57,16 @@ def with_container(spec: Raw, settings: Raw) -> Raw:
 def with_force_update(spec: Raw, counter: int) -> Raw:
     """Return a service spec with this counter. Swarm replaces all tasks when it changes."""
     return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "ForceUpdate": counter}}
+
+
+def published(endpoint: Raw | None) -> Ports:
+    return {
+        f"{port['PublishedPort']}/{(port.get('Protocol') or 'tcp').lower()}": (
+            port.get("PublishMode") or "ingress"
+        ).lower()
+        for port in (endpoint or {}).get("Ports") or ()
+        if port.get("PublishedPort")
+    }
 
 
 def referenced(spec: Raw, kind: str) -> list[str]:

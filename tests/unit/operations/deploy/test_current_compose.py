@@ -10,7 +10,7 @@ from quorate.operations.deploy.read.compose import stack_config
 from quorate.operations.deploy.read.compose_document import read_document
 from quorate.operations.deploy.read.compose_edits import edited_texts
 from quorate.operations.deploy.read.dependencies import Condition, Dependency, read_dependencies
-from quorate.operations.deploy.read.ignored_keys import ignored_key_warnings, is_repeated
+from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys, is_repeated
 from quorate.yaml_limits import MAX_BYTES
 
 STARTED = "{condition: service_started}"
@@ -102,12 +102,22 @@ def test_each_ignored_key_is_named_with_its_service(documents):
     secrets: {key: {external: true, labels: [quorate.source=ssm:/key]}}
     """
     override = "services: {web: {tmpfs: /tmp, ports: !reset []}}"
-    name, secret, *services = ignored_key_warnings("shop", documents(base, override), ordered=False)
-    assert "ignores the top-level name" in name and "key is external" in secret
-    assert services == [
-        "shop_db: Swarm ignores depends_on without conditions",
-        "shop_web: Swarm ignores !reset on ports, build, networks.*.ipv4_address, restart, tmpfs",
+    found = ignored_keys("shop", documents(base, override), ordered=False)
+    assert [(finding.level, finding.line, finding.cause) for finding in found] == [
+        ("note", 2, "Swarm ignores the top-level name, and the stack is named shop"),
+        ("hazard", 6, "secret key is external, so its label quorate.source is ignored"),
+        ("hazard", 5, "shop_web: Swarm ignores networks.*.ipv4_address"),
+        ("hazard", 1, "shop_web: Swarm ignores tmpfs"),
+        ("hazard", 1, "shop_web: Swarm ignores !reset on ports"),
+        ("note", 4, "shop_db: Swarm ignores depends_on without conditions"),
+        ("note", 1, "shop_web: Swarm ignores build"),
     ]
+
+
+def test_an_unknown_log_line_of_the_docker_cli_becomes_a_finding_without_its_prefix():
+    line = r'time="2026-01-01T00:00:00Z" level=warning msg="something \"new\""'
+    (finding,) = cli_findings("shop", [line], inspected=True)
+    assert (finding.code, finding.cause) == ("other", 'Docker reports: something "new"')
 
 
 def test_a_docker_warning_is_kept_if_it_names_an_unknown_key():

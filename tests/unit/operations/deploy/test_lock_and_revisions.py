@@ -11,11 +11,11 @@ import pytest
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.deploy_stack import StackDeploy
-from quorate.operations.deploy.plan.planner import ComposeFiles, Planner
 from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.revisions import former_revision, read_revisions, record_revision
 from quorate.swarm.docker.client import EngineRefused
-from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
+from quorate.swarm.docker.stack_client import SwarmConfig
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState
@@ -161,10 +161,14 @@ def test_a_rollback_after_an_interrupted_deployment_skips_a_newly_declared_migra
     job = {"Name": "shop_job", "Mode": {"ReplicatedJob": {}}, "TaskTemplate": {}}
     swarm.stack = lambda _: StackState((SwarmService("1", 1, job),))
     leader = SimpleNamespace(ask=lambda call: call(swarm), ask_once=lambda call: call(swarm))
-    prepared = SimpleNamespace(preview=DeployPreview((), (), {}, migrations={"shop_job": "run"}))
-    plan = Mock(return_value=prepared)
-    monkeypatch.setattr(StackEngine, "nodes", lambda _: ())
-    monkeypatch.setattr(Planner, "prepare", plan)
+    preview, sources = DeployPreview((), (), {}, migrations={"shop_job": "run"}), []
+
+    def prepare(deploy, source, _before):
+        sources.append(source)
+        deploy.outcome.preview = preview
+        return SimpleNamespace(preview=preview, blockers=[])
+
+    monkeypatch.setattr(StackDeploy, "_prepare", prepare)
     monkeypatch.setattr(StackDeploy, "_roll_out", Mock(side_effect=KeyboardInterrupt))
     deploy = StackDeploy(leader, "shop", ComposeFiles([], None), False, Deadline(9), print)
     with pytest.raises(KeyboardInterrupt):
@@ -172,4 +176,4 @@ def test_a_rollback_after_an_interrupted_deployment_skips_a_newly_declared_migra
 
     StackDeploy(leader, "shop", deploy.outcome.former.number, False, Deadline(9), print).check()
 
-    assert plan.call_args.args[0].migrations == {"shop_job"}
+    assert sources[-1].migrations == {"shop_job"}

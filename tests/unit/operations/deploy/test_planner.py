@@ -12,9 +12,12 @@ from quorate.operations.cluster.logs.task_logs import TaskLogs
 from quorate.operations.deploy import leader_calls
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import ServiceProgress
-from quorate.operations.deploy.plan import planner
+from quorate.operations.deploy.plan.planner import plan_stack
 from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.cluster import ClusterReaders
+from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import with_secret_values
+from quorate.operations.deploy.read.specs import read_specs
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.write import rollout
 from quorate.swarm.state.stacks import StackState
@@ -25,23 +28,16 @@ from .test_secret_sources import specs as sourced_specs
 
 @pytest.fixture
 def roll_back(monkeypatch):
-    """Return a function that plans a rollback, without the checks that need an engine."""
-
-    def unchecked(_engine, *, specs, changes, **_):
-        return Prepared(specs, DeployPreview(tuple(changes), (), {}), list(specs.services), (), set())
-
-    monkeypatch.setattr(planner, "prepare", unchecked)
+    """Return a function that plans a rollback."""
     engine = Mock(nodes=list, services=lambda _label: [], count_job_orchestrators=lambda: 1)
-    unused = dict.fromkeys(["files", "pools", "pinning", "volume_facts", "read_secret", "role_names"])
     monkeypatch.setattr(leader_calls, "StackEngine", lambda *_: engine)
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.1)
     leader = leader_calls.LeaderCalls(lambda: nullcontext(SimpleNamespace(docker_host="unused")), print)
 
     def plan(revision, read_report=lambda: SimpleNamespace(runs_jobs=True)):
-        planning = planner.Planner(
-            leader.ask, print, print, "shop", prune=False, read_report=read_report, **unused
-        )
-        return planning.prepare(revision, StackState())
+        readers = ClusterReaders(read_report=read_report)
+        request = DeployRequest(stack="shop", files=None, ask=leader.ask, readers=readers)
+        return plan_stack(request, read_specs(request, revision), StackState())
 
     return plan
 
@@ -60,14 +56,14 @@ def test_a_stack_without_schedules_does_not_read_the_report(roll_back):
 
 
 def test_a_scheduled_job_is_written_without_completions(roll_back):
-    prepared = roll_back(Revision(1, {"report": job_spec(completions=1)}, {}))
-    assert prepared.specs.services["report"]["Mode"]["ReplicatedJob"]["TotalCompletions"] == 0
+    plan = roll_back(Revision(1, {"report": job_spec(completions=1)}, {}))
+    assert plan.specs.services["report"]["Mode"]["ReplicatedJob"]["TotalCompletions"] == 0
 
 
 def test_a_rollback_writes_every_service_except_its_migrations(roll_back):
     specs = {name: job_spec(None, name, completions=1) for name in ("migrate", "other")}
-    prepared = roll_back(Revision(1, specs, {}, migrations=frozenset({"migrate"})))
-    assert (prepared.order, prepared.preview.migrations) == (["other"], {"migrate": "skip"})
+    plan = roll_back(Revision(1, specs, {}, migrations=frozenset({"migrate"})))
+    assert (list(plan.specs.services), plan.migrations) == (["other"], {"migrate": "skip"})
 
 
 def test_a_failed_migrations_log_is_returned_without_secret_values(monkeypatch):

@@ -2,7 +2,8 @@
 
 import pytest
 
-from quorate.operations.deploy.plan.service_roles import check_roles, with_role_variables
+from quorate.operations.deploy.check.service_roles import check_roles
+from quorate.operations.deploy.read.specs import with_role_variables
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.placement import NodeInfo
 

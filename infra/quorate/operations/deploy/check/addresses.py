@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence, Set
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence, Set
+from dataclasses import replace
 from ipaddress import IPv4Network
 from itertools import product
 
 from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
-from quorate.errors import QuorateError
-from quorate.operations.deploy.stack_specs import Problem, StackSpecs
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.placement import Occupancy, with_services
 from quorate.placement.addresses import NetworkUse
 from quorate.swarm.state.networks import has_virtual_ip, is_attached, read_network
@@ -18,37 +19,39 @@ from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
 
 
-@dataclass(frozen=True)
-class AddressCheck:
-    problems: tuple[Problem, ...] = ()
-    warnings: tuple[str, ...] = ()
+def check_network_sizes(context: Context) -> Iterator[Finding]:
+    if context.networks is not None:
+        yield from address_findings(
+            context.networks,
+            context.now,
+            context.specs,
+            removed=context.removed.keys(),
+            replaced=context.plan.replaced,
+            new_nodes=sum(context.capacity.growth.values()),
+        )
 
 
-def check_addresses(
-    count: Callable[[], Sequence[NetworkUse]],
+def address_findings(
+    networks: Sequence[NetworkUse],
     now: Occupancy,
     specs: StackSpecs,
     *,
     removed: Set[str],
     replaced: Set[str],
     new_nodes: int,
-) -> AddressCheck:
-    """Count the addresses after deploying `specs`. If `count` cannot read the current ones, only warn.
+) -> Iterator[Finding]:
+    """Count the addresses after deploying `specs`.
 
     `removed` and `replaced` name services, and `new_nodes` is the growth of the pools. A network is refused
     only if the deployment adds to its shortage. Tasks that may exit can take turns with an address, so they
-    cause only a warning.
+    cause only a note.
     """
-    try:
-        networks = count()
-    except QuorateError as error:
-        return AddressCheck(warnings=(f"network addresses are not counted: {error}",))
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in specs.services.items()]
     after, _ = with_services(now, arriving, removed)
     tasks = _planned_tasks(after, specs.services, new_nodes)
     leaving = {service.id for service in now.services if service.name in {*removed, *specs.services}}
     created = list(_new_networks(specs, networks))
-    problems, warnings = list(_ingress_overlaps(created, networks)), []
+    yield from _ingress_overlaps(created, networks)
     for network in (*networks, *created):
         users = {name: spec for name, spec in specs.services.items() if is_attached(spec, network)}
         if not users or not network.size:
@@ -68,18 +71,20 @@ def check_addresses(
             name for name in lasting if name in replaced and tasks[name] and _starts_first(users[name])
         ]
         if best_case.free < 0 and best_case.needed > network.needed:
-            message = f"{best_case.title} is too small: {best_case.summary}. {best_case.remedy}"
-            problems.append(Problem("network-full", network.name, message))
+            cause = f"{best_case.title} is too small: {best_case.summary}"
+            yield Finding("network-full", network.name, cause, best_case.remedy)
         elif overlapping and max(best_case.free, network.free) <= 0:
-            message = (
+            cause = (
                 f"{best_case.title} has no address for the extra task of the start-first update of "
-                f"{overlapping[0]}: {best_case.summary}. Use the order stop-first. {best_case.remedy}"
+                f"{overlapping[0]}: {best_case.summary}"
             )
-            problems.append(Problem("network-full", network.name, message))
+            yield Finding(
+                "network-full", network.name, cause, f"Use the order stop-first. {best_case.remedy}"
+            )
         elif worst_case.nearly_full:
             state = "nearly full" if worst_case.free > 0 else "full"
-            warnings.append(f"{worst_case.title} will be {state}: {worst_case.summary}. {worst_case.remedy}")
-    return AddressCheck(tuple(problems), tuple(warnings))
+            cause = f"{worst_case.title} will be {state}: {worst_case.summary}"
+            yield Finding("network-nearly-full", network.name, cause, worst_case.remedy)
 
 
 def _planned_tasks(
@@ -109,12 +114,12 @@ def _new_networks(specs: StackSpecs, existing: Sequence[NetworkUse]) -> Iterator
             yield network if network.subnet else replace(network, size=usable_addresses(DEFAULT_PREFIX))
 
 
-def _ingress_overlaps(created: Sequence[NetworkUse], existing: Sequence[NetworkUse]) -> Iterator[Problem]:
+def _ingress_overlaps(created: Sequence[NetworkUse], existing: Sequence[NetworkUse]) -> Iterator[Finding]:
     """Swarm accepts a network inside the ingress subnet, but never allocates it."""
     for ingress, network in product((network for network in existing if network.ingress), created):
         if any(a.overlaps(b) for a, b in product(_subnets(ingress), _subnets(network))):
-            message = f"{network.title} overlaps {ingress.title}. Choose another subnet"
-            yield Problem("subnet-in-use", network.name, message)
+            cause = f"{network.title} overlaps {ingress.title}"
+            yield Finding("subnet-in-use", network.name, cause, "Choose another subnet")
 
 
 def _subnets(network: NetworkUse) -> list[IPv4Network]:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence, Set
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence, Set
+from dataclasses import KW_ONLY, dataclass, replace
 from itertools import islice
 
+from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_ZONE
-from quorate.operations.deploy.stack_specs import Problem
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.cluster import Offers
 from quorate.placement import NodeInfo, Occupancy, PlacementOutcome, Service, with_services
 from quorate.placement.filters import CONSTRAINT, NodeLoad, refusal, satisfies, suits
 from quorate.placement.offers import Offer, takes
@@ -20,16 +22,15 @@ from quorate.swarm.state.job_runs import schedule_of, task_count
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
 
-Offers = Callable[[Occupancy], Sequence[Offer]]
-"""Returns the autoscaled pools. It calls AWS, so it is used only if the current nodes are not enough."""
 
-
+@merged_fields("findings", "unplaced problems growth")
 @dataclass(frozen=True)
 class Capacity:
     """The unschedulable services, one problem for each, and the nodes that each pool will add."""
 
     unplaced: tuple[PlacementOutcome, ...]
-    problems: tuple[Problem, ...]
+    _: KW_ONLY
+    findings: Sequence[Finding]
     growth: Mapping[str, int]
 
 
@@ -49,7 +50,7 @@ def check_capacity(
     }
     short |= overlapping
     if not short:
-        return Capacity((), (), {})
+        return Capacity((), findings=(), growth={})
     offers = pools(now)
     # Pools grow only for replicated services.
     pending = {
@@ -79,8 +80,8 @@ def check_capacity(
             code, advice = _volume_advice(service, now.nodes, offers) or (
                 _START_FIRST if name in overlapping else _advice(service, now.nodes, offers)
             )
-            problems.append(Problem(code, name, f"cannot schedule {describe(unplaced[-1])}. {advice}"))
-    return Capacity(tuple(unplaced), tuple(problems), dict(purchase.for_pending))
+            problems.append(Finding(code, name, f"cannot schedule {describe(unplaced[-1])}", advice))
+    return Capacity(tuple(unplaced), findings=tuple(problems), growth=dict(purchase.for_pending))
 
 
 def describe(outcome: PlacementOutcome) -> str:

@@ -2,23 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
 from quorate.contract.volume_requests import IMPORT_COMMAND
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
 from quorate.swarm.rules.local_data import why_not_pinnable
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.volume_marks import MountClass, invalid_marks, marked_class
 from quorate.swarm.state.volumes import local_mounts
 
 RECOMMEND_PINS = "Set `pinVolumes: true`, or an update can restart its task on another node, without the data"
 
 
-def data_warnings(specs: Iterable[Raw], *, recommend_pins: bool = False) -> tuple[str, ...]:
-    """Return one warning for each service with unreplicated local data, and one for each invalid mark."""
-    warnings = []
-    for service in (SwarmService("", 0, spec) for spec in specs):
-        warnings += [f"{service.name}: {message}" for message in invalid_marks(service.labels)]
+def check_local_data(context: Context) -> Iterator[Finding]:
+    return local_data_findings(context.services, recommend_pins=context.plan.pins is None)
+
+
+def local_data_findings(services: Iterable[SwarmService], *, recommend_pins: bool) -> Iterator[Finding]:
+    """Yield a hazard for each service with unreplicated local data, and one for each invalid mark."""
+    for service in services:
+        for message in invalid_marks(service.labels):
+            yield Finding("invalid-label", service.name, f"{service.name}: {message}")
         classes = {mount: marked_class(mount, service.spec) for mount in local_mounts(service.spec)}
         advice = {
             MountClass.DATA: f"Use a durable volume (`{IMPORT_COMMAND}` converts a named one) or shared "
@@ -30,8 +36,8 @@ def data_warnings(specs: Iterable[Raw], *, recommend_pins: bool = False) -> tupl
             advice = {kind: f"{text}. {RECOMMEND_PINS}" for kind, text in advice.items()}
         for kind, next_step in advice.items():
             if mounts := ", ".join(str(mount) for mount, found in classes.items() if found is kind):
-                warnings.append(
+                cause = (
                     f"{service.name} stores data on one disk only ({mounts}), "
-                    f"which is lost if the instance fails. {next_step}"
+                    f"which is lost if the instance fails"
                 )
-    return tuple(warnings)
+                yield Finding("local-data", service.name, cause, next_step)

@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.contract.sysctls import ALLOWED_SYSCTLS
-from quorate.operations.deploy.stack_specs import Problem, container_of, referenced
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.stack_specs import container_of, referenced
 from quorate.placement import NodeInfo
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -16,15 +18,26 @@ _NAMESPACED = re.compile(
 )
 
 
-def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Problem]:
+def check_sysctls(context: Context) -> Iterator[Finding]:
+    return sysctl_problems(context.specs.services)
+
+
+def check_generic_resources(context: Context) -> Iterator[Finding]:
+    return resource_problems(context.specs.services, context.now.nodes)
+
+
+def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Finding]:
     """Report the sysctls that runc refuses to set for a container."""
     for name, spec in _with_tasks(specs):
         for key in sorted(container_of(spec).get("Sysctls") or {}):
-            if reason := _sysctl_refusal(key, host_network="host" in referenced(spec, "network")):
-                yield Problem("invalid-sysctl", name, f"{name} cannot set the sysctl {key!r:.80}: {reason}")
+            if refusal := _sysctl_refusal(key, host_network="host" in referenced(spec, "network")):
+                reason, remedy = refusal
+                yield Finding(
+                    "invalid-sysctl", name, f"{name} cannot set the sysctl {key!r:.80}: {reason}", remedy
+                )
 
 
-def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> Iterator[Problem]:
+def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> Iterator[Finding]:
     """Report the reservations of generic resources, such as GPUs, that no node can satisfy."""
     for name, spec in _with_tasks(specs):
         reservations = SwarmService("", 0, spec).resources.get("Reservations") or {}
@@ -34,11 +47,12 @@ def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> It
             offered = max((node.generic_resources.get(kind, 0) for node in nodes), default=0)
             if wanted and offered < count:
                 limit = f"more than {offered}" if offered else "it"
-                message = (
-                    f"{name} reserves {count} of the generic resource {kind!r:.60}, and no node offers "
-                    f"{limit}. Remove the reservation: Quorate's images do not support GPUs"
+                cause = (
+                    f"{name} reserves {count} of the generic resource {kind!r:.60}, and no node "
+                    f"offers {limit}"
                 )
-                yield Problem("missing-resource", name, message)
+                remedy = "Remove the reservation: Quorate's images do not support GPUs"
+                yield Finding("missing-resource", name, cause, remedy)
 
 
 def _with_tasks(specs: Mapping[str, Raw]) -> list[tuple[str, Raw]]:
@@ -46,7 +60,8 @@ def _with_tasks(specs: Mapping[str, Raw]) -> list[tuple[str, Raw]]:
     return [(name, spec) for name, spec in sorted(specs.items()) if SwarmService("", 0, spec).replicas != 0]
 
 
-def _sysctl_refusal(key: str, *, host_network: bool) -> str | None:
+def _sysctl_refusal(key: str, *, host_network: bool) -> tuple[str, str] | None:
+    """Return the reason and the remedy, or None if the sysctl is allowed."""
     if re.match(r"[^.]*/", key):
         # As in sysctl.d(5), a name may use slashes as separators.
         key = key.translate(str.maketrans("./", "/."))
@@ -54,7 +69,7 @@ def _sysctl_refusal(key: str, *, host_network: bool) -> str | None:
     if key in ALLOWED_SYSCTLS:
         remedy = "Move it to a pool's `sysctls` in the Pulumi configuration"
     if key.startswith("net."):
-        return f"on the host network it would change the node. {remedy}" if host_network else None
+        return ("on the host network it would change the node", remedy) if host_network else None
     if key == "kernel.hostname":
-        return "it conflicts with the container's hostname. Set `hostname` instead"
-    return None if _NAMESPACED.fullmatch(key) else f"it applies to the whole node. {remedy}"
+        return "it conflicts with the container's hostname", "Set `hostname` instead"
+    return None if _NAMESPACED.fullmatch(key) else ("it applies to the whole node", remedy)

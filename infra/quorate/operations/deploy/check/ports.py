@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 
 from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT, SAMPLES_PORT
-from quorate.operations.deploy.stack_specs import Problem
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.dependencies import Dependencies, find_cycle
+from quorate.operations.deploy.stack_specs import Ports, published
 from quorate.swarm.state.services import Raw
 
 RESERVED = {
@@ -19,31 +22,44 @@ RESERVED = {
     "9323/tcp": "Docker Engine metrics",
 }
 """The routing mesh redirects a published port on every address of a node, including 127.0.0.1."""
-Ports = Mapping[str, str]
-"""Publish modes by port, such as `80/tcp`."""
 
 
-def port_problems(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterator[Problem]:
+def check_ports(context: Context) -> Iterator[Finding]:
+    yield from port_problems(context.specs.services, context.live)
+    holders = port_holders(context.specs.services, context.live)
+    if not find_cycle(holders):
+        yield from waiting_cycles(holders, context.dependencies)
+
+
+def waiting_cycles(holders: Mapping[str, Sequence[str]], dependencies: Dependencies) -> Iterator[Finding]:
+    """Refuse a service that needs a port from one that waits for it."""
+    graph = {name: [*dependencies.get(name, ()), *others] for name, others in holders.items()}
+    if names := sorted(set(find_cycle(graph))):
+        cause = (
+            f"{' and '.join(names)} wait for each other, through depends_on and a published port that moves "
+            "between them"
+        )
+        yield Finding("port-in-use", names[0], cause, "Release the port in a separate deployment")
+
+
+def port_problems(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterator[Finding]:
     """Check the `wanted` specs. `live` has the engine's entries for all services that are not removed."""
     final = {name: _held(raw) for name, raw in live.items()}
     final |= {name: published(spec.get("EndpointSpec")) for name, spec in wanted.items()}
     for name in sorted(wanted):
         for port in sorted(final[name].keys() & RESERVED.keys()):
-            message = (
-                f"{name} publishes port {port}, which would capture the nodes' {RESERVED[port]} traffic. "
-                "Publish another port"
-            )
-            yield Problem("reserved-port", name, message)
+            cause = f"{name} publishes port {port}, which would capture the nodes' {RESERVED[port]} traffic"
+            yield Finding("reserved-port", name, cause, "Publish another port")
         for other in sorted(ports for ports in final if ports not in wanted or ports < name):
             if ports := _conflicts(final[name], final[other]):
-                message = f"{name} publishes port {ports}, which service {other} uses. Publish another port"
-                yield Problem("port-in-use", name, message)
+                cause = f"{name} publishes port {ports}, which service {other} uses"
+                yield Finding("port-in-use", name, cause, "Publish another port")
     try:
         write_order(wanted, live)
     except CycleError as error:
         names = sorted(set(error.args[1]))
-        message = f"{' and '.join(names)} exchange published ports. Release one port in a separate deployment"
-        yield Problem("port-in-use", names[0], message)
+        cause = f"{' and '.join(names)} exchange published ports"
+        yield Finding("port-in-use", names[0], cause, "Release one port in a separate deployment")
 
 
 def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw], first: Container[str] = ()) -> list[str]:
@@ -63,16 +79,6 @@ def port_holders(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> dict[str
     return {
         name: [other for other in held if other != name and _conflicts(own, held[other])]
         for name, own in ports.items()
-    }
-
-
-def published(endpoint: Raw | None) -> Ports:
-    return {
-        f"{port['PublishedPort']}/{(port.get('Protocol') or 'tcp').lower()}": (
-            port.get("PublishMode") or "ingress"
-        ).lower()
-        for port in (endpoint or {}).get("Ports") or ()
-        if port.get("PublishedPort")
     }
 
 

@@ -1,25 +1,20 @@
-"""Run all checks on a stack's specs, and assemble the preview. Nothing here changes the swarm."""
+"""Check a plan, and assemble the preview and the order of the writes. Nothing here changes the swarm."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
+from functools import partial
 
-from quorate.operations.deploy.check.addresses import check_addresses
-from quorate.operations.deploy.check.capacity import Offers, check_capacity
-from quorate.operations.deploy.check.data_warnings import data_warnings
-from quorate.operations.deploy.check.host_needs import resource_problems
+from quorate.operations.deploy.check.checks import run_checks
+from quorate.operations.deploy.check.context import Context, gather_context
 from quorate.operations.deploy.check.ports import port_holders, write_order
-from quorate.operations.deploy.check.validation import find_problems, label_warnings, network_warnings
-from quorate.operations.deploy.plan.durable_zones import StackVolumes
-from quorate.operations.deploy.plan.pinning import StackPins
-from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview, replaces_tasks
-from quorate.operations.deploy.plan.service_roles import RoleNames, check_roles
-from quorate.operations.deploy.stack_specs import Objects, StackSpecs
-from quorate.swarm.docker.stack_client import StackEngine
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
+from quorate.operations.deploy.plan.planner import StackPlan
+from quorate.operations.deploy.plan.preview import DeployPreview, preview
+from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.occupancy import read_service
-from quorate.swarm.state.pins import with_pin_as_in
-from quorate.swarm.state.services import Raw
 
 
 @dataclass(frozen=True)
@@ -37,78 +32,43 @@ class Prepared:
     replaced: Set[str]
     port_holders: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
+    @property
+    def blockers(self) -> list[Finding]:
+        """The problems that no option overrides."""
+        return list(filter(RefusalPolicy(force=True).refuses, self.preview.findings))
 
-def prepare(
-    engine: StackEngine,
-    *,
-    stack: str,
-    specs: StackSpecs,
-    current: Mapping[str, Raw],
-    changes: Sequence[ServiceChange],
-    existing: Objects,
-    prune: bool,
-    pools: Offers,
-    pins: StackPins | None = None,
-    volumes: StackVolumes | None = None,
-    role_names: RoleNames = lambda: None,
-) -> Prepared:
-    """Check `specs` against the swarm, and add their `pins`, which are None without `pinVolumes`.
 
-    `current` has the specs of the stack's existing services. `specs` already have the zones of `volumes`.
-    """
-    volumes = volumes or StackVolumes()
-    warnings = [
-        *data_warnings((spec for _, spec in sorted(specs.services.items())), recommend_pins=pins is None),
-        *label_warnings(specs),
-        *volumes.warnings,
-    ]
-    pins, live = pins or StackPins(), engine.objects("service")
-    wanted = {
-        name: with_pin_as_in(spec, pins.pins.get(name), live[name]["Spec"] if name in live else {})
-        for name, spec in specs.services.items()
-    }
-    specs = replace(specs, services=wanted)
-    removed = {
-        name: live.pop(name)["ID"] for name in current.keys() - wanted.keys() if prune and name in live
-    }
-    problems = [*find_problems(engine, stack, specs, existing, live), *volumes.problems]
-    now = engine.occupancy()
-    roles = check_roles(wanted, now.nodes, role_names)
-    problems += roles.problems
-    warnings += roles.warnings
-    replaced = {
-        change.service
-        for change in changes
-        if change.action == "update"
-        and replaces_tasks(wanted[change.service], current[change.service], existing["network"])
-    }
-    capacity = check_capacity(now, wanted, removed.keys(), replaced, pools)
-    addresses = check_addresses(
-        engine.count_addresses,
-        now,
-        specs,
-        removed=removed.keys(),
-        replaced=replaced,
-        new_nodes=sum(capacity.growth.values()),
-    )
-    arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in sorted(wanted.items())]
-    explained = {problem.subject for problem in (*pins.problems, *volumes.problems)}
-    found = replace(
-        preview(now, arriving, changes, prune=prune, stack=list(current)),
-        unplaced=capacity.unplaced,
-        warnings=(*warnings, *pins.warnings, *network_warnings(specs, existing), *addresses.warnings),
-        problems=tuple(problems),
-        placement_problems=(
-            *pins.problems,
-            *(problem for problem in capacity.problems if problem.subject not in explained),
-            *resource_problems(wanted, now.nodes),
-            *addresses.problems,
-            *roles.outdated,
-        ),
-        pins={name: pin.value for name, pin in pins.pins.items()},
-        volume_zones=volumes.zones,
-        growth=capacity.growth,
-    )
+def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
+    """Run all checks. The result has no `order` if it has `blockers`."""
+    context = request.ask(partial(gather_context, request=request, plan=plan))
+    found = replace(_preview(context, prune=request.prune), findings=run_checks(context))
+    wanted, removed = plan.specs.services, [*context.removed.values(), *plan.recreated]
+    prepared = Prepared(plan.specs, found, (), removed, plan.replaced, port_holders(wanted, context.live))
+    if prepared.blockers:
+        return prepared
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
-    order = () if problems else write_order(wanted, live, first={*pins.pins, *volumes.zones})
-    return Prepared(specs, found, order, list(removed.values()), replaced, port_holders(wanted, live))
+    return replace(
+        prepared, order=write_order(wanted, context.live, first={*found.pins, *found.volume_zones})
+    )
+
+
+def _preview(context: Context, *, prune: bool) -> DeployPreview:
+    plan = context.plan
+    arriving = [read_service({"ID": service.name, "Spec": service.spec}) for service in context.services]
+    simulated = preview(context.now, arriving, plan.changes, prune=prune, stack=list(plan.current))
+    # A migration has no task to lose once it has completed.
+    zone_loss = {
+        zone: tuple(outcome for outcome in short if outcome.service not in plan.migrations)
+        for zone, short in simulated.zone_loss.items()
+    }
+    return DeployPreview(
+        simulated.changes,
+        context.capacity.unplaced,
+        {zone: short for zone, short in zone_loss.items() if short},
+        growth=context.capacity.growth,
+        pins={name: pin.value for name, pin in plan.pins.pins.items()} if plan.pins else {},
+        volume_zones=plan.volume_zones,
+        migrations=plan.migrations,
+        dependencies={name: sorted(own) for name, own in sorted(context.dependencies.items()) if own},
+        next_runs=plan.next_runs,
+    )

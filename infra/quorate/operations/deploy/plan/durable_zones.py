@@ -7,68 +7,41 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence, Set
-from contextlib import suppress
 from dataclasses import dataclass, field
 
-from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
-from quorate.contract.items import INVENTORY_ITEM
+from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_ZONE_PIN
 from quorate.contract.plan import Plan
 from quorate.contract.volume_options import VolumeOptions, parse_options
-from quorate.errors import QuorateError, Unknown
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.check.durable_checks import (
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.durable_checks import (
     KnownData,
     data_problems,
     driver_problems,
     sharing_problems,
     spec_problems,
 )
-from quorate.operations.deploy.stack_specs import Problem
+from quorate.operations.deploy.read.cluster import VolumeFacts
 from quorate.placement import Occupancy, with_services
 from quorate.placement.filters import suits
-from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.durable_mounts import durable_mounts, other_volume_mounts
-from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
 from quorate.swarm.state.volume_zone import excluding_constraints, required_zone, with_volume_zone
 
 
-@dataclass(frozen=True)
-class VolumeFacts:
-    """What the table says about durable volumes. Each field is None if it cannot be read."""
-
-    plan: Plan | None = None
-    registry: VolumeRegistry | None = None
-    inventories: Mapping[str, NodeInventory] | None = None
-
-
+@merged_fields("findings", "zones warnings problems")
 @dataclass
 class StackVolumes:
-    """The zone of each service with durable volumes, by name. `--force` does not override `problems`."""
+    """The zone of each service with durable volumes, by name."""
 
     zones: dict[str, str] = field(default_factory=dict)
-    warnings: list[str] = field(default_factory=list)
-    problems: list[Problem] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list, kw_only=True)
 
     def constrain(self, specs: Mapping[str, Raw]) -> dict[str, Raw]:
         return {name: with_volume_zone(spec, self.zones.get(name, "")) for name, spec in specs.items()}
-
-
-def read_volume_facts(table: RequestTable) -> VolumeFacts:
-    """Read as much as the caller may: a pipeline needs no access to the table."""
-    plan = registry = inventories = None
-    with suppress(QuorateError, ValueError):
-        plan = table.plan()
-        if plan is None or plan.durable_volumes is None:
-            return VolumeFacts(plan)
-        with suppress(Unknown):
-            registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
-        inventories = table.read_item(INVENTORY_ITEM, decode)
-    return VolumeFacts(plan, registry, inventories)
 
 
 def has_named_volumes(specs: Mapping[str, Raw]) -> bool:
@@ -91,19 +64,19 @@ def plan_volumes(
     durable = [service for service in arriving if durable_mounts(service.template)]
     if facts.plan is not None and facts.plan.durable_volumes is None:
         advice = "Set `durableVolumes: true`, then run `pulumi up` and `quorate cluster upgrade`"
-        text = "{} has a durable volume, but the cluster does not enable them. " + advice
+        cause = "{} has a durable volume, but the cluster does not enable them"
         return StackVolumes(
-            problems=[Problem("volumes-disabled", s.name, text.format(s.name)) for s in durable]
+            findings=[Finding("volumes-disabled", s.name, cause.format(s.name), advice) for s in durable]
         )
     services = [service for service in engine.services() if not service.run_of]  # a job stands for its runs
     known = KnownData(facts.registry, facts.inventories, services, before.tasks)
     gone = {*specs, *(ids if prune else ())}
     result = StackVolumes()
-    result.problems += (problem for service in durable for problem in spec_problems(service))
-    result.problems += sharing_problems(known, durable, [s for s in known.services if s.name not in gone])
-    result.problems += driver_problems(known, arriving)
-    result.problems += (problem for service in arriving for problem in data_problems(known, service))
-    if durable and not result.problems:
+    result.findings += (problem for service in durable for problem in spec_problems(service))
+    result.findings += sharing_problems(known, durable, [s for s in known.services if s.name not in gone])
+    result.findings += driver_problems(known, arriving)
+    result.findings += (problem for service in arriving for problem in data_problems(known, service))
+    if durable and not result.findings:
         planner = _Planner(known, facts.plan, engine.occupancy(), result, rollback)
         unplaced = [service for service in durable if planner.use_known_zone(service)]
         planner.choose_zones(unplaced, durable, gone - specs.keys())
@@ -135,17 +108,15 @@ class _Planner:
         if len(set(zones.values())) > 1:
             places = ", ".join(f"{name} in {zone}" for name, zone in zones.items())
             advice = "Use `quorate cluster volume move`, or define one service for each zone"
-            self._refuse(service, f"needs all of its volumes in one zone, but has {places:.400}. {advice}")
+            self._refuse(service, f"needs all of its volumes in one zone, but has {places:.400}", advice)
         elif zone and self.plan and zone not in self.plan.zones:
             advice = "Choose one of them; for an existing volume, run `quorate cluster volume move`"
             self._refuse(
-                service, f"needs zone {zone}, but the cluster has {', '.join(self.plan.zones)}. {advice}"
+                service, f"needs zone {zone}, but the cluster has {', '.join(self.plan.zones)}", advice
             )
         elif zone and (excluding := excluding_constraints(service.spec, zone)):
             advice = "Remove that, or run `quorate cluster volume move` first"
-            self._refuse(
-                service, f"has its volume in {zone}, but requires {' and '.join(excluding)}. {advice}"
-            )
+            self._refuse(service, f"has its volume in {zone}, but requires {' and '.join(excluding)}", advice)
         elif zone:
             self.result.zones[service.name] = zone
         return not zone and self.known.registry is not None
@@ -155,21 +126,33 @@ class _Planner:
         volume = self.known.registry.active(name) if self.known.registry else None
         if volume is None:
             return options.zone
-        warnings, size = self.result.warnings, volume.options.size
+        size = volume.options.size
+
+        def report(code: str, cause: str, remedy: str = "") -> None:
+            self.result.findings.append(Finding(code, service.name, cause, remedy))
+
         if options.size < size and self.rollback:
-            warnings.append(f"volume {name} keeps its size of {size} GiB, because EBS cannot shrink it")
+            report(
+                "volume-keeps-settings",
+                f"volume {name} keeps its size of {size} GiB, because EBS cannot shrink it",
+            )
         elif options.size < size:
-            message = f"volume {name} cannot shrink from {size} to {options.size} GiB. Set `size: {size}`"
-            self.result.problems.append(Problem("volume-shrink", service.name, message))
+            report(
+                "volume-shrink",
+                f"volume {name} cannot shrink from {size} to {options.size} GiB",
+                f"Set `size: {size}`",
+            )
         if options.zone not in {"", volume.zone}:
-            warnings.append(
-                f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume. To move "
-                f"it, run `quorate cluster volume move {name} --zone {options.zone}`"
+            report(
+                "volume-keeps-settings",
+                f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume",
+                f"To move it, run `quorate cluster volume move {name} --zone {options.zone}`",
             )
         if holders := self.known.local_holders(name):
-            warnings.append(
-                f"a local volume named {name} makes {', '.join(holders)} reject the tasks of {service.name}. "
-                "Remove it with `docker volume rm` on that node, unless it has data that you need"
+            report(
+                "volume-shadowed",
+                f"a local volume named {name} makes {', '.join(holders)} reject the tasks of {service.name}",
+                "Remove it with `docker volume rm` on that node, unless it has data that you need",
             )
         return volume.zone
 
@@ -199,5 +182,5 @@ class _Planner:
                 zones[service.name] = zone
                 now, _ = place(now, service, zone)
 
-    def _refuse(self, service: SwarmService, reason: str) -> None:
-        self.result.problems.append(Problem("volume-zone", service.name, f"{service.name} {reason}"))
+    def _refuse(self, service: SwarmService, reason: str, remedy: str) -> None:
+        self.result.findings.append(Finding("volume-zone", service.name, f"{service.name} {reason}", remedy))

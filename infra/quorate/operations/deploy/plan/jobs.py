@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
 
+from quorate.compat.merged_fields import merged_fields
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_reservations import (
@@ -18,17 +21,19 @@ from quorate.swarm.state.stacks import StackState, by_path
 
 _DUPLICATES = (
     "jobs will run more than once, because the leader's engine has been elected a second time without a "
-    "restart. To prevent that, first run `quorate cluster replace` for the leader"
+    "restart",
+    "To prevent that, first run `quorate cluster replace` for the leader",
 )
 
 
+@merged_fields("findings", "specs recreated notes")
 @dataclass(frozen=True)
 class JobPlan:
-    """The specs to deploy, the IDs of the jobs to remove before they are written, and notes on both."""
+    """The specs to deploy, and the IDs of the jobs to remove before they are written."""
 
     specs: StackSpecs
     recreated: tuple[str, ...] = ()
-    notes: tuple[str, ...] = ()
+    findings: Sequence[Finding] = field(default=(), kw_only=True)
 
 
 def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rollback: bool) -> JobPlan:
@@ -38,9 +43,10 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     ]
     # The runs of a scheduled job are not in job mode, so neither defect applies to them.
     unscheduled = [job.name for job in jobs if not schedule_of(job)]
-    notes = [_DUPLICATES] if unscheduled and engine.count_job_orchestrators() > 1 else []
+    duplicated = unscheduled and engine.count_job_orchestrators() > 1
+    findings = [Finding("job-duplicated", unscheduled[0], *_DUPLICATES)] if duplicated else []
     if not jobs or not counts_finished_jobs(engine.nodes()):
-        return JobPlan(specs, notes=tuple(notes))
+        return JobPlan(specs, findings=tuple(findings))
     services, recreated = dict(specs.services), []
     existing = {service.name: service for service in before.services}
     for job in jobs:
@@ -49,10 +55,11 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
             continue  # Dropping the reservations of an unchanged job would run it again.
         if has_reservations(job.template) and job.name in unscheduled:
             services[job.name] = without_reservations(job.spec)
-            notes.append(
+            cause = (
                 f"{job.name} is deployed without its reservations: this Docker Engine counts them after a "
                 "job has finished, and then evicts running tasks"
             )
+            findings.append(Finding("job-reservations", job.name, cause))
         # Swarm itself removes the earlier runs of a global job.
         if live is None or live.is_global or not any(map(holds_reservations, before.tasks_of(live))):
             continue
@@ -61,13 +68,13 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
         # A new service does not inherit the stored registry credentials.
         if specs.logins.get(job.name) or engine.digest(job.image):
             recreated.append(live.id)
-            notes.append(
+            cause = (
                 f"{job.name} is recreated, which deletes the logs of its earlier runs: their reservations "
                 "can evict running tasks"
             )
+            findings.append(Finding("job-recreated", job.name, cause))
         else:
-            notes.append(
-                f"earlier runs of {job.name} hold reservations that can evict running tasks. To remove "
-                "them, deploy with --with-registry-auth"
-            )
-    return JobPlan(replace(specs, services=services), tuple(recreated), tuple(notes))
+            cause = f"earlier runs of {job.name} hold reservations that can evict running tasks"
+            remedy = "To remove them, deploy with --with-registry-auth"
+            findings.append(Finding("job-evicts", job.name, cause, remedy))
+    return JobPlan(replace(specs, services=services), tuple(recreated), findings=tuple(findings))

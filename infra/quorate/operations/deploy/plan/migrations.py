@@ -6,17 +6,20 @@ A job runs in every deployment. Any other migration runs unless its current spec
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_SCHEDULE
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import ServiceChange, replaces_tasks
-from quorate.operations.deploy.stack_specs import Problem, StackSpecs, with_force_update
+from quorate.operations.deploy.stack_specs import StackSpecs, with_force_update
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
 
 
+@merged_fields("findings", "specs completed repeated problems")
 @dataclass(frozen=True)
 class MigrationPlan:
     """The specs to deploy.
@@ -27,7 +30,7 @@ class MigrationPlan:
     specs: StackSpecs
     completed: frozenset[str] = frozenset()
     repeated: frozenset[str] = frozenset()
-    problems: Sequence[Problem] = ()
+    findings: Sequence[Finding] = field(default=(), kw_only=True)
 
     def describe(self, change: ServiceChange) -> ServiceChange:
         """Correct a change that was found by comparing files."""
@@ -43,7 +46,7 @@ def plan_migrations(
 ) -> MigrationPlan:
     """Make each migration in `names` run once, unless it has already succeeded."""
     services, completed, repeated = dict(specs.services), set(), set()
-    problems: list[Problem] = []
+    problems: list[Finding] = []
     existing, current = {service.name: service for service in before.services}, before.specs
     for name in sorted(names):
         wanted = SwarmService(name, 0, _run_once(specs.services[name]))
@@ -63,7 +66,7 @@ def plan_migrations(
             # Swarm replaces only a task whose template differs, and the old one must not count as the result.
             services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
     return MigrationPlan(
-        replace(specs, services=services), frozenset(completed), frozenset(repeated), problems
+        replace(specs, services=services), frozenset(completed), frozenset(repeated), findings=problems
     )
 
 
@@ -116,20 +119,16 @@ def _run_once(spec: Raw) -> Raw:
     }
 
 
-def _problems(service: SwarmService) -> Iterator[Problem]:
+def _problems(service: SwarmService) -> Iterator[Finding]:
     name = service.name
     if not service.is_job and service.restart_condition == "any":
-        message = (
-            f"other services wait for {name} to complete, but its restart policy always restarts it. Remove "
-            "`restart`, or set `deploy.restart_policy.condition` to none or on-failure"
-        )
-        yield Problem("migration-restarts", name, message)
+        cause = f"other services wait for {name} to complete, but its restart policy always restarts it"
+        remedy = "Remove `restart`, or set `deploy.restart_policy.condition` to none or on-failure"
+        yield Finding("migration-restarts", name, cause, remedy)
     if LABEL_JOB_SCHEDULE in service.labels:
-        message = (
-            f"other services wait for {name} to complete, but a scheduled job does not run at deployment. "
-            f"Remove its label {LABEL_JOB_SCHEDULE}, or the dependency"
-        )
-        yield Problem("migration-scheduled", name, message)
+        cause = f"other services wait for {name} to complete, but a scheduled job does not run at deployment"
+        remedy = f"Remove its label {LABEL_JOB_SCHEDULE}, or the dependency"
+        yield Finding("migration-scheduled", name, cause, remedy)
 
 
 def _is_unchanged(wanted: SwarmService, live: SwarmService, networks: Mapping[str, Raw]) -> bool:

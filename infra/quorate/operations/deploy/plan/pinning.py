@@ -6,19 +6,15 @@ The steward stores the home of a service that arrives with a pin, and pins any t
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 
+from quorate.compat.merged_fields import merged_fields
 from quorate.contract.inventory import MountKind
-from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.labels import LABEL_INSTANCE
-from quorate.contract.plan import Plan
-from quorate.errors import QuorateError, Unknown
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
-from quorate.operations.deploy.stack_specs import Problem
+from quorate.operations.deploy.read.cluster import Pinning
 from quorate.placement import Occupancy, with_services
-from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.local_data import (
@@ -31,9 +27,8 @@ from quorate.swarm.rules.local_data import (
 )
 from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import Home
-from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service
-from quorate.swarm.state.pins import Pin, pin_of, starts_first, with_pin
+from quorate.swarm.state.pins import Pin, pin_of, starts_first, with_pin, with_pin_as_in
 from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
@@ -42,42 +37,20 @@ from quorate.swarm.state.stacks import StackState
 OLD_LEADER = "the leader's agent predates pinVolumes. Run `quorate cluster upgrade`"
 
 
-@dataclass(frozen=True)
-class Pinning:
-    """What the table says about a cluster that sets `pinVolumes`, or may set it.
-
-    `plan` and `inventories` are None if they cannot be read. Unless `supported`, the leader ignores the key.
-    """
-
-    plan: Plan | None = None
-    inventories: Mapping[str, NodeInventory] | None = None
-    supported: bool = True
-
-
+@merged_fields("findings", "pins warnings problems")
 @dataclass
 class StackPins:
-    """The pins by service name. `problems` are reasons why a service would not start on its data."""
+    """The pins by service name, and the reasons why a service would not start on its data."""
 
     pins: dict[str, Pin] = field(default_factory=dict)
-    warnings: list[str] = field(default_factory=list)
-    problems: list[Problem] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list, kw_only=True)
 
-
-def read_pinning(table: RequestTable) -> Pinning | None:
-    """Return None if the stack does not set `pinVolumes`."""
-    try:
-        plan = table.plan()
-        if plan is None or not plan.pin_volumes:
-            return None
-        inventories, report = None, table.report()
-    except QuorateError:
-        # A pipeline needs no access to the table. The homes are in the swarm, and exist only with the key.
-        return Pinning()
-    with suppress(Unknown, ValueError):  # An older copy of the operator's policy does not allow this read.
-        inventories = table.read_item(INVENTORY_ITEM, decode) or {}
-    # An agent reports the keys of the plan that it does not know.
-    ignored = report is not None and any("'pin_volumes'" in problem for problem in report.troubles)
-    return Pinning(plan, inventories, supported=not ignored)
+    def constrain(self, specs: Mapping[str, Raw], before: StackState) -> dict[str, Raw]:
+        live = {service.name: service.spec for service in before.services}
+        return {
+            name: with_pin_as_in(spec, self.pins.get(name), live.get(name, {}))
+            for name, spec in specs.items()
+        }
 
 
 def plan_pins(
@@ -119,7 +92,9 @@ class _Planner:
         if reason:
             # A global service's tasks never move.
             if (service.replicas is not None or service.is_job) and (self.pinning.plan or self.homes):
-                result.warnings.append(f"{name} cannot be pinned to its data: {reason}")
+                result.findings.append(
+                    Finding("not-pinned", name, f"{name} cannot be pinned to its data: {reason}")
+                )
         elif (
             live
             and finished_slots(live, tasks)
@@ -143,11 +118,12 @@ class _Planner:
             self._pin(service, instance)
         elif copies and service.replicas:  # A stopped service may have had several replicas.
             constraint = Pin(LABEL_INSTANCE, copies[0]).constraint
-            message = (
-                f"{name} has a copy of its data on each of {', '.join(copies)}. Delete the stale ones, or "
-                f"choose one for this deployment with a constraint such as {constraint}"
+            cause = f"{name} has a copy of its data on each of {', '.join(copies)}"
+            remedy = (
+                f"Delete the stale ones, or choose one for this deployment with a constraint "
+                f"such as {constraint}"
             )
-            result.problems.append(Problem("pin-ambiguous", name, message))
+            result.findings.append(Finding("pin-ambiguous", name, cause, remedy))
         return not (instance or copies) and service.replicas == 1 and self.pinning.inventories is not None
 
     def pin_to_free_nodes(
@@ -183,30 +159,25 @@ class _Planner:
         name, result = service.name, self.result
         result.pins[name] = Pin(LABEL_INSTANCE, instance)
         if starts_first(service.spec):
-            result.warnings.append(
-                f"{name} is pinned and updates start-first, so two tasks will use its data at once. Unless "
-                "that is safe, set `order: stop-first`"
-            )
+            cause = f"{name} is pinned and updates start-first, so two tasks will use its data at once"
+            remedy = "Unless that is safe, set `order: stop-first`"
+            result.findings.append(Finding("pin-start-first", name, cause, remedy))
         nodes = [node for node in self.nodes if node.instance == instance]
-        pinned, unpin = f"{name} is pinned to {instance}", f"`quorate cluster unpin {name}`"
         if not nodes:
-            code, message = (
-                "pin-instance-gone",
-                f"{pinned}, which is gone. To start it empty, run {unpin} first",
-            )
+            code, state = "pin-instance-gone", "is gone"
+            remedy = f"To start it empty, run `quorate cluster unpin {name}` first"
         elif not any(node.ready and node.availability == "active" for node in nodes):
-            code = "pin-node-unavailable"
-            message = f"{pinned}, which is drained or down. See `quorate cluster status` and `undrain`"
+            code, state = "pin-node-unavailable", "is drained or down"
+            remedy = "See `quorate cluster status` and `undrain`"
         elif not any(may_run_on(service, node) for node in nodes):
-            code = "pin-conflict"
-            message = (
-                f"{pinned}, which its constraints exclude. Change them, or copy the data and run "
-                f"`quorate cluster pin {name} NODE` first"
-            )
+            code, state = "pin-conflict", "its constraints exclude"
+            remedy = f"Change them, or copy the data and run `quorate cluster pin {name} NODE` first"
         else:
             return
         if service.replicas:
-            result.problems.append(Problem(code, name, message))
+            result.findings.append(
+                Finding(code, name, f"{name} is pinned to {instance}, which {state}", remedy)
+            )
 
 
 def _share_a_volume(service: SwarmService, other: SwarmService) -> bool:

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from typing import Any, Literal
 
-from quorate.operations.deploy.check.ports import published
-from quorate.operations.deploy.read.stack_file import FileService, Fingerprints
+from quorate.compat.merged_fields import merged_fields
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.stack_file import FileService
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import (
     FILE_KINDS,
     PREDEFINED_NETWORKS,
-    Problem,
+    Fingerprints,
+    published,
     referenced,
     with_references,
 )
@@ -41,6 +43,11 @@ class ServiceChange:
     details: tuple[str, ...] = ()
 
 
+@merged_fields(
+    "findings",
+    "changes unplaced zone_loss warnings problems placement_problems growth pins volume_zones migrations "
+    "dependencies",
+)
 @dataclass(frozen=True)
 class DeployPreview:
     """A deployment preview. `zone_loss` lists, by failed zone, the services with unschedulable tasks."""
@@ -48,11 +55,8 @@ class DeployPreview:
     changes: tuple[ServiceChange, ...]
     unplaced: tuple[PlacementOutcome, ...]
     zone_loss: Mapping[str, tuple[PlacementOutcome, ...]]
-    warnings: tuple[str, ...] = ()
-    problems: tuple[Problem, ...] = ()
-    """Errors that always stop the deployment."""
-    placement_problems: tuple[Problem, ...] = ()
-    """Errors that `--force` overrides: the cause of each entry in `unplaced`, and missing addresses."""
+    _: KW_ONLY
+    findings: Sequence[Finding] = ()
     growth: Mapping[str, int] = field(default_factory=dict)
     """The number of nodes that each autoscaled pool must add."""
     pins: Mapping[str, str] = field(default_factory=dict)
@@ -63,6 +67,8 @@ class DeployPreview:
     """Whether each migration runs. It is skipped if it has already succeeded, and in a rollback."""
     dependencies: Mapping[str, Sequence[str]] = field(default_factory=dict)
     """The services for which each service waits."""
+    next_runs: Mapping[str, str] = field(default_factory=dict)
+    """The next due time of each scheduled job."""
 
 
 def preview(

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import KW_ONLY, dataclass, replace
 
+from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE
 from quorate.contract.reports import Report
-from quorate.operations.deploy.stack_specs import Problem, StackSpecs, container_of
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.job_support import why_leader_runs_no_jobs
 from quorate.swarm.state.job_runs import runs_of, schedule_error, schedule_of, template_spec
@@ -16,16 +18,14 @@ from quorate.swarm.state.services import SwarmService
 from quorate.timestamps import format_timestamp
 
 
+@merged_fields("findings", "specs problems notes next_runs")
 @dataclass(frozen=True)
 class SchedulePlan:
-    """The specs to deploy, the reasons to refuse them and the warnings.
-
-    `next_runs` has the next due time of each scheduled job, as a timestamp.
-    """
+    """The specs to deploy. `next_runs` has the next due time of each scheduled job, as a timestamp."""
 
     specs: StackSpecs
-    problems: tuple[Problem, ...] = ()
-    notes: tuple[str, ...] = ()
+    _: KW_ONLY
+    findings: Sequence[Finding] = ()
     next_runs: tuple[tuple[str, str], ...] = ()
 
 
@@ -41,50 +41,50 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
     """
     services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items())]
     scheduled = {job.name: (job, schedule) for job in services if (schedule := schedule_of(job))}
-    problems = [problem for service in services for problem in _label_problems(service)]
-    problems += _overlaps(engine, [job for job in services if job.is_job and job.name not in scheduled])
+    findings = [problem for service in services for problem in _label_problems(service)]
+    findings += _overlaps(engine, [job for job in services if job.is_job and job.name not in scheduled])
     if scheduled and (reason := why_leader_runs_no_jobs(report)):
         name = next(iter(scheduled))
-        problems.append(Problem("schedule-unsupported", name, f"{name} has a schedule, but {reason}"))
+        findings.append(Finding("schedule-unsupported", name, f"{name} has a schedule, but {reason}"))
+    for name, (job, _) in scheduled.items():
+        if job.template.get("RestartPolicy") and job.restart_condition != "none":
+            cause = (
+                f"{name}: restart_policy is ignored, because a failed run of a scheduled job is not retried"
+            )
+            findings.append(Finding("ignored-setting", name, cause, "Remove it"))
     templates = {name: template_spec(job) for name, (job, _) in scheduled.items()}
     return SchedulePlan(
         replace(specs, services={**specs.services, **templates}),
-        tuple(problems),
-        tuple(
-            f"{name}: restart_policy is ignored, because a failed run of a scheduled job is not retried"
-            for name, (job, _) in scheduled.items()
-            if job.template.get("RestartPolicy") and job.restart_condition != "none"
-        ),
-        tuple(
+        findings=tuple(findings),
+        next_runs=tuple(
             (name, format_timestamp(schedule.next(time.time()))) for name, (_, schedule) in scheduled.items()
         ),
     )
 
 
-def _label_problems(service: SwarmService) -> Iterator[Problem]:
+def _label_problems(service: SwarmService) -> Iterator[Finding]:
     """Refuse, because such a job would run now and never again, or be removed as a leftover run."""
     name = service.name
     if error := schedule_error(service):
-        yield Problem("invalid-schedule", name, f"{name} has an {error}")
+        yield Finding("invalid-schedule", name, f"{name} has an {error}")
     for key in sorted(service.labels):
         if key.startswith(("quorate.job", "quorate.schedule")) and key != LABEL_JOB_SCHEDULE:
             message = f"{name} has an invalid label {key!r:.60}: expected {LABEL_JOB_SCHEDULE}"
-            yield Problem("invalid-schedule", name, message)
+            yield Finding("invalid-schedule", name, message)
     misplaced = LABEL_JOB_SCHEDULE in (container_of(service.spec).get("Labels") or {})
     if misplaced and LABEL_JOB_SCHEDULE not in service.labels:
-        message = f"{name} has {LABEL_JOB_SCHEDULE} on its containers. Move it to `deploy: labels:`"
-        yield Problem("invalid-schedule", name, message)
+        cause = f"{name} has {LABEL_JOB_SCHEDULE} on its containers"
+        yield Finding("invalid-schedule", name, cause, "Move it to `deploy: labels:`")
 
 
-def _overlaps(engine: StackEngine, jobs: list[SwarmService]) -> Iterator[Problem]:
+def _overlaps(engine: StackEngine, jobs: list[SwarmService]) -> Iterator[Finding]:
     """Refuse to start a job that has no schedule while one of its runs is active."""
     names = {job.name for job in jobs}
     runs = [run for run in engine.services(LABEL_JOB_NAME) if run.run_of in names] if jobs else []
     tasks = engine.tasks(services=[run.id for run in runs]) if runs else []
     for name in sorted(names):
         for run in (run.service.name for run in runs_of(name, runs, tasks) if not run.ended):
-            message = (
-                f"a deployment starts {name}, which is still running as {run}. Wait for it, or stop it with "
-                f"`quorate cluster docker -- service rm {run}`"
+            remedy = f"Wait for it, or stop it with `quorate cluster docker -- service rm {run}`"
+            yield Finding(
+                "job-running", name, f"a deployment starts {name}, which is still running as {run}", remedy
             )
-            yield Problem("job-running", name, message)

@@ -6,7 +6,7 @@ The CLI validates the file, so these functions skip anything that has an unexpec
 from __future__ import annotations
 
 import codecs
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 
@@ -65,6 +65,17 @@ def items(node: Node | None) -> list[Node]:
 def scalar(node: Node | None) -> str:
     """Return a scalar as it was written, or an empty string for anything else."""
     return str(node.value) if isinstance(node, ScalarNode) else ""
+
+
+def locate(documents: Sequence[ComposeDocument], *path: str) -> tuple[str, int]:
+    """Return the file and line of the last definition of a key, such as ("services", "web"), or ("", 0)."""
+    for document in reversed(documents):
+        node = document.root
+        for name in path[:-1]:
+            node = entries(node).get(name)
+        if keys := [key for key, _ in pairs(node) if scalar(key) == path[-1]]:
+            return document.name, keys[-1].start_mark.line + 1
+    return "", 0
 
 
 def label_keys(definition: Node | None) -> set[str]:

@@ -2,86 +2,119 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 
 from yaml import Node
 
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,
     entries,
     items,
     label_keys,
+    locate,
     scalar,
 )
 from quorate.operations.deploy.read.compose_edits import HIDDEN_KEYS
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 
-SERVICE_KEYS = HIDDEN_KEYS | {
-    "build",
-    "cgroup_parent",
-    "cgroupns_mode",
-    "container_name",
-    "devices",
-    "domainname",
-    "expose",
-    "external_links",
-    "ipc",
-    "links",
-    "mac_address",
-    "network_mode",
-    "pid",
-    "privileged",
-    "restart",
-    "security_opt",
-    "shm_size",
-    "tmpfs",
-    "userns_mode",
+_NO_EQUIVALENT = "Remove it. Swarm has no equivalent"
+_SETTINGS = {
+    "cgroup_parent": _NO_EQUIVALENT,
+    "cgroupns_mode": _NO_EQUIVALENT,
+    "devices": _NO_EQUIVALENT,
+    "domainname": "Set the sysctl kernel.domainname instead",
+    "external_links": "Attach both services to one network instead",
+    "ipc": _NO_EQUIVALENT,
+    "mac_address": _NO_EQUIVALENT,
+    "network_mode": "Use `networks`. For the host's, attach an external network named host",
+    "pid": _NO_EQUIVALENT,
+    "privileged": "Grant capabilities with `cap_add` instead",
+    "security_opt": _NO_EQUIVALENT,
+    "shm_size": "Mount `{type: tmpfs, target: /dev/shm, tmpfs: {size: BYTES}}` in `volumes` instead",
+    "tmpfs": "Mount `{type: tmpfs, target: PATH}` in `volumes` instead",
+    "userns_mode": _NO_EQUIVALENT,
 }
+"""The remedy for each ignored key that would have changed how the container runs."""
+SERVICE_KEYS = HIDDEN_KEYS | {*_SETTINGS, "build", "container_name", "expose", "links", "restart"}
+_CHECKED_ELSEWHERE = frozenset({"expose", "restart"})
+"""`expose` changes nothing in Docker Compose either, and the Docker CLI converts most values of `restart`."""
 _MERGE_TAGS = ("!reset", "!override")
+_LOG_LINE = re.compile(r'time="[^"]*" level=\w+ msg="(.*)"|WARN\[\d+\] *(.*)')
 
 
-def ignored_key_warnings(stack: str, documents: Sequence[ComposeDocument], *, ordered: bool) -> list[str]:
-    """Return one warning for each service or object. `ordered` means that `depends_on` is applied."""
-    ignored: dict[str, set[str]] = {}
-    warnings = []
+def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: bool) -> Iterator[Finding]:
+    """Yield a hazard for each key that matters, and one note for a service's other keys.
+
+    `ordered` means that `depends_on` is applied.
+    """
+    harmless: dict[str, set[str]] = {}
     for document in documents:
         name = entries(document.root).get("name")
         if name is not None and scalar(name) != stack:
-            warnings.append(f"{document.name}: Swarm ignores the top-level name. The stack is named {stack}")
-        for service, node in document.section("services").items():
-            ignored.setdefault(f"{stack}_{service}", set()).update(_service_keys(node, ordered=ordered))
+            cause = f"Swarm ignores the top-level name, and the stack is named {stack}"
+            yield Finding("ignored-key", stack, cause, "", *locate([document], "name"))
         for secret, node in document.section("secrets").items():
             external = entries(node).get("external")
             if LABEL_SOURCE in label_keys(node) and external is not None and scalar(external) != "false":
-                warnings.append(f"secret {secret} is external, so its label {LABEL_SOURCE} is ignored")
-    named = [
-        f"{name}: Swarm ignores {', '.join(sorted(keys))}" for name, keys in sorted(ignored.items()) if keys
-    ]
-    return warnings + named
+                cause = f"secret {secret} is external, so its label {LABEL_SOURCE} is ignored"
+                place = locate([document], "secrets", secret)
+                yield Finding("ignored-setting", secret, cause, "Remove one of them", *place)
+        for service, node in document.section("services").items():
+            harmless.setdefault(service, set()).update(_harmless_keys(node, ordered=ordered))
+            for key, setting, remedy in _settings(node):
+                subject, place = f"{stack}_{service}", locate([document], "services", service, key)
+                yield Finding(
+                    "ignored-setting", subject, f"{subject}: Swarm ignores {setting}", remedy, *place
+                )
+    for service, keys in sorted(harmless.items()):
+        if keys:
+            cause = f"{stack}_{service}: Swarm ignores {', '.join(sorted(keys))}"
+            yield Finding(
+                "ignored-key", f"{stack}_{service}", cause, "", *locate(documents, "services", service)
+            )
+
+
+def cli_findings(stack: str, lines: Iterable[str], *, inspected: bool) -> Iterator[Finding]:
+    """Translate the Docker CLI's warnings. If the files were `inspected`, drop those that a check repeats."""
+    for line in lines:
+        found = _LOG_LINE.fullmatch(line.strip())
+        text = (found[1] or found[2] or "").replace('\\"', '"') if found else line.strip()
+        if not (inspected and is_repeated(text)):
+            code = "ignored-setting" if text.lower().startswith("ignoring") else "other"
+            yield Finding(code, stack, f"Docker reports: {text.rstrip('.:'):.300}")
 
 
 def is_repeated(cli_warning: str) -> bool:
-    """Return whether a line from the Docker CLI says nothing that `ignored_key_warnings` does not."""
+    """Return whether a line from the Docker CLI says nothing that `ignored_keys` does not."""
     start, _, rest = cli_warning.partition(":")
     if start == "Ignoring unsupported options":
         return set(rest.strip().split(", ")) <= SERVICE_KEYS
     return start == "Ignoring deprecated options" or start in SERVICE_KEYS
 
 
-def _service_keys(node: Node, *, ordered: bool) -> Iterator[str]:
+def _harmless_keys(node: Node, *, ordered: bool) -> Iterator[str]:
     service = entries(node)
-    keys = service.keys() & SERVICE_KEYS
-    # Despite its warning, the Docker CLI converts `restart`. Only `on-failure` differs from the default.
-    on_failure = scalar(service.get("restart")).startswith("on-failure")
-    if on_failure and "restart_policy" not in entries(service.get("deploy")):
-        keys.remove("restart")
-    yield from keys
+    yield from service.keys() & SERVICE_KEYS - _SETTINGS.keys() - _CHECKED_ELSEWHERE
     if items(service.get("depends_on")) and not ordered:
         yield "depends_on without conditions"
     if any(
         scalar(entries(edge).get("restart")) == "true" for edge in entries(service.get("depends_on")).values()
     ):
         yield "depends_on.*.restart"
+
+
+def _settings(node: Node) -> Iterator[tuple[str, str, str]]:
+    """Yield the key, the description and the remedy of each ignored setting that matters."""
+    service = entries(node)
+    for key, value in service.items():
+        if key in _SETTINGS and scalar(value) != "false":
+            yield key, key, _SETTINGS[key]
+        if value.tag in _MERGE_TAGS:
+            yield key, f"{value.tag} on {key}", "Remove the setting from the earlier file instead"
+    if any(":" in scalar(link) for link in items(service.get("links"))):
+        yield "links", "the aliases in links", "Set `aliases` in the other service's `networks`"
     for network in entries(service.get("networks")).values():
-        yield from (f"networks.*.{key}" for key in entries(network).keys() & {"ipv4_address", "ipv6_address"})
-    yield from (f"{value.tag} on {key}" for key, value in service.items() if value.tag in _MERGE_TAGS)
+        for key in sorted(entries(network).keys() & {"ipv4_address", "ipv6_address"}):
+            yield "networks", f"networks.*.{key}", "Connect to the service by its name instead"

@@ -10,13 +10,11 @@ from dataclasses import dataclass
 import yaml
 
 from quorate.operations.deploy.read.compose_edits import HIDDEN_PREFIX
+from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.placement import Service
 from quorate.placement.compose import read_service
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import by_path
-
-Fingerprints = Mapping[str, str]
-"""A digest of each service setting, keyed by its path in the file, such as `deploy.replicas`."""
 
 
 @dataclass(frozen=True)

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
-from quorate.operations.deploy.check.ports import published
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import ServiceProgress
-from quorate.operations.deploy.read.dependencies import Condition, Dependencies, find_cycle, migrations_of
-from quorate.operations.deploy.stack_specs import Problem, container_of
+from quorate.operations.deploy.read.dependencies import Condition, Dependencies, migrations_of
+from quorate.operations.deploy.stack_specs import container_of, published
 from quorate.swarm.state.services import HALTED, Raw
 from quorate.swarm.state.stacks import StackState
 
@@ -70,19 +69,6 @@ class RolloutOrder:
             ):
                 found.append(other)
         return found
-
-
-def order_problems(prepared: Prepared, dependencies: Dependencies) -> Iterator[Problem]:
-    """Refuse a service that needs a port from one that waits for it."""
-    graph = {
-        name: [*dependencies.get(name, ()), *prepared.port_holders.get(name, ())] for name in prepared.order
-    }
-    if names := sorted(set(find_cycle(graph))):
-        message = (
-            f"{' and '.join(names)} wait for each other, through depends_on and a published port that moves "
-            "between them. Release the port in a separate deployment"
-        )
-        yield Problem("port-in-use", names[0], message)
 
 
 def moving_services(stack: StackState) -> list[str]:

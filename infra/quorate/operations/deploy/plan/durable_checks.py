@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.inventory import MountKind
 from quorate.contract.volume_options import DRIVER, VOLUME_NAME, parse_options
-from quorate.operations.deploy.stack_specs import Problem
+from quorate.operations.deploy.findings import Finding
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.durable_mounts import DurableMount, durable_mounts, other_volume_mounts, volume_names
 from quorate.swarm.state.inventories import NodeInventory
@@ -17,7 +17,7 @@ from quorate.swarm.state.pins import starts_first
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 
-def spec_problems(service: SwarmService) -> Iterator[Problem]:
+def spec_problems(service: SwarmService) -> Iterator[Finding]:
     """Check what depends only on the spec of a service that has durable volumes."""
     name, mounts = service.name, durable_mounts(service.template)
     for mount in mounts:
@@ -26,47 +26,46 @@ def spec_problems(service: SwarmService) -> Iterator[Problem]:
                 f"{name} has an invalid durable volume name {mount.source!r:.80}: expected 2 to 255 letters, "
                 "digits, -, _ and ., and no templates but {{.Task.Slot}} and {{.Service.Name}}"
             )
-            yield Problem("volume-name", name, message)
+            yield Finding("volume-name", name, message)
         try:
             parse_options(mount.options)
         except ValueError as error:
-            yield Problem("volume-options", name, f"volume {mount.source:.80} of {name}: {error}")
+            yield Finding("volume-options", name, f"volume {mount.source:.80} of {name}: {error}")
     shared = next((mount.source for mount in mounts if not mount.per_slot), None)
     names = [mount.volume_name(name, 1) for mount in mounts]
     repeated = next((volume for volume in names if names.count(volume) > 1), None)
     job = (service.spec.get("Mode") or {}).get("ReplicatedJob")
     concurrent = min(job.get("MaxConcurrent", 1), task_count(service)) if job else 1
     rules = (
-        (service.is_global, "global", "it is global. Set `mode: replicated`"),
+        (service.is_global, "global", "it is global", "Set `mode: replicated`"),
         (
             starts_first(service.spec),
             "start-first",
-            "it updates start-first, so the new task would wait for the old one forever. Set `order: "
-            "stop-first` in `update_config` and `rollback_config`",
+            "it updates start-first, so the new task would wait for the old one forever",
+            "Set `order: stop-first` in `update_config` and `rollback_config`",
         ),
         (
             scale_labels(service.labels),
             "autoscaled",
-            "it is autoscaled. Remove its quorate.scale.* labels",
+            "it is autoscaled",
+            "Remove its quorate.scale.* labels",
         ),
         (
             shared is not None and (service.replicas or 0) > 1,
             "replicas",
-            f"its {service.replicas} replicas would share {shared}. Set `replicas: 1`, or give each "
-            f"replica its own volume with `name: '{shared}-{{{{.Task.Slot}}}}'`",
+            f"its {service.replicas} replicas would share {shared}",
+            f"Set `replicas: 1`, or give each replica its own volume "
+            f"with `name: '{shared}-{{{{.Task.Slot}}}}'`",
         ),
-        (concurrent > 1, "replicas", "it is a job with concurrent tasks. Set `replicas: 1`"),
+        (concurrent > 1, "replicas", "it is a job with concurrent tasks", "Set `replicas: 1`"),
     )
-    for applies, code, reason in rules:
+    for applies, code, reason, remedy in rules:
         if applies:
-            message = f"{name} cannot use a durable volume, which serves one task at a time: {reason}"
-            yield Problem(f"volume-{code}", name, message)
+            cause = f"{name} cannot use a durable volume, which serves one task at a time: {reason}"
+            yield Finding(f"volume-{code}", name, cause, remedy)
     if repeated:
-        message = (
-            f"{name} mounts durable volume {repeated:.80} more than once, so its task could never start. "
-            "Mount it once, or use a separate volume for each path"
-        )
-        yield Problem("volume-repeated", name, message)
+        cause = f"{name} mounts durable volume {repeated:.80} more than once, so its task could never start"
+        yield Finding("volume-repeated", name, cause, "Mount it once, or use a separate volume for each path")
 
 
 @dataclass(frozen=True)
@@ -98,7 +97,7 @@ class KnownData:
 
 def sharing_problems(
     known: KnownData, arriving: Sequence[SwarmService], staying: Sequence[SwarmService]
-) -> Iterator[Problem]:
+) -> Iterator[Finding]:
     """Refuse two running services on one volume. `staying` are the services that are not deployed now."""
     users = {
         name: other.name for other in staying if other.replicas != 0 for name in known.durable_names(other)
@@ -106,15 +105,16 @@ def sharing_problems(
     for service in (service for service in arriving if service.replicas != 0):
         for name in known.durable_names(service):
             if (other := users.setdefault(name, service.name)) != service.name:
-                message = (
-                    f"{service.name} and {other} both mount durable volume {name}, which serves one task at "
-                    "a time. Give each its own volume, remove one of them, or share files through EFS"
+                cause = (
+                    f"{service.name} and {other} both mount durable volume {name}, which serves "
+                    f"one task at a time"
                 )
-                yield Problem("volume-shared", service.name, message)
+                remedy = "Give each its own volume, remove one of them, or share files through EFS"
+                yield Finding("volume-shared", service.name, cause, remedy)
                 break
 
 
-def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Iterator[Problem]:
+def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Iterator[Finding]:
     """Refuse a durable volume's name without its driver: Docker would create an empty local volume."""
     if known.registry is None:
         existing = {name for service in known.services for name in known.durable_names(service)}
@@ -124,15 +124,18 @@ def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Itera
     for service in arriving:
         for name in sorted(existing & known.other_names(service).keys())[:1]:
             volume = known.registry.active(name) if known.registry else None
-            message = (
+            cause = (
                 f"{service.name} mounts durable volume {name} without its driver, and could start on an "
-                f"empty local volume. Deploy a file that defines it with `driver: {DRIVER}` and "
+                "empty local volume"
+            )
+            remedy = (
+                f"Deploy a file that defines it with `driver: {DRIVER}` and "
                 f"`driver_opts: {{size: {volume.options.size if volume else 'GIB'}}}`"
             )
-            yield Problem("volume-driver-missing", service.name, message)
+            yield Finding("volume-driver-missing", service.name, cause, remedy)
 
 
-def data_problems(known: KnownData, service: SwarmService) -> Iterator[Problem]:
+def data_problems(known: KnownData, service: SwarmService) -> Iterator[Finding]:
     """Refuse a volume that a command is changing, or whose blank replacement would hide existing data."""
     registry = known.registry or VolumeRegistry(0)
     operation = registry.operation
@@ -140,8 +143,8 @@ def data_problems(known: KnownData, service: SwarmService) -> Iterator[Problem]:
     durable = known.durable_names(service)
     if busy and operation and operation.request.name in {*durable, *known.other_names(service)}:
         command = f"quorate cluster volume {operation.request.kind} {operation.request.name}"
-        message = f"{service.name} cannot be deployed during `{command}`. Wait until it has finished"
-        yield Problem("volume-busy", service.name, message)
+        cause = f"{service.name} cannot be deployed during `{command}`"
+        yield Finding("volume-busy", service.name, cause, "Wait until it has finished")
         return
     # A node may not have reported a new local volume yet.
     local = {name: other.name for other in known.services for name in known.other_names(other)}
@@ -149,14 +152,12 @@ def data_problems(known: KnownData, service: SwarmService) -> Iterator[Problem]:
         holders = known.local_holders(name) if known.registry else []
         if holders or name in local:
             place = f"on {', '.join(holders)}" if holders else f"of service {local[name]}"
-            message = (
-                f"{name} is a local volume {place}, and {service.name} would start without its data. Run "
-                f"`quorate cluster volume import {name}` first, or use another name"
-            )
-            yield Problem("volume-local", service.name, message)
+            cause = f"{name} is a local volume {place}, and {service.name} would start without its data"
+            remedy = f"Run `quorate cluster volume import {name}` first, or use another name"
+            yield Finding("volume-local", service.name, cause, remedy)
         elif registry.named(name) and name not in registry.deleted:
-            message = (
-                f"volume {name} has only retired copies. Run `quorate cluster volume restore {name}`, or "
-                f"`quorate cluster volume delete {name}` to start empty"
+            remedy = (
+                f"Run `quorate cluster volume restore {name}`, or `quorate cluster volume delete {name}` to "
+                "start empty"
             )
-            yield Problem("volume-retired", service.name, message)
+            yield Finding("volume-retired", service.name, f"volume {name} has only retired copies", remedy)

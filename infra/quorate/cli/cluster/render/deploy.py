@@ -1,0 +1,82 @@
+"""The preview and the findings of a deployment, as lines of text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
+from quorate.plurals import counted
+
+if TYPE_CHECKING:
+    from quorate.operations.deploy.plan.preview import DeployPreview
+
+ACTIONS = {
+    "create": "will be created",
+    "update": "will be updated",
+    "unchanged": "is unchanged",
+    "remove": "will be removed",
+    "leave": "is no longer defined and will be kept; --prune removes it",
+}
+
+
+def preview_lines(preview: DeployPreview, *, rollback: bool) -> list[str]:
+    from quorate.operations.deploy.check.capacity import describe
+
+    lines = [
+        f"{change.service} {ACTIONS[change.action]}"
+        + (f": {'; '.join(change.details)}" if change.details else "")
+        for change in preview.changes
+    ]
+    lines += [f"{name} {_migration_text(name, preview, rollback=rollback)}" for name in preview.migrations]
+    lines += [
+        f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
+    ]
+    lines += [
+        f"{name} runs in {zone}, with its volumes" for name, zone in sorted(preview.volume_zones.items())
+    ]
+    lines += [f"Pool {pool} will grow by {counted(nodes, 'node')}" for pool, nodes in preview.growth.items()]
+    lines += [
+        f"An outage of {zone} would stop {describe(progress)}"
+        for zone, short in preview.zone_loss.items()
+        for progress in short
+    ]
+    return lines
+
+
+def schedule_lines(preview: DeployPreview) -> list[str]:
+    """Describe the scheduled jobs. This is true only of a deployment that is not refused."""
+    return [f"{name} is scheduled; its next run is at {due}" for name, due in preview.next_runs.items()]
+
+
+def finding_lines(findings: Iterable[Finding], policy: RefusalPolicy) -> Iterator[str]:
+    """Yield one line for each finding, and the remedy once for each group."""
+    for group in in_groups(findings):
+        first = group[0]
+        label = "error" if policy.refuses(first) else "note" if first.level is Level.NOTE else "warning"
+        yield from (f"{label}: {_describe(finding)}" for finding in group)
+        if first.remedy:
+            yield f"  {first.remedy}"
+
+
+def refusal_text(stack: str, refused: Sequence[Finding]) -> str:
+    """Return the error for the `refused` findings, which quotes the most serious one."""
+    first = min(refused, key=lambda finding: (finding.level is Level.HAZARD, finding.forceable))
+    count = f" ({len(refused)} errors)" if len(refused) > 1 else ""
+    parts = [f"{stack} cannot be deployed{count}; nothing was changed: {_describe(first)}", first.remedy]
+    if all(finding.forceable for finding in refused):
+        parts.append("To deploy anyway, pass --force")
+    return ". ".join(filter(None, parts))
+
+
+def _describe(finding: Finding) -> str:
+    place = f"{finding.file}:{finding.line}" if finding.line else finding.file
+    return f"{finding.cause} [{', '.join(filter(None, (finding.code, place)))}]"
+
+
+def _migration_text(name: str, preview: DeployPreview, *, rollback: bool) -> str:
+    if preview.migrations[name] == "skip":
+        return f"{'is a migration' if rollback else 'has already completed'}, and will not run again"
+    dependents = ", ".join(other for other, awaited in preview.dependencies.items() if name in awaited)
+    after = f" after {', '.join(preview.dependencies[name])} and" if name in preview.dependencies else ""
+    return f"will run to completion{after} before {dependents}"

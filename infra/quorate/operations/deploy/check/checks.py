@@ -1,0 +1,61 @@
+"""The list of checks. Each is a pure function that takes the context and yields findings."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+
+from quorate.operations.deploy.check import (
+    addresses,
+    data_warnings,
+    host_needs,
+    labels,
+    ports,
+    service_roles,
+    validation,
+)
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding, Level
+from quorate.operations.deploy.read.compose_document import locate
+
+
+def _check_scheduling(context: Context) -> Iterable[Finding]:
+    """Report unschedulable tasks, unless a problem with the service's pin or volume already explains them."""
+    explained = {
+        finding.subject
+        for finding in context.plan.findings
+        if finding.code.startswith(("pin-", "volume")) and finding.level is Level.PROBLEM
+    }
+    return (finding for finding in context.capacity.findings if finding.subject not in explained)
+
+
+CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
+    # What the engine or the nodes would reject
+    validation.check_objects,
+    ports.check_ports,
+    host_needs.check_sysctls,
+    service_roles.check_service_roles,
+    # What does not fit
+    _check_scheduling,
+    host_needs.check_generic_resources,
+    addresses.check_network_sizes,
+    # What puts data at risk
+    data_warnings.check_local_data,
+    # What would not run as the file says
+    labels.check_service_labels,
+    validation.check_network_changes,
+)
+
+
+def run_checks(context: Context) -> tuple[Finding, ...]:
+    """Return the findings of all steps, each once. One without a line gets that of its service."""
+    found = [*context.plan.findings, *context.skipped]
+    found += (finding for check in CHECKS for finding in check(context))
+    return tuple(dict.fromkeys(_located(finding, context) for finding in found))
+
+
+def _located(finding: Finding, context: Context) -> Finding:
+    if finding.file or finding.subject not in context.specs.services:
+        return finding
+    file, line = locate(context.documents, "services", finding.subject.removeprefix(f"{context.stack}_"))
+    return replace(finding, file=file, line=line)

@@ -1,0 +1,103 @@
+"""The code and level of every finding. Users script against the codes, so never rename one.
+
+docs/reference/deploy.md describes each of them.
+"""
+
+NOTES = frozenset(
+    {
+        "check-skipped",
+        "ignored-key",
+        "job-recreated",
+        "job-reservations",
+        "network-nearly-full",
+        "other",
+        "volume-keeps-settings",
+    }
+)
+"""These change nothing."""
+
+HAZARDS = frozenset(
+    {
+        "env-file",
+        "ignored-setting",
+        "invalid-label",
+        "job-duplicated",
+        "job-evicts",
+        "local-data",
+        "network-immutable",
+        "not-pinned",
+        "pin-start-first",
+        "role-overridden",
+        "volume-shadowed",
+    }
+)
+"""These can run, but probably not as the user meant."""
+
+FORCEABLE_PROBLEMS = frozenset(
+    {
+        "capacity",
+        "constraint",
+        "managers-not-schedulable",
+        "missing-label",
+        "missing-resource",
+        "network-full",
+        "node-size",
+        "nodes-unavailable",
+        "pin-ambiguous",
+        "pin-conflict",
+        "pin-instance-gone",
+        "pin-node-unavailable",
+        "platform",
+        "pool-limit",
+        "role-nodes-outdated",
+        "start-first",
+        "subnet-in-use",
+        "volume-plugin",
+        "volume-zone-empty",
+    }
+)
+"""These cannot run on the present nodes and networks. `--force` overrides them."""
+
+PROBLEMS = FORCEABLE_PROBLEMS | {
+    "content-changed",
+    "invalid-file",
+    "invalid-name",
+    "invalid-network",
+    "invalid-schedule",
+    "invalid-service",
+    "invalid-size",
+    "invalid-sysctl",
+    "job-running",
+    "migration-restarts",
+    "migration-scheduled",
+    "missing-config",
+    "missing-network",
+    "missing-secret",
+    "mode-changed",
+    "name-in-use",
+    "no-image",
+    "port-in-use",
+    "reserved-port",
+    "role-host-network",
+    "role-unknown",
+    "role-variables",
+    "schedule-unsupported",
+    "secret-without-source",
+    "unsupported-key",
+    "volume-autoscaled",
+    "volume-busy",
+    "volume-driver-missing",
+    "volume-global",
+    "volume-local",
+    "volume-name",
+    "volume-options",
+    "volume-repeated",
+    "volume-replicas",
+    "volume-retired",
+    "volume-shared",
+    "volume-shrink",
+    "volume-start-first",
+    "volume-zone",
+    "volumes-disabled",
+}
+"""These cannot run, or would delete data."""

@@ -1,0 +1,90 @@
+"""The one way in which every step of a deployment reports something, and the rule for what is refused."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+from quorate.errors import UsageError
+from quorate.operations.deploy.codes import FORCEABLE_PROBLEMS, HAZARDS, NOTES
+
+
+class Level(StrEnum):
+    """How serious a finding is, from least to most."""
+
+    NOTE = "note"
+    HAZARD = "hazard"
+    PROBLEM = "problem"
+
+
+@dataclass(frozen=True)
+class Finding:
+    """Something that the user should know about a deployment. `code` is listed in `codes.py`.
+
+    `subject` names the service, or else the object or the stack. `cause` and `remedy` have no final period,
+    and never quote a value that may be secret. Findings with the same code and remedy are printed as a group.
+    """
+
+    code: str
+    subject: str
+    cause: str
+    remedy: str = ""
+    file: str = ""
+    line: int = 0
+
+    @property
+    def level(self) -> Level:
+        if self.code in NOTES:
+            return Level.NOTE
+        return Level.HAZARD if self.code in HAZARDS else Level.PROBLEM
+
+    @property
+    def forceable(self) -> bool:
+        return self.code in FORCEABLE_PROBLEMS
+
+    @property
+    def message(self) -> str:
+        return f"{self.cause}. {self.remedy}" if self.remedy else self.cause
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "code": self.code,
+            "level": self.level.value,
+            "subject": self.subject,
+            "cause": self.cause,
+            "remedy": self.remedy or None,
+            "file": self.file or None,
+            "line": self.line or None,
+        }
+
+
+@dataclass(frozen=True)
+class RefusalPolicy:
+    """Decides which findings stop a deployment. With `strict`, hazards do, unless their code is `allowed`."""
+
+    strict: bool = False
+    force: bool = False
+    allowed: frozenset[str] = frozenset()
+
+    def refuses(self, finding: Finding) -> bool:
+        if finding.level is Level.HAZARD:
+            return self.strict and finding.code not in self.allowed
+        return finding.level is Level.PROBLEM and not (self.force and finding.forceable)
+
+
+class InvalidFiles(UsageError):
+    """The Compose files cannot be converted. `findings` has everything that was found in them."""
+
+    def __init__(self, findings: Sequence[Finding]) -> None:
+        super().__init__(next(finding for finding in findings if finding.level is Level.PROBLEM).message)
+        self.findings = findings
+
+
+def in_groups(findings: Iterable[Finding]) -> list[list[Finding]]:
+    """Group the findings that share a code and a remedy, and drop repetitions. The most serious are last."""
+    groups: dict[tuple[str, str], dict[str, Finding]] = {}
+    for finding in sorted(findings, key=lambda finding: list(Level).index(finding.level)):
+        groups.setdefault((finding.code, finding.remedy), {}).setdefault(finding.cause, finding)
+    return [list(group.values()) for group in groups.values()]

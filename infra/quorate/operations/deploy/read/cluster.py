@@ -1,0 +1,112 @@
+"""Read what a deployment needs from outside the leader's engine: the cluster's table and AWS.
+
+A pipeline needs no access to the table, so most readers return less instead of failing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+
+from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.contract.plan import Plan
+from quorate.contract.reports import Report
+from quorate.errors import QuorateError, Unknown
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.read.pool_growth import read_offers
+from quorate.operations.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
+from quorate.placement import Occupancy
+from quorate.placement.offers import Offer
+from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.state.inventories import NodeInventory
+
+Offers = Callable[[Occupancy], Sequence[Offer]]
+"""Returns the autoscaled pools. It calls AWS, so it is used only if the current nodes are not enough."""
+RoleNames = Callable[[], Collection[str] | None]
+"""Returns the names of the stack's roles, or None if they cannot be read."""
+
+
+@dataclass(frozen=True)
+class Pinning:
+    """What the table says about a cluster that sets `pinVolumes`, or may set it.
+
+    `plan` and `inventories` are None if they cannot be read. Unless `supported`, the leader ignores the key.
+    """
+
+    plan: Plan | None = None
+    inventories: Mapping[str, NodeInventory] | None = None
+    supported: bool = True
+
+
+@dataclass(frozen=True)
+class VolumeFacts:
+    """What the table says about volumes. Each field is None if it cannot be read."""
+
+    plan: Plan | None = None
+    registry: VolumeRegistry | None = None
+    inventories: Mapping[str, NodeInventory] | None = None
+
+
+@dataclass(frozen=True)
+class ClusterReaders:
+    """The readers of one cluster. Each is called only if the stack needs it. The defaults know nothing."""
+
+    pools: Offers | None = None
+    pinning: Pinning | None = None
+    volume_facts: Callable[[], VolumeFacts] = VolumeFacts
+    read_secret: Callable[[SecretSource], bytes] = read_without_aws
+    role_names: RoleNames = lambda: None
+    read_report: Callable[[], Report | None] = lambda: None
+
+
+def cluster_readers(table: RequestTable) -> ClusterReaders:
+    return ClusterReaders(
+        pools=partial(read_offers, table),
+        pinning=read_pinning(table),
+        volume_facts=partial(read_volume_facts, table),
+        read_secret=AwsSecrets(table.session).read,
+        role_names=partial(read_role_names, table),
+        read_report=table.report,
+    )
+
+
+def read_pinning(table: RequestTable) -> Pinning | None:
+    """Return None if the stack does not set `pinVolumes`."""
+    try:
+        plan = table.plan()
+        if plan is None or not plan.pin_volumes:
+            return None
+        inventories, report = None, table.report()
+    except QuorateError:
+        # A pipeline needs no access to the table. The homes are in the swarm, and exist only with the key.
+        return Pinning()
+    with suppress(Unknown, ValueError):  # An older copy of the operator's policy does not allow this read.
+        inventories = table.read_item(INVENTORY_ITEM, decode) or {}
+    # An agent reports the keys of the plan that it does not know.
+    ignored = report is not None and any("'pin_volumes'" in problem for problem in report.troubles)
+    return Pinning(plan, inventories, supported=not ignored)
+
+
+def read_volume_facts(table: RequestTable) -> VolumeFacts:
+    """Read as much as the caller may: a pipeline needs no access to the table."""
+    plan = registry = inventories = None
+    with suppress(QuorateError, ValueError):
+        plan = table.plan()
+        if plan is None or plan.durable_volumes is None:
+            return VolumeFacts(plan)
+        with suppress(Unknown):
+            registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
+        inventories = table.read_item(INVENTORY_ITEM, decode)
+    return VolumeFacts(plan, registry, inventories)
+
+
+def read_role_names(table: RequestTable) -> list[str] | None:
+    """Return the names in the plan, or None. A pipeline that only deploys needs no access to the table."""
+    try:
+        plan = table.plan()
+    except QuorateError:
+        return None
+    return None if plan is None else [role.name for role in plan.service_roles]

@@ -1,0 +1,79 @@
+"""Read and validate Compose files. This needs no cluster, so it runs before a connection is opened."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, field
+
+from quorate.compat.merged_fields import merged_fields
+from quorate.errors import UsageError
+from quorate.operations.deploy.findings import Finding, InvalidFiles, Level
+from quorate.operations.deploy.read.compose import stack_config
+from quorate.operations.deploy.read.compose_document import ComposeDocument, locate, read_document
+from quorate.operations.deploy.read.dependencies import read_dependencies
+from quorate.operations.deploy.read.env_files import read_env_files
+from quorate.operations.deploy.read.ignored_keys import ignored_keys
+from quorate.operations.deploy.read.stack_file import FileService, read_stack_file
+from quorate.operations.deploy.read.unsupported_keys import explains, invalid_definitions, no_image
+
+OLD_CLI = "`docker stack config` requires Docker CLI 23 or newer"
+
+
+@merged_fields(
+    "findings", "names services with_registry_auth version counts variables content_names warnings"
+)
+@dataclass(frozen=True)
+class ComposeFiles:
+    """The files to deploy. `services` is None if the Docker CLI cannot print them.
+
+    `version` is the Compose format version. `counts` overrides replica counts by service. `findings` are
+    those of the readers that have run so far.
+    """
+
+    names: Sequence[str]
+    services: Mapping[str, FileService] | None
+    with_registry_auth: bool = False
+    version: str = ""
+    counts: Mapping[str, int] = field(default_factory=dict)
+    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    content_names: bool = False
+    _: KW_ONLY
+    findings: Sequence[Finding] = ()
+
+
+def read_files(stack: str, names: Sequence[str], env_files: Sequence[str] = ()) -> ComposeFiles:
+    """Raises UsageError if the files are invalid. It is InvalidFiles if their keys are at fault."""
+    warnings: list[str] = []
+    variables = read_env_files(env_files, warnings.append)
+    findings = [Finding("env-file", stack, warning) for warning in warnings]
+    documents = [read_document(name) for name in names]
+    try:
+        printed = stack_config(names, variables)
+    except UsageError as error:
+        # The Docker CLI stops at its first error, and often names neither the key nor the line.
+        if not (invalid := list(invalid_definitions(stack, documents, rejected=True))):
+            raise
+        unexplained = [] if explains(str(error)) else [Finding("invalid-file", stack, str(error))]
+        ignored = ignored_keys(stack, documents, ordered=True)
+        raise InvalidFiles([*findings, *ignored, *invalid, *unexplained]) from None
+    ordered = bool(read_dependencies(stack, documents, variables))
+    services = None if printed is None else read_stack_file(stack, printed)
+    if services is None:
+        findings.append(Finding("check-skipped", stack, f"changed settings are not listed: {OLD_CLI}"))
+    elif not services:
+        raise UsageError(
+            f"{', '.join(names):.200} defines no services. To remove a stack, use `docker stack rm`"
+        )
+    findings += invalid_definitions(stack, documents, rejected=False)
+    findings += _empty_images(stack, documents, services or {})
+    if any(finding.level is Level.PROBLEM for finding in findings):
+        raise InvalidFiles([*findings, *ignored_keys(stack, documents, ordered=ordered)])
+    return ComposeFiles(names, services, variables=variables, findings=findings)
+
+
+def _empty_images(
+    stack: str, documents: Sequence[ComposeDocument], services: Mapping[str, FileService]
+) -> Iterator[Finding]:
+    for name, service in services.items():
+        if not service.image:
+            yield no_image(name, *locate(documents, "services", name.removeprefix(f"{stack}_")))

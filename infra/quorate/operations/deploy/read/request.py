@@ -1,0 +1,44 @@
+"""What the user has asked for, and the gateways through which a deployment reads."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from quorate.operations.deploy.leader_calls import Ask
+from quorate.operations.deploy.read.cluster import ClusterReaders
+from quorate.operations.deploy.read.compose_document import ComposeDocument, read_document
+from quorate.operations.deploy.read.dependencies import Dependencies, read_dependencies
+from quorate.operations.deploy.read.files import ComposeFiles
+from quorate.swarm.docker.stack_client import StackEngine
+
+
+@dataclass(frozen=True, kw_only=True)
+class DeployRequest:
+    """One deployment of `files`, which is None in a rollback.
+
+    `ask` calls the leader, and `say` takes a subject and a message. `meanwhile` is called every second while
+    the Docker CLI runs.
+    """
+
+    stack: str
+    files: ComposeFiles | None
+    prune: bool = False
+    ask: Ask
+    say: Callable[[str, str], None] = lambda _subject, _message: None
+    meanwhile: Callable[[StackEngine], None] = lambda _engine: None
+    readers: ClusterReaders = field(default_factory=ClusterReaders)
+
+    @property
+    def rollback(self) -> bool:
+        return self.files is None
+
+    @cached_property
+    def documents(self) -> list[ComposeDocument]:
+        return [read_document(name) for name in self.files.names] if self.files else []
+
+    @cached_property
+    def dependencies(self) -> Dependencies:
+        """The order that the files ask for. A rollback has none."""
+        return read_dependencies(self.stack, self.documents, self.files.variables if self.files else {})

@@ -1,0 +1,83 @@
+"""Read the specs to deploy, from Compose files or from a revision. Nothing here changes the swarm."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from quorate.contract.service_roles import LABEL_AWS_ROLE, ROLE_NAME, role_variables
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.convert import convert
+from quorate.operations.deploy.read.files import ComposeFiles
+from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys
+from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.read.secret_sources import with_secret_values
+from quorate.operations.deploy.revisions import Revision
+from quorate.operations.deploy.stack_specs import Fingerprints, Objects, StackSpecs, with_container
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.service_roles import environment_of
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import as_written
+
+
+@dataclass(frozen=True)
+class StackInput:
+    """The specs as `source` defines them. `existing` has the swarm's objects of the kinds that they use."""
+
+    source: ComposeFiles | Revision
+    specs: StackSpecs
+    existing: Objects
+    findings: Sequence[Finding] = ()
+
+
+def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> StackInput:
+    """Convert the files and fill their secrets, or take the specs of a revision without its migrations."""
+    findings: list[Finding] = []
+    if isinstance(source, Revision):
+        specs = StackSpecs(
+            {name: spec for name, spec in source.specs.items() if name not in source.migrations}
+        )
+    else:
+        specs = with_role_variables(_convert(request, source).with_counts(source.counts))
+        specs = with_secret_values(specs, request.readers.read_secret)
+        inspected = not any(document.error for document in request.documents)
+        findings += source.findings
+        findings += ignored_keys(request.stack, request.documents, ordered=bool(request.dependencies))
+        findings += cli_findings(request.stack, specs.warnings, inspected=inspected)
+    # An older client stores pins in its revisions.
+    specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
+    existing = {
+        kind: request.ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
+        for kind in specs.objects
+    }
+    return StackInput(source, specs, existing, findings)
+
+
+def fingerprints_of(source: ComposeFiles | Revision) -> Mapping[str, Fingerprints]:
+    """Return the digests of each service's settings in its Compose files."""
+    if isinstance(source, Revision):
+        return source.fingerprints
+    return {name: file_service.fingerprints for name, file_service in (source.services or {}).items()}
+
+
+def with_role_variables(specs: StackSpecs) -> StackSpecs:
+    """Add the variables that each service's label stands for. Variables that it sets itself are kept."""
+    return replace(specs, services={name: _with_role(spec) for name, spec in specs.services.items()})
+
+
+def _with_role(spec: Raw) -> Raw:
+    service = SwarmService("", 0, spec)
+    role, environment = service.labels.get(LABEL_AWS_ROLE, ""), environment_of(service)
+    if not ROLE_NAME.fullmatch(role):
+        return spec
+    defined = {entry.partition("=")[0] for entry in environment}
+    added = [f"{name}={value}" for name, value in role_variables(role).items() if name not in defined]
+    # Sorted like the Docker CLI's, so that a plain deployment with the same variables restarts nothing.
+    return with_container(spec, {"Env": sorted([*environment, *added])}) if added else spec
+
+
+def _convert(request: DeployRequest, files: ComposeFiles) -> StackSpecs:
+    options = ["--with-registry-auth"] * files.with_registry_auth
+    run = partial(convert, stack=request.stack, files=files.names, options=options, variables=files.variables)
+    return request.ask(lambda engine: run(engine, meanwhile=partial(request.meanwhile, engine)))

@@ -1,0 +1,124 @@
+"""Findings have documented codes, are all reported in one run, and are refused according to their level."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from quorate.operations import deploy
+from quorate.operations.deploy import codes
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
+from quorate.operations.deploy.plan.preview import DeployPreview
+
+from ....memory_swarm.cluster import IMAGE, service
+
+ROOT = Path(__file__).parents[4]
+
+
+@pytest.mark.parametrize(
+    ("title", "expected"),
+    [
+        ("Note", codes.NOTES),
+        ("Hazard", codes.HAZARDS),
+        ("Problem", codes.PROBLEMS - codes.FORCEABLE_PROBLEMS),
+        ("Problem that `--force` overrides", codes.FORCEABLE_PROBLEMS),
+    ],
+)
+def test_the_manual_lists_each_code_under_its_level(title, expected):
+    page = (ROOT / "docs/reference/deploy.md").read_text()
+    rows = page.partition(f"\n{title} | Cause\n")[2].partition("\n\n")[0].splitlines()
+    assert {code for row in rows for code in re.findall("`(.+?)`", row.partition("|")[0])} == expected
+
+
+def test_each_code_in_the_source_has_exactly_one_level():
+    sources = "".join(path.read_text() for path in Path(deploy.__path__[0]).rglob("*.py"))
+    listed = [*codes.NOTES, *codes.HAZARDS, *codes.PROBLEMS]
+    assert set(re.findall(r'Finding\(\s*"([\w-]+)"', sources)) <= set(listed)
+    assert len(listed) == len(set(listed))
+
+
+@pytest.mark.parametrize(
+    ("policy", "refused"),
+    [
+        (RefusalPolicy(), ["capacity", "port-in-use"]),
+        (RefusalPolicy(force=True), ["port-in-use"]),
+        (RefusalPolicy(strict=True, force=True), ["local-data", "port-in-use"]),
+        (
+            RefusalPolicy(strict=True, allowed=frozenset({"local-data", "capacity"})),
+            ["capacity", "port-in-use"],
+        ),
+    ],
+)
+def test_a_policy_refuses_by_level(policy, refused):
+    every = ("ignored-key", "local-data", "capacity", "port-in-use")
+    assert [code for code in every if policy.refuses(Finding(code, "web", "cause"))] == refused
+
+
+def test_a_hazard_is_a_warning_and_strict_refuses_it_without_a_write(cluster):
+    file = cluster.file({name: service(privileged=True, build=".") for name in ("a", "b")})
+
+    strict = cluster.deploy(file, "--strict")
+    assert (strict.code, cluster.names("service")) == (1, [])
+    assert strict.stdout.count("error: ") == 2 and strict.stdout.count("cap_add") == 1
+
+    result = cluster.deploy(file, "--json")
+    assert result.code == 0 and "Ignoring" not in result.output
+    assert sorted(
+        (found["level"], found["subject"], found["file"]) for found in result.document["findings"]
+    ) == [(level, name, file) for level in ("hazard", "note") for name in ("shop_a", "shop_b")]
+    assert (len(result.document["warnings"]), result.document["problems"]) == (4, [])
+
+
+def test_one_run_names_every_unsupported_key_with_its_line_and_replacement(cluster, tmp_path):
+    file = tmp_path / "laptop.yaml"
+    file.write_text(f"""\
+services:
+  db:
+    image: {IMAGE}
+    restart: unless-stopped
+    shm_size: 256mb
+  redis:
+    image: {IMAGE}
+    mem_limit: 256m
+    deploy: {{replica: 2}}
+  web:
+    build: .
+  dbshell:
+    image: {IMAGE}
+    profiles: [tools]
+secrets:
+  db: {{labels: ["quorate.source: ssm:/shop/db"]}}
+""")
+
+    result = cluster.deploy(file, "--check")
+
+    assert result.code == 2
+    assert re.findall(
+        rf"^(?:error|warning): .* \[([\w-]+), {file}:(\d+)\]$", result.stdout, re.MULTILINE
+    ) == [
+        ("ignored-setting", "5"),
+        ("unsupported-key", "8"),
+        ("unsupported-key", "9"),
+        ("unsupported-key", "14"),
+        ("no-image", "10"),
+        ("secret-without-source", "16"),
+    ]
+    assert all(text in result.stdout for text in ("/dev/shm", "limits.memory", "`replicas`"))
+    assert "restart" not in result.stdout
+
+
+def test_only_an_accepted_deployment_prints_a_jobs_next_run(cluster):
+    job = service(deploy={"mode": "replicated-job", "labels": {"quorate.job.schedule": "0 3 * * *"}})
+    accepted = cluster.deploy(cluster.file({"job": job}), "--check")
+    refused = cluster.deploy(cluster.file({"job": job, "web": service(ports=["22:22"])}), "--check")
+    assert [(r.code, "next run" in r.output) for r in (accepted, refused)] == [(0, True), (1, False)]
+
+
+def test_a_preview_still_takes_and_serves_its_released_fields():
+    from quorate.operations.deploy.stack_specs import Problem
+
+    preview = DeployPreview(
+        (), (), {}, ("text",), (Problem("a", "b", "c"),), (Problem("capacity", "d", "e"),)
+    )
+    assert (preview.warnings, len(preview.findings)) == (("text",), 3)
+    assert [problem.message for problem in (*preview.problems, *preview.placement_problems)] == ["c", "e"]
