@@ -50,7 +50,17 @@ CHANGED_SINCE_0_2_0 = {
     "update": ["identity-manager", "monitoring"],
 }
 """New alarms, which the dashboard shows, the file system's item, and the permission for the node list."""
-CHANGES = {"87ab50c": CHANGED, "299a3ec": CHANGED_SINCE_0_1_0, "0.2.0": CHANGED_SINCE_0_2_0}
+CHANGED_SINCE_0_3_0 = {
+    "create": ["monitoring-volume-damaged", "monitoring-volume-disk"],
+    "update": [*2 * ["durable-volumes"], "monitoring", "monitoring-snapshot-overdue", "rendezvous-plan"],
+}
+"""New alarms, the permissions of managers and of the snapshot role, and the plan's volume settings."""
+CHANGES = {
+    "87ab50c": CHANGED,
+    "299a3ec": CHANGED_SINCE_0_1_0,
+    "0.2.0": CHANGED_SINCE_0_2_0,
+    "0.3.0": CHANGED_SINCE_0_3_0,
+}
 RELEASES = [
     (file.stem, CHANGES.get(file.stem, {}))
     for file in sorted(recorded_stacks.HERE.glob("*.json"))
@@ -117,6 +127,8 @@ def node_documents(boto):
     ec2 = boto("ec2")
     plan = boto("dynamodb").get_item(TableName="quorate-lab", Key={"id": {"S": "plan"}})["Item"]
     documents = {"plan": json.loads(plan["document"]["S"])}
+    if volumes := documents["plan"].get("durable_volumes"):
+        documents["plan"]["durable_volumes"] = volumes["key"]  # 0.3.0 ignores its other keys.
     for template in ec2.describe_launch_templates()["LaunchTemplates"]:
         name = template["LaunchTemplateName"]
         latest = ec2.describe_launch_template_versions(LaunchTemplateName=name, Versions=["$Latest"])
