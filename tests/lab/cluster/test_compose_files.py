@@ -92,16 +92,15 @@ def test_env_files_expand_every_braced_form_as_docker_compose_does(readers):
         "${UNSET:?m}",
         "${EMPTY:?}",
         "${UNSET-${UNSET?m}}",
-        "${",
-        "${}",
-        "${ONE",
-        "${1}",
-        "${ONE:x}",
-        "${ONE }",
     ],
 )
 def test_env_files_refuse_what_docker_compose_refuses(readers, value):
     assert readers([value]) == (None, None)
+
+
+@pytest.mark.parametrize("value", ["${", "${}", "${ONE", "${1}", "${ONE:x}", "${ONE }"])
+def test_env_files_keep_an_invalid_reference_that_docker_compose_refuses(readers, value):
+    assert readers([value]) == ([(value, value)], None)
 
 
 def test_an_unbraced_variable_stays_literal_unlike_in_docker_compose(readers):

@@ -22,7 +22,6 @@ LOCKS = GROUPS | {
 }
 DISTRIBUTIONS = {
     "ansible": "ansible-core",
-    "dotenv": "python-dotenv",
     "google.protobuf": "protobuf",
     "google.rpc": "googleapis-common-protos",
     "grpc": "grpcio",

@@ -1,14 +1,16 @@
 """`--env-file` reads files as people write them, and never prints a value."""
 
-from contextlib import suppress
+import random
 from io import StringIO
 from itertools import product
 
 import pytest
 from dotenv import dotenv_values
+from dotenv.parser import parse_stream
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.env_files import read_env_files
+from quorate.operations.deploy.read import env_files
+from quorate.operations.deploy.read.env_files import NAME, read_env_files
 
 TEXT = "# note\n\nexport TAG = 1 # why\nIMAGE=\"web:${TAG}\"\nLITERAL='${TAG} #é'\nEMPTY=\nURL=a=b#c\n"
 
@@ -61,7 +63,7 @@ def read(tmp_path, monkeypatch, value):
         ('${UNSET:-{"a":1}}', '{"a":1}'),
         ("$${ONE}", "${ONE}"),
         (r'"\${ONE}\\${ONE}"', "${ONE}\\1"),
-        ("pa$UNSET$1$", "pa$UNSET$1$"),
+        ("pa$1$", "pa$1$"),
         ("'$ONE$$'", "$ONE$$"),
     ],
 )
@@ -73,6 +75,12 @@ def test_env_files_expand_braced_variables_without_a_warning(tmp_path, monkeypat
     ("value", "expected", "warning"),
     [
         ("hunter2$ONE", "hunter2$ONE", "keeps $ONE as text"),
+        ("pa$hunter2", "pa$hunter2", "keeps a $ that starts a variable"),
+        ("pa${hunter2", "pa${hunter2", "keeps an invalid ${"),
+        ("${sys:hunter2}/${ONE}", "${sys:hunter2}/1", "keeps an invalid ${"),
+        ("hunter2\t# note", "hunter2", "gets another value in Docker Compose"),
+        (" # hunter2", "", "gets another value in Docker Compose"),
+        (r"'hunter2\\'", "hunter2\\", "gets another value in Docker Compose"),
         ("hunter2$$ONE$$", "hunter2$$ONE$$", "keeps its $$"),
         ("hunter2$${x", "hunter2$${x", "keeps its $$"),
         (r'"hunter2\$ONE\$"', r"hunter2\$ONE\$", "keeps the backslash"),
@@ -80,7 +88,7 @@ def test_env_files_expand_braced_variables_without_a_warning(tmp_path, monkeypat
         ("hunter2${UNSET}", "hunter2", "uses UNSET, which is not set"),
     ],
 )
-def test_an_ambiguous_dollar_sign_gets_one_warning_without_the_value(
+def test_an_ambiguous_value_gets_one_warning_without_the_value(
     tmp_path, monkeypatch, value, expected, warning
 ):
     found, (message,) = read(tmp_path, monkeypatch, value)
@@ -89,12 +97,42 @@ def test_an_ambiguous_dollar_sign_gets_one_warning_without_the_value(
 
 
 @pytest.mark.parametrize("quote", ["", '"'])
-def test_a_password_without_a_reference_is_read_as_before_or_refused(tmp_path, monkeypatch, quote):
+def test_a_password_without_a_reference_is_read_as_before(tmp_path, monkeypatch, quote):
     for characters in product("$\\{a", repeat=3):
         value = f"{quote}p{''.join(characters)}z{quote}"
-        with suppress(UsageError):
-            before = dotenv_values(stream=StringIO(f"X={value}"))["X"]
-            assert read(tmp_path, monkeypatch, value)[0] == before
+        before = dotenv_values(stream=StringIO(f"X={value}"))["X"]
+        assert read(tmp_path, monkeypatch, value)[0] == before
+
+
+def test_quotes_comments_and_blanks_are_read_as_python_dotenv_reads_them(monkeypatch):
+    """Earlier releases used that library."""
+    pieces = ["A=", "\nB =", "\nexport C=", "'D'=", "E", *"'\"\\#:= \t\r\n\xa0né", "\r\n", " #", "''", '""']
+    monkeypatch.setattr(env_files, "_read", str)
+    generator, accepted = random.Random(0), 0
+    for _ in range(1500):
+        text = "A=" + "".join(generator.choices(pieces, k=generator.randrange(7)))
+        before = list(parse_stream(StringIO(text, newline=None)))
+        if not any(entry.error or not NAME.fullmatch(entry.key or "A") for entry in before):
+            accepted += 1
+            expected = {entry.key: entry.value for entry in before if entry.value is not None}
+            assert read_env_files([text]) == expected, text
+    assert accepted > 500
+
+
+@pytest.mark.parametrize("name", ["DB-HOST", "db.host"])
+@pytest.mark.parametrize("default", ["", ":-other"])
+def test_a_reference_to_a_name_with_a_hyphen_or_dot_uses_its_value(tmp_path, name, default):
+    (tmp_path / "a").write_text(f"{name}=db\nURL=http://${{{name}{default}}}/x\n")
+    warnings = []
+    assert read_env_files([str(tmp_path / "a")], warnings.append)["URL"] == "http://db/x"
+    assert [f"line 2: URL uses {name}, which Docker Compose" in warning for warning in warnings] == [True]
+
+
+@pytest.mark.parametrize(
+    "value", ["x" + " " * 99_000 + "y", "${A-" * 24_000, "$" * 99_000], ids=["blanks", "braces", "dollars"]
+)
+def test_a_long_repetitive_value_is_read_unchanged(tmp_path, monkeypatch, value):
+    assert read(tmp_path, monkeypatch, value)[0] == value
 
 
 @pytest.mark.parametrize(
@@ -102,12 +140,10 @@ def test_a_password_without_a_reference_is_read_as_before_or_refused(tmp_path, m
     [
         ("${UNSET?set it}", r"requires a value for UNSET \(set it\)"),
         ("${EMPTY:?}", "requires a value for EMPTY"),
-        ("${hunter2", "has an invalid"),
-        ("${ONE:hunter2}", "has an invalid"),
         pytest.param("${UNSET-" * 50 + "}" * 50, "nests", id="nesting"),
     ],
 )
-def test_an_invalid_or_required_reference_is_refused_with_its_line(tmp_path, monkeypatch, value, cause):
+def test_a_required_or_deeply_nested_reference_is_refused_with_its_line(tmp_path, monkeypatch, value, cause):
     with pytest.raises(UsageError, match=f"line 3: X {cause}") as error:
         read(tmp_path, monkeypatch, f"hunter2{value}")
     assert "hunter2" not in str(error.value)

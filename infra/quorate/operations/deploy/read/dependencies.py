@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -13,8 +12,7 @@ from yaml import MappingNode, Node
 
 from quorate.errors import UsageError
 from quorate.operations.deploy.read.compose_document import ComposeDocument, entries, items, scalar
-from quorate.operations.deploy.read.env_files import MAX_BYTES
-from quorate.operations.deploy.read.env_values import Expander, InvalidValue
+from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value
 
 _KEYS = ("condition", "required", "restart")
 
@@ -122,6 +120,6 @@ class _Reader:
 
     def _value(self, node: Node) -> str:
         try:
-            return Expander(self.variables, MAX_BYTES).expand(re.sub(r"\$(\w+)", r"${\1}", scalar(node)))
+            return compose_value(scalar(node), self.variables)
         except InvalidValue as error:
             raise self.document.error_at(node, f"depends_on {error}") from None

@@ -1,4 +1,7 @@
-"""Read `--env-file` files, whose variables are substituted in Compose files."""
+"""Read `--env-file` files, whose variables are substituted in Compose files.
+
+A value that Docker Compose reads differently gets a warning, but is kept: it may be a password in use.
+"""
 
 from __future__ import annotations
 
@@ -6,61 +9,102 @@ import codecs
 import os
 import re
 from collections import ChainMap
-from collections.abc import Callable, Sequence
-from io import StringIO
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
-from dotenv.parser import parse_stream
-
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.env_values import Expander, InvalidValue
+from quorate.operations.deploy.read.env_values import Expander
+from quorate.operations.deploy.read.variables.env_syntax import NAME, Statement, statements
+from quorate.operations.deploy.read.variables.interpolation import InvalidValue
 
 MAX_BYTES = 100_000
 """Keeps the variables within the operating system's limit for a process's environment."""
 _MAX_TOTAL_BYTES = 1_000_000
-NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
+_ESCAPED = {"'": "\\'", '"': "\\'\"abfnrtv"}
+"""The characters that a backslash escapes within each kind of quotes."""
+
+OnDifference = Callable[[str, int, str], None]
+"""Receives a file, a line and a message about a value that Docker Compose would read differently."""
 
 
 def read_env_files(names: Sequence[str], warn: Callable[[str], None] = lambda _: None) -> dict[str, str]:
     """Return the variables. Later files override earlier ones. Messages omit values, which may be secret."""
+    return read_variables(names, lambda name, line, message: warn(f"{_place(name, line)}: {message}"))
+
+
+def read_variables(names: Sequence[str], on_difference: OnDifference) -> dict[str, str]:
+    """Like `read_env_files`, but report each difference with its file and line."""
     variables: dict[str, str] = {}
     known, size = ChainMap(os.environ, variables), 0
     for name in names:
-        for key, value, (text, line), error in parse_stream(StringIO(_read(name), newline=None)):
-            number = line + text[: len(text) - len(text.lstrip())].count("\n")
-            place = f"--env-file {name!r:.200}, line {number}"
-            if error or "\0" in text or (key is not None and not NAME.fullmatch(key)):
-                raise UsageError(
-                    f"invalid {place}: expected NAME=VALUE, with matching quotes if the value is quoted"
-                )
-            if key is None or value is None:
-                continue
-            expander, previous = Expander(known, MAX_BYTES), variables.get(key, "")
+        for statement in _assignments(name, on_difference):
+            key, place = statement.key, _place(name, statement.line)
             try:
-                variables[key] = _expand(text, value, expander)
+                value, warnings = _evaluate(statement, known)
             except InvalidValue as invalid:
                 raise UsageError(f"invalid {place}: {key:.80} {invalid}") from None
-            size += len(variables[key].encode(errors="replace")) - len(previous.encode(errors="replace"))
+            size += len(value.encode(errors="replace")) - len(variables.get(key, "").encode(errors="replace"))
             if size > _MAX_TOTAL_BYTES:
                 raise UsageError(
                     f"invalid {place}: the variables exceed {_MAX_TOTAL_BYTES} bytes in total. Move large "
                     "values to configs or secrets"
                 )
-            for warning in expander.warnings:
-                warn(f"{place}: {key:.80} {warning}")
+            variables[key] = value
+            for warning in warnings:
+                on_difference(name, statement.line, f"{key:.80} {warning}")
     return variables
 
 
-def _expand(statement: str, value: str, expander: Expander) -> str:
-    quote = statement.partition("=")[2].lstrip()[:1]
+def _place(name: str, line: int) -> str:
+    return f"--env-file {name!r:.200}, line {line}"
+
+
+def _assignments(name: str, on_difference: OnDifference) -> Iterator[Statement]:
+    text, lone_returns = re.subn(r"\r(?!\n)", "\n", _read(name))
+    if lone_returns:
+        on_difference(name, 1, "a carriage return ends a line, unlike in Docker Compose. Use line feeds")
+    for statement in statements(text):
+        key = re.sub("^'(.+)'$", r"\1", statement.key)
+        if not statement.is_valid or statement.separator == ":" or not NAME.fullmatch(key):
+            raise UsageError(
+                f"invalid {_place(name, statement.line)}: expected NAME=VALUE, with matching quotes if the "
+                "value is quoted"
+            )
+        if statement.separator:
+            yield replace(statement, key=key)
+
+
+def _evaluate(statement: Statement, known: Mapping[str, str]) -> tuple[str, list[str]]:
+    """Return a value and its warnings."""
+    expander = Expander(known, MAX_BYTES)
+    value = _expand(statement, expander)
+    if expander.warnings:
+        return value, expander.warnings
+    with suppress(InvalidValue):
+        if value == statement.compose_value(known):
+            return value, []
+    return value, [
+        "gets another value in Docker Compose, because of a comment, backslash, brace or Windows line "
+        "ending. Put the value in single quotes, with no comment on its line"
+    ]
+
+
+def _expand(statement: Statement, expander: Expander) -> str:
+    quote = statement.quote
+    if not quote:
+        return expander.expand(re.split(r"\s#", statement.text, maxsplit=1)[0].strip())
+
+    def unescape(escape: re.Match[str]) -> str:
+        if quote + escape[1] == '"$':
+            return "\0"  # NUL cannot occur in the file, so it can stand in for the escape.
+        return codecs.decode(escape[0], "unicode-escape") if escape[1] in _ESCAPED[quote] else escape[0]
+
+    value = re.sub(r"(?s)\\(.)", unescape, statement.text.replace("\r\n", "\n"))
     if quote == "'":
         return value
-    if quote != '"':
-        return expander.expand(value)
-    # python-dotenv does not know the escape `\$`. NUL cannot occur in the file, so it can stand in for it.
-    masked = re.sub(r"(?s)\\.", lambda escape: "\0" if escape[0] == r"\$" else escape[0], statement)
-    value = next(parse_stream(StringIO(masked))).value or ""
-    # It escapes only a reference. Elsewhere, existing passwords contain the backslash.
+    # `\$` escapes only a reference. Elsewhere, existing passwords contain the backslash.
     end = value.rfind("}")
     kept = re.sub(
         "\0({?)", lambda found: found[0] if found[1] and found.end() <= end else f"\\{found[0]}", value

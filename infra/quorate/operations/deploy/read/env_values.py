@@ -1,6 +1,7 @@
-"""Expand `${NAME}` and its variants in a value, as Docker Compose does (compose-go's template package).
+"""Expand `${NAME}` and its variants in a value of an `--env-file`.
 
-Unlike in Compose, `$NAME` and `$$` stay as they are, because existing passwords contain them.
+Unlike in Docker Compose, `$NAME`, `$$` and an invalid `${` stay as they are, because existing passwords
+contain them, and a name may contain `-` and `.`. Each such difference gets a warning.
 """
 
 from __future__ import annotations
@@ -9,15 +10,15 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-MAX_DEPTH = 20
-_NAME = r"[A-Za-z_][A-Za-z0-9_]*"
-_DOLLAR = re.compile(rf"\$\$|\$(?P<bare>{_NAME})|\$\{{(?:(?P<name>{_NAME})(?P<operator>:?[-+?]|(?=\}})))?")
+from quorate.operations.deploy.read.variables.env_syntax import NAME
+from quorate.operations.deploy.read.variables.interpolation import IDENTIFIER, MAX_DEPTH, InvalidValue
+
+_DOLLAR = re.compile(
+    rf"\$\$|\$(?P<bare>{IDENTIFIER})|\$\{{(?:(?P<name>{IDENTIFIER})(?P<operator>:?[-+?]|(?=\}})))?"
+)
+_WHOLE_NAME = re.compile(rf"\$\{{(?P<name>{NAME.pattern})(?P<operator>:-|(?=\}}))")
 _ESCAPES = re.compile(r"(?:\$\$)+(\$?\{)?")
 _BRACE = re.compile(r"[{}\n]")
-
-
-class InvalidValue(ValueError):
-    """A value cannot be expanded. The message continues the variable's name, and never quotes a value."""
 
 
 @dataclass
@@ -29,7 +30,7 @@ class Expander:
     warnings: list[str] = field(default_factory=list)
 
     def expand(self, text: str) -> str:
-        """Raises InvalidValue for invalid syntax, a missing required variable or an oversized result."""
+        """Raises InvalidValue for a missing required variable or an oversized result."""
         parts, size = [], 0
         for part in self._parts(text, 0):
             parts.append(part)
@@ -41,7 +42,7 @@ class Expander:
     def _parts(self, text: str, depth: int) -> Iterator[str]:
         if depth > MAX_DEPTH:
             raise InvalidValue(f"nests more than {MAX_DEPTH} defaults")
-        position, last_brace = 0, text.rfind("}")
+        position, last_brace, unclosed_until = 0, text.rfind("}"), -1
         while found := _DOLLAR.search(text, position):
             yield text[position : found.start()]
             position = found.end()
@@ -56,18 +57,39 @@ class Expander:
                     )
             elif bare := found["bare"]:
                 yield found[0]
-                if bare in self.variables:
-                    self._warn(f"keeps ${bare} as text. Write ${{{bare}}}, or single-quote the value")
+                # An unknown name is probably part of a password.
+                self._warn(
+                    f"keeps ${bare} as text. Write ${{{bare}}}, or single-quote the value"
+                    if bare in self.variables
+                    else "keeps a $ that starts a variable in Docker Compose. Single-quote the value"
+                )
             else:
-                end = _closing_brace(text, position) if found["name"] else None
-                if end is None:
-                    raise InvalidValue(
-                        "has an invalid ${...}: expected a form such as ${NAME}, ${NAME:-default} or "
-                        "${NAME:?message}. To keep the text, single-quote the value"
-                    )
-                yield from self._braced(found["name"], found["operator"], text[position:end], depth)
-                position = end + 1
+                reference = self._reference(found)
+                can_close = reference["name"] and position > unclosed_until
+                if can_close and (end := _closing_brace(text, reference.end())) is not None:
+                    name, operator = reference["name"], reference["operator"]
+                    yield from self._braced(name, operator, text[reference.end() : end], depth)
+                    position = end + 1
+                    continue
+                if can_close:
+                    unclosed_until = line_end if (line_end := text.find("\n", position)) >= 0 else len(text)
+                yield found[0]
+                self._warn(
+                    "keeps an invalid ${ as text, which Docker Compose refuses. Single-quote the value"
+                )
         yield text[position:]
+
+    def _reference(self, found: re.Match[str]) -> re.Match[str]:
+        """Prefer a name with `-` or `.` if it is defined, or if the text has no other meaning."""
+        whole = _WHOLE_NAME.match(found.string, found.start())
+        if (
+            not whole
+            or whole["name"] == found["name"]
+            or (found["name"] and whole["name"] not in self.variables)
+        ):
+            return found
+        self._warn(f"uses {whole['name']:.80}, which Docker Compose cannot refer to. Replace - and . with _")
+        return whole
 
     def _braced(self, name: str, operator: str, argument: str, depth: int) -> Iterator[str]:
         value = self.variables.get(name)

@@ -1,0 +1,97 @@
+"""Split an env file into statements, and give each the value that Docker Compose gives it."""
+
+from __future__ import annotations
+
+import codecs
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from quorate.operations.deploy.read.variables.interpolation import MAX_CHARACTERS, InvalidValue, compose_value
+
+NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
+_COMPOSE_NAME = re.compile(r"[\w.\[\]-]+")
+_STATEMENT = re.compile(
+    r"""
+    (?=\S) (?:export[^\S\n]++)? (?P<key>[^=:\#\s]*+) [^\S\n]*+
+    (?:
+        (?P<separator>[=:])
+        (?:
+            [^\S\n]*+ (?P<quote>['"]) (?P<quoted>(?:\\.|(?!(?P=quote))[^\\])*+) (?P=quote)
+            | (?![^\S\n]*+['"]) (?P<plain>[^\n]*+)
+        )
+    )?
+    [^\S\n]*+ (?:\#[^\n]*+)? (?P<unexpected>[^\n]*+)
+    """,
+    re.VERBOSE | re.DOTALL,
+)
+_ESCAPE = re.compile(r"\\(?:0(?P<octal>[0-3][0-7]{2})|0(?P<digits>[0-9]{0,3})|(?P<character>.))", re.DOTALL)
+_BLANKS = "\t\v\f\r \x85\xa0"
+
+
+@dataclass(frozen=True)
+class Statement:
+    """One assignment, as it was written. `text` is the part inside the quotes, or the rest of the line.
+
+    `separator` is empty for a name without a value. If it is not `is_valid`, `key` may be part of a value.
+    """
+
+    line: int
+    key: str
+    separator: str
+    quote: str
+    text: str
+    is_valid: bool
+
+    def compose_value(self, variables: Mapping[str, str]) -> str | None:
+        """Return None if the variable stays as it is. Raises InvalidValue if Compose refuses the value."""
+        if not self.separator:
+            return variables.get(self.key)
+        if self.quote == "'":
+            return re.sub(r"(?s)\\.", lambda escape: "'" if escape[0] == r"\'" else escape[0], self.text)
+        if self.quote:
+            return compose_value(_ESCAPE.sub(_unescape, self.text), variables)
+        return compose_value(self.text.lstrip(_BLANKS).partition(" #")[0].rstrip(), variables)
+
+
+def statements(text: str) -> Iterator[Statement]:
+    """Yield all but the blank lines and comments, in linear time."""
+    line, position = 1, 0
+    for found in _STATEMENT.finditer(text):
+        line += text.count("\n", position, found.start())
+        position = found.start()
+        if found["key"] or found["separator"] or found["unexpected"]:
+            is_valid = bool(found["key"]) and not found["unexpected"] and "\0" not in found[0]
+            value = found["quoted"] or found["plain"] or ""
+            yield Statement(
+                line, found["key"], found["separator"] or "", found["quote"] or "", value, is_valid
+            )
+
+
+def compose_assignments(text: str, variables: Mapping[str, str]) -> Iterator[tuple[Statement, str | None]]:
+    """Yield each statement that sets a variable, with its value, or with None if Compose refuses it.
+
+    The caller adds each value to `variables` before it takes the next.
+    """
+    size = 0
+    for statement in statements(text):
+        try:
+            is_valid = statement.is_valid and _COMPOSE_NAME.fullmatch(statement.key)
+            value = statement.compose_value(variables) if is_valid else None
+        except InvalidValue:
+            is_valid = value = None
+        if (size := size + len(value or "")) > MAX_CHARACTERS:
+            yield statement, None
+            return
+        if value is not None or not is_valid:
+            yield statement, value
+
+
+def _unescape(escape: re.Match[str]) -> str:
+    if escape["octal"]:
+        return chr(int(escape["octal"], 8))
+    if escape["digits"] is not None:
+        return f"\\{escape['digits']}"
+    if escape["character"] == "$":
+        return "$$"
+    return codecs.decode(escape[0], "unicode-escape") if escape["character"] in 'abfnrtv"\\' else escape[0]
