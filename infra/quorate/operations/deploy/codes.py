@@ -28,6 +28,9 @@ HAZARDS = frozenset(
         "not-pinned",
         "pin-start-first",
         "role-overridden",
+        "variable-misread",
+        "variable-unread",
+        "variable-unset",
         "volume-shadowed",
     }
 )

@@ -13,8 +13,9 @@ from functools import lru_cache
 import yaml
 from yaml import MappingNode, Node, ScalarNode, SequenceNode
 
+from quorate.compose_yaml import compose_nodes
 from quorate.errors import UsageError
-from quorate.yaml_limits import LimitedLoader, TooManyValues, read_limited
+from quorate.yaml_limits import TooManyValues, read_limited
 
 _MERGE = "tag:yaml.org,2002:merge"
 
@@ -84,20 +85,11 @@ def label_keys(definition: Node | None) -> set[str]:
     return {*entries(labels), *(scalar(item).partition("=")[0] for item in items(labels))}
 
 
-class _Loader(LimitedLoader):
-    def compose_node(self, parent: Node | None, index: object) -> Node:
-        # Docker lets a file define an anchor again.
-        if not self.check_event(yaml.AliasEvent):
-            self.anchors.pop(self.peek_event().anchor, None)
-        return super().compose_node(parent, index)
-
-
 @lru_cache(maxsize=16)
 def _parse(name: str, content: bytes) -> ComposeDocument:
     try:
         text = content.decode("utf-16" if content[:2] in {codecs.BOM_LE, codecs.BOM_BE} else "utf-8-sig")
-        # Docker reads only the first document, and accepts tabs between tokens.
-        root = next(yaml.compose_all(text.replace("\t", " "), _Loader), None)
+        root = compose_nodes(text, name)
     except TooManyValues as error:
         raise UsageError(f"{name:.200}, line {error.problem_mark.line + 1}: {error.problem}") from None
     except yaml.MarkedYAMLError as error:

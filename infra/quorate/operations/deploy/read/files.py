@@ -11,10 +11,12 @@ from quorate.operations.deploy.findings import Finding, InvalidFiles, Level
 from quorate.operations.deploy.read.compose import stack_config
 from quorate.operations.deploy.read.compose_document import ComposeDocument, locate, read_document
 from quorate.operations.deploy.read.dependencies import read_dependencies
-from quorate.operations.deploy.read.env_files import read_env_files
+from quorate.operations.deploy.read.env_files import read_variables
 from quorate.operations.deploy.read.ignored_keys import ignored_keys
 from quorate.operations.deploy.read.stack_file import FileService, read_stack_file
 from quorate.operations.deploy.read.unsupported_keys import explains, invalid_definitions, no_image
+from quorate.operations.deploy.read.variables.expressions import expression_findings
+from quorate.operations.deploy.read.variables.sources import VariableSources, read_sources
 
 OLD_CLI = "`docker stack config` requires Docker CLI 23 or newer"
 
@@ -27,7 +29,7 @@ class ComposeFiles:
     """The files to deploy. `services` is None if the Docker CLI cannot print them.
 
     `version` is the Compose format version. `counts` overrides replica counts by service. `findings` are
-    those of the readers that have run so far.
+    those of the readers that have run so far. Without `sources`, variables are not compared with Compose's.
     """
 
     names: Sequence[str]
@@ -39,21 +41,29 @@ class ComposeFiles:
     content_names: bool = False
     _: KW_ONLY
     findings: Sequence[Finding] = ()
+    sources: VariableSources | None = None
 
 
 def read_files(stack: str, names: Sequence[str], env_files: Sequence[str] = ()) -> ComposeFiles:
     """Raises UsageError if the files are invalid. It is InvalidFiles if their keys are at fault."""
-    warnings: list[str] = []
-    variables = read_env_files(env_files, warnings.append)
-    findings = [Finding("env-file", stack, warning) for warning in warnings]
+    findings: list[Finding] = []
+
+    def add_difference(file: str, line: int, message: str) -> None:
+        cause, _, remedy = message.partition(". ")
+        findings.append(Finding("env-file", stack, cause, remedy, file, line))
+
+    variables = read_variables(env_files, add_difference)
     documents = [read_document(name) for name in names]
+    sources = read_sources(stack, documents, variables if env_files else None)
+    findings += expression_findings(stack, documents, sources)
     try:
         printed = stack_config(names, variables)
     except UsageError as error:
         # The Docker CLI stops at its first error, and often names neither the key nor the line.
-        if not (invalid := list(invalid_definitions(stack, documents, rejected=True))):
+        invalid = list(invalid_definitions(stack, documents, rejected=True))
+        if not invalid and not findings:
             raise
-        unexplained = [] if explains(str(error)) else [Finding("invalid-file", stack, str(error))]
+        unexplained = [] if invalid and explains(str(error)) else [Finding("invalid-file", stack, str(error))]
         ignored = ignored_keys(stack, documents, ordered=True)
         raise InvalidFiles([*findings, *ignored, *invalid, *unexplained]) from None
     ordered = bool(read_dependencies(stack, documents, variables))
@@ -68,7 +78,7 @@ def read_files(stack: str, names: Sequence[str], env_files: Sequence[str] = ()) 
     findings += _empty_images(stack, documents, services or {})
     if any(finding.level is Level.PROBLEM for finding in findings):
         raise InvalidFiles([*findings, *ignored_keys(stack, documents, ordered=ordered)])
-    return ComposeFiles(names, services, variables=variables, findings=findings)
+    return ComposeFiles(names, services, variables=variables, findings=findings, sources=sources)
 
 
 def _empty_images(

@@ -13,6 +13,8 @@ from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import with_secret_values
+from quorate.operations.deploy.read.variables.environments import environment_findings
+from quorate.operations.deploy.read.volume_sizes import with_plain_sizes
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import Fingerprints, Objects, StackSpecs, with_container
 from quorate.swarm.docker.stack_client import StackEngine
@@ -39,10 +41,15 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
             {name: spec for name, spec in source.specs.items() if name not in source.migrations}
         )
     else:
-        specs = with_role_variables(_convert(request, source).with_counts(source.counts))
+        converted = _convert(request, source)
+        specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))
         specs = with_secret_values(specs, request.readers.read_secret)
         inspected = not any(document.error for document in request.documents)
         findings += source.findings
+        if source.sources:
+            findings += environment_findings(
+                request.stack, request.documents, source.sources, converted.services
+            )
         findings += ignored_keys(request.stack, request.documents, ordered=bool(request.dependencies))
         findings += cli_findings(request.stack, specs.warnings, inspected=inspected)
     # An older client stores pins in its revisions.

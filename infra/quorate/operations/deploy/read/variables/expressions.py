@@ -1,0 +1,141 @@
+"""Find the values in Compose files whose variables are unset, or are not substituted as in Docker Compose."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from yaml import Node, ScalarNode
+
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose import ENGINE_VARIABLES
+from quorate.operations.deploy.read.compose_document import ComposeDocument, entries, items
+from quorate.operations.deploy.read.variables.env_syntax import NAME
+from quorate.operations.deploy.read.variables.interpolation import (
+    IDENTIFIER,
+    InvalidValue,
+    MissingVariable,
+    compose_value,
+    docker_value,
+)
+from quorate.operations.deploy.read.variables.sources import VariableSources
+
+_SECTIONS = ("networks", "volumes", "configs", "secrets")
+_NOT_CONVERTED = ("build", "depends_on", "develop", "x-")
+_SET_IT = "Export it, or pass --env-file. Write ${NAME:-} if it may be empty, and $$ for a dollar sign"
+_REWRITES = (
+    (rf"\${IDENTIFIER}:?[-?]", "Write ${NAME} instead of $NAME"),
+    (rf"\$\{{{IDENTIFIER}:?\?[^}}$-]*+-", "Remove the hyphens from the message of ${NAME:?message}"),
+    (
+        rf"\$\{{{IDENTIFIER}:?[-?][^}}${{]*+[${{]",
+        "Set the value in an --env-file, because the Docker CLI does not nest variables or braces",
+    ),
+    ("", "Write $$ for a dollar sign, or set the value in an --env-file"),
+)
+
+
+@dataclass(frozen=True)
+class _Expression:
+    """A scalar with a dollar sign. `setting` says where it is, such as `environment.URL of shop_web`."""
+
+    text: str
+    setting: str
+    subject: str
+    file: str
+    line: int
+
+    def finding(self, code: str, cause: str, remedy: str) -> Finding:
+        return Finding(code, self.subject, cause, remedy, self.file, self.line)
+
+
+def expression_findings(
+    stack: str, documents: Sequence[ComposeDocument], sources: VariableSources
+) -> list[Finding]:
+    """Return the findings of all files. An unset variable is reported at its first use."""
+    found: dict[object, Finding] = {}
+    for document in documents:
+        for expression in _expressions(stack, document):
+            for finding in _compare(expression, sources):
+                found.setdefault(finding if finding.code == "variable-misread" else finding.cause, finding)
+    return list(found.values())
+
+
+def unread_variable(name: str, subject: str, sources: VariableSources) -> Finding:
+    """Report a variable that Docker Compose would see, but the Docker CLI does not."""
+    if name in ENGINE_VARIABLES:
+        cause = f"variable {name} is hidden from the Compose files, because it selects an engine"
+        return Finding("variable-unread", subject, cause, "Use another name")
+    if name == "COMPOSE_PROJECT_NAME":
+        return Finding("variable-unread", subject, f"only Docker Compose defines {name}", "Export it")
+    cause = f"variable {name:.80} is set only in {sources.dotenv:.200}, which is not read"
+    return Finding("variable-unread", subject, cause, f"To use it, pass --env-file {sources.dotenv:.200}")
+
+
+def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Finding]:
+    text, setting, unset = expression.text, expression.setting, list[tuple[str, bool]]()
+    try:
+        expected = compose_value(text, sources.compose, lambda *variable: unset.append(variable))
+    except MissingVariable as missing:
+        # The Docker CLI overlooks this if the message has a hyphen, or if another variable follows.
+        yield expression.finding("variable-unset", f"{setting} {missing}", _SET_IT)
+        return
+    except InvalidValue:
+        expected = None
+    # The rest of a password such as pa$sword must not be printed.
+    standalone = set(re.findall(r"(?<!\w)\$([A-Z_][A-Z0-9_]*+)(?![a-z])", text))
+    for name, is_braced in dict.fromkeys(unset):
+        cause = (
+            f"variable {name:.80} is not set, so it becomes an empty string"
+            if is_braced or name in standalone
+            else f"a $ in {setting} starts a variable that is not set, so the word after it is dropped"
+        )
+        yield expression.finding("variable-unset", cause, _SET_IT)
+    deployed = _result(docker_value, text, sources.docker)
+    if expected is not None and deployed == expected:
+        return
+    with_same_variables = _result(compose_value, text, sources.docker)
+    if with_same_variables != expected:
+        for name in dict.fromkeys(re.findall(rf"\$\{{?({IDENTIFIER})", text)):
+            if name in sources.compose and name not in sources.docker:
+                finding = unread_variable(name, expression.subject, sources)
+                yield replace(finding, file=expression.file, line=expression.line)
+    if expected is None or with_same_variables != deployed:
+        remedy = next(remedy for pattern, remedy in _REWRITES if re.search(pattern, text.replace("$$", "")))
+        cause = f"the Docker CLI gives {setting} another value than Docker Compose would"
+        yield expression.finding("variable-misread", cause, remedy)
+
+
+def _result(
+    substitute: Callable[[str, Mapping[str, str]], str], text: str, variables: Mapping[str, str]
+) -> str | None:
+    try:
+        return substitute(text, variables)
+    except InvalidValue:
+        return None
+
+
+def _expressions(stack: str, document: ComposeDocument) -> Iterator[_Expression]:
+    """Yield each one that affects the stack, in the order of the file. An aliased one is yielded once."""
+    pending: list[tuple[Node, str, str, str]] = [
+        (node, key, f"{stack}_{name}", f"{stack}_{name}")
+        for name, service in document.section("services").items()
+        for key, node in entries(service).items()
+        if not key.startswith(_NOT_CONVERTED)
+    ]
+    pending += [(node, key, stack, "") for key, node in entries(document.root).items() if key in _SECTIONS]
+    pending.reverse()
+    visited: set[Node] = set()
+    while pending:
+        node, path, subject, owner = pending.pop()
+        if node in visited:
+            continue
+        visited.add(node)
+        children = [(child, f"{path:.120}.{key}") for key, child in entries(node).items()]
+        children += [(child, path) for child in items(node)]
+        pending += [(child, child_path, subject, owner) for child, child_path in reversed(children)]
+        if isinstance(node, ScalarNode) and "$" in node.value:
+            if path == "environment" and (key := re.match(rf"({NAME.pattern})=", node.value)):
+                path = f"{path}.{key[1]}"
+            setting = f"{path:.160} of {owner:.80}" if owner else f"{path:.160}"
+            yield _Expression(node.value, setting, subject, document.name, node.start_mark.line + 1)
