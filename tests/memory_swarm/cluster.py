@@ -78,7 +78,7 @@ class MemoryCluster:
         _replace_aws(patch, self)
         self.engine = StackEngine(DOCKER_HOST)
         self.table = request_table.RequestTable("memory", "us-east-1")
-        report = Report(START, "cluster", "manager-1", 1, 1, "none", runs_jobs=True)
+        report = Report(START, "cluster", "manager-1", 1, 1, "none", runs_jobs=True, limits_jobs=True)
         self.table.write(REPORT_ITEM, document=report.to_json())
 
     def file(self, services, **top):

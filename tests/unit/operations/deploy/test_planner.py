@@ -34,7 +34,7 @@ def roll_back(monkeypatch):
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.1)
     leader = leader_calls.LeaderCalls(lambda: nullcontext(SimpleNamespace(docker_host="unused")), print)
 
-    def plan(revision, read_report=lambda: SimpleNamespace(runs_jobs=True)):
+    def plan(revision, read_report=lambda: SimpleNamespace(runs_jobs=True, limits_jobs=True)):
         readers = ClusterReaders(read_report=read_report)
         request = DeployRequest(stack="shop", files=None, ask=leader.ask, readers=readers)
         return plan_stack(request, read_specs(request, revision), StackState())

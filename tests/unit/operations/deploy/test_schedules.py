@@ -1,16 +1,19 @@
 """`deploy` writes scheduled jobs so that they do not run, and refuses those that never would."""
 
+import zoneinfo
+from importlib.resources import files
 from types import SimpleNamespace
 
 import pytest
 
-from quorate.operations.deploy.plan.schedules import plan_schedules
+from quorate.operations.deploy.plan.schedules import has_schedules, plan_schedules
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.job_runs import next_run_spec
 
+from ....memory_swarm.cluster import IMAGE
 from ...job_swarm import MIDNIGHT, JobSwarm, job_spec
 
-CURRENT = SimpleNamespace(runs_jobs=True)
+CURRENT = SimpleNamespace(runs_jobs=True, limits_jobs=True)
 
 
 def plan(spec, report=CURRENT, swarm=None):
@@ -23,7 +26,9 @@ def test_a_scheduled_job_is_deployed_without_completions_also_in_a_rollback():
     assert not first.problems and not first.notes and first.next_runs[0][1].endswith("T03:00:00Z")
 
 
-@pytest.mark.parametrize("report", [None, SimpleNamespace(runs_jobs=False, leader="ip-10-0-0-1")])
+@pytest.mark.parametrize(
+    "report", [None, SimpleNamespace(runs_jobs=False, limits_jobs=False, leader="ip-10-0-0-1")]
+)
 def test_only_a_schedule_is_refused_if_the_leader_cannot_run_jobs(report):
     assert [problem.code for problem in plan(job_spec(), report).problems] == ["schedule-unsupported"]
     unscheduled = plan(job_spec(None, completions=1), report)
@@ -34,6 +39,8 @@ def test_only_a_schedule_is_refused_if_the_leader_cannot_run_jobs(report):
     "spec",
     [
         job_spec("0 3 * *"),
+        job_spec(timeout="soon"),
+        job_spec(None, timeout="1m") | {"Mode": {"Replicated": {}}},
         job_spec() | {"Mode": {"Replicated": {}}},
         job_spec() | {"Labels": {"quorate.job.shedule": "0 3 * * *"}},
         job_spec(None, Labels={"quorate.job.schedule": "0 3 * * *"}),
@@ -57,3 +64,61 @@ def test_a_job_without_a_schedule_is_not_deployed_during_one_of_its_runs():
     assert [problem.code for problem in plan(job_spec(None), swarm=swarm).problems] == ["job-running"]
     swarm.end()
     assert not plan(job_spec(None), swarm=swarm).problems
+
+
+def scaled(times):
+    labels = {"quorate.scale.max": "5", "quorate.scale.schedule": f"0 7 * * * UTC min=3; {times} min=2"}
+    return job_spec() | {"Mode": {"Replicated": {}}, "Labels": labels}
+
+
+@pytest.mark.parametrize(
+    ("spec", "current", "older"),
+    [
+        (job_spec("0 3 * * * Europe/Berlin"), [], []),
+        (job_spec("@daily"), [], ["problem schedule-unsupported"]),
+        (job_spec("0 3 * * * utc"), [], ["problem schedule-unsupported"]),
+        (job_spec("0 3 * * * US/Eastern"), [], ["hazard leader-outdated"]),
+        (job_spec(timeout="1h"), [], ["hazard leader-outdated"]),
+        (job_spec(None, timeout="1h"), [], ["hazard leader-outdated"]),
+        (job_spec("*/90 * * * *"), ["hazard schedule-step"], []),
+        (job_spec(None, completions=1, timeout="1h"), ["hazard ignored-setting"], ["hazard leader-outdated"]),
+        (scaled("@daily UTC"), [], ["hazard leader-outdated"]),
+        (scaled("0 3 * * * Asia/Calcutta"), [], ["hazard leader-outdated"]),
+        (scaled("0 */36 * * * UTC"), ["hazard schedule-step"], []),
+    ],
+)
+def test_a_schedule_that_misleads_or_that_an_older_leader_cannot_read_has_a_finding(spec, current, older):
+    def found(report):
+        return sorted(f"{finding.level} {finding.code}" for finding in plan(spec, report).findings)
+
+    assert has_schedules(StackSpecs({"report": spec}))
+    assert found(CURRENT) == current
+    assert found(SimpleNamespace(runs_jobs=True, limits_jobs=False)) == sorted(current + older)
+
+
+def test_the_machines_own_time_zone_is_a_hazard(tmp_path):
+    (tmp_path / "localtime").write_bytes(files("tzdata").joinpath("zoneinfo/UTC").read_bytes())
+    zoneinfo.reset_tzpath([tmp_path])
+    try:
+        (finding,) = plan(job_spec("0 4 * * * localtime")).findings
+    finally:
+        zoneinfo.reset_tzpath()
+    assert (finding.level, finding.code) == ("hazard", "schedule-zone")
+
+
+@pytest.mark.parametrize(
+    ("schedule", "code", "codes", "text"),
+    [
+        ("* * * * * US/Eastern", 0, [], "its next run is at"),
+        ("*/90 * * * *", 0, ["schedule-step"], "the minute '*/90' matches once in every hour"),
+        ("0 0 3 * * *", 1, ["invalid-schedule"], "Write the times as '0 3 * * *'"),
+    ],
+)
+def test_deploy_explains_a_schedule_once(cluster, schedule, code, codes, text):
+    labels = {"quorate.job.schedule": schedule, "quorate.job.timeout": "10m"}
+    job = {"image": IMAGE, "deploy": {"mode": "replicated-job", "labels": labels}}
+
+    result = cluster.deploy(cluster.file({"report": job}), "--json")
+
+    assert result.code == code and text in result.output
+    assert [finding["code"] for finding in result.document["findings"]] == codes

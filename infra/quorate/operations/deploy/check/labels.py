@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.schedules import JOB_LABEL_PREFIXES
 from quorate.operations.deploy.stack_specs import container_of, with_container
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
@@ -17,7 +18,11 @@ MISSPELLED_PREFIX = re.compile(r"(?!quorate\.)(qu?o?rate|qourate|quorat|quorrate
 
 def check_service_labels(context: Context) -> Iterator[Finding]:
     for service in context.services:
-        yield from invalid_labels(service.name, service.spec)
+        # An invalid label of a job is already a problem of the plan.
+        labels = {
+            key: value for key, value in service.labels.items() if not key.startswith(JOB_LABEL_PREFIXES)
+        }
+        yield from invalid_labels(service.name, {**service.spec, "Labels": labels})
 
 
 def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:

@@ -7,15 +7,25 @@ from collections.abc import Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 
 from quorate.compat.merged_fields import merged_fields
-from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE
+from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT
 from quorate.contract.reports import Report
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.schedule_hazards import schedule_hazards, times_of
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.job_support import why_leader_runs_no_jobs
-from quorate.swarm.state.job_runs import runs_of, schedule_error, schedule_of, template_spec
+from quorate.swarm.state.job_runs import (
+    runs_of,
+    schedule_error,
+    schedule_of,
+    template_spec,
+    timeout_error,
+    timeout_of,
+)
 from quorate.swarm.state.services import SwarmService
 from quorate.timestamps import format_timestamp
+
+JOB_LABEL_PREFIXES = ("quorate.job", "quorate.schedule")
 
 
 @merged_fields("findings", "specs problems notes next_runs")
@@ -30,8 +40,9 @@ class SchedulePlan:
 
 
 def has_schedules(specs: StackSpecs) -> bool:
-    """Return whether any service is a scheduled job."""
-    return any(schedule_of(SwarmService(name, 0, spec)) for name, spec in specs.services.items())
+    """Return whether any service has a schedule or a timeout, which the leader has to read."""
+    services = (SwarmService(name, 0, spec) for name, spec in specs.services.items())
+    return any(times_of(service) or timeout_of(service) for service in services)
 
 
 def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None) -> SchedulePlan:
@@ -46,6 +57,8 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
     if scheduled and (reason := why_leader_runs_no_jobs(report)):
         name = next(iter(scheduled))
         findings.append(Finding("schedule-unsupported", name, f"{name} has a schedule, but {reason}"))
+    else:
+        findings += (hazard for service in services for hazard in schedule_hazards(service, report))
     for name, (job, _) in scheduled.items():
         if job.template.get("RestartPolicy") and job.restart_condition != "none":
             cause = (
@@ -64,12 +77,12 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
 
 def _label_problems(service: SwarmService) -> Iterator[Finding]:
     """Refuse, because such a job would run now and never again, or be removed as a leftover run."""
-    name = service.name
-    if error := schedule_error(service):
+    name, known = service.name, (LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT)
+    for error in filter(None, (schedule_error(service), timeout_error(service))):
         yield Finding("invalid-schedule", name, f"{name} has an {error}")
     for key in sorted(service.labels):
-        if key.startswith(("quorate.job", "quorate.schedule")) and key != LABEL_JOB_SCHEDULE:
-            message = f"{name} has an invalid label {key!r:.60}: expected {LABEL_JOB_SCHEDULE}"
+        if key.startswith(JOB_LABEL_PREFIXES) and key not in known:
+            message = f"{name} has an invalid label {key!r:.60}: expected {' or '.join(known)}"
             yield Finding("invalid-schedule", name, message)
     misplaced = LABEL_JOB_SCHEDULE in (container_of(service.spec).get("Labels") or {})
     if misplaced and LABEL_JOB_SCHEDULE not in service.labels:
