@@ -138,7 +138,7 @@ class Stack:
             "Labels": labels,
             "Mode": mode or {"Replicated": {"Replicas": 1}},
             "TaskTemplate": {"ContainerSpec": container, "RestartPolicy": restart or {"Condition": "none"}},
-            "UpdateConfig": {"FailureAction": "continue", "Monitor": 10**8},
+            "UpdateConfig": None if mode else {"FailureAction": "continue", "Monitor": 10**8},
         }
 
     def write(self, spec, login=""):
@@ -213,6 +213,7 @@ class DeploymentContract:
             "rejected": stack.spec("rejected", "true", Image=f"{stack.image.rpartition('/')[0]}/missing:1"),
             "failed": stack.spec("failed", "exit 3", mode={"ReplicatedJob": {}}),
         }
+        assert status_of(stack.engine.create_service, {**specs["failed"], "UpdateConfig": {}}) == 400
         for spec in specs.values():
             stack.write(spec)
         for name in specs:

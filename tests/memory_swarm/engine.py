@@ -44,7 +44,7 @@ class MemoryEngine(Orchestrator):
                 "Resources": {"NanoCPUs": 2 * 10**9, "MemoryBytes": 4 * 2**30},
                 "Engine": {
                     "EngineVersion": ENGINE_VERSION,
-                    "Plugins": [{"Type": "Volume", "Name": name} for name in ("local", "quorate")],
+                    "Plugins": [{"Type": "Volume", "Name": name} for name in ("local", "quorate-ebs")],
                 },
             },
             "Status": {"State": "ready", "Addr": f"10.0.0.{number}"},
@@ -200,6 +200,8 @@ class MemoryEngine(Orchestrator):
         spec.setdefault("Labels", {})
         mode = spec["Mode"] = spec.get("Mode") or {"Replicated": {}}
         mode.get("Replicated", {}).setdefault("Replicas", 1)
+        if "UpdateConfig" in spec and next(iter(mode)).endswith("Job"):
+            raise ApiError(400, "rpc error: code = InvalidArgument desc = Jobs may not have an update config")
         job = mode.get("ReplicatedJob", {})
         job.setdefault("TotalCompletions", job.setdefault("MaxConcurrent", 1))
         return spec

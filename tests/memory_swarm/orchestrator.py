@@ -321,7 +321,7 @@ class Orchestrator:
         config = service.spec.get("RollbackConfig" if rolling_back else "UpdateConfig") or {}
         action, monitor = config.get("FailureAction") or "pause", (config.get("Monitor") or 5e9) / 1e9
         for task in service.replacements:
-            if task.state == "running" or task.state in ENDED:
+            if task.state == "running":
                 while task.replaces:
                     self._want(task.replaces.pop(), "shutdown")
             if task.state in ENDED and task.changed - (task.started or task.changed) <= monitor:

@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import asdict, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
@@ -38,6 +39,9 @@ quorate cluster deploy shop shop.yaml prod.yaml --env-file prod.env
 # Deploy after editing the file of a config or secret
 quorate cluster deploy shop shop.yaml --content-names
 
+# Run a migration again, for example after importing a dump
+quorate cluster deploy shop shop.yaml --rerun migrate
+
 # List the stored revisions and roll back to one
 quorate cluster deploy shop --revisions
 quorate cluster deploy shop --revision 3"""
@@ -46,7 +50,7 @@ Requires the Docker CLI, the OpenSSH client and the AWS session-manager-plugin.
 
 exit codes: 0 all services converged; 1 refused or failed; 2 usage error or
 invalid Compose file; 3 no response from AWS or the swarm"""
-_LATER_OPTIONS = {"env_file": None, "content_names": False, "strict": False}
+_LATER_OPTIONS = {"rerun": None, "env_file": None, "content_names": False, "strict": False}
 """The defaults for a caller that builds the arguments itself."""
 
 
@@ -75,6 +79,9 @@ def parser() -> Parser:
     parser.add_argument(
         "--content-names", action="store_true", help="Rename configs and secrets when their content changes"
     )
+    parser.add_argument(
+        "--rerun", action="append", metavar="SERVICE", help="Run a completed migration again (repeatable)"
+    )
     common.add_timeout(parser, "Time to wait for the services to converge")
     return parser
 
@@ -95,6 +102,8 @@ def deploy(arguments: argparse.Namespace) -> int:
         )
     if not arguments.files and (arguments.env_file or arguments.content_names):
         raise UsageError("--env-file and --content-names apply only to Compose files, not to revisions")
+    if arguments.rerun and not arguments.files:
+        raise UsageError("--rerun requires Compose files, because a rollback runs no migration")
     check_files(arguments.files or ())  # before the slow imports
     source = _read_files(arguments) if arguments.files else arguments.revision
 
@@ -104,7 +113,8 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.deploy.read.cluster import cluster_readers
-    from quorate.operations.deploy.revisions import read_revisions
+    from quorate.operations.deploy.read.origin import read_origin
+    from quorate.operations.deploy.revisions import Origin, read_revisions
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
@@ -124,6 +134,8 @@ def deploy(arguments: argparse.Namespace) -> int:
                     deadline,
                     output.print_event,
                     readers=cluster_readers(table),
+                    rerun=arguments.rerun or (),
+                    origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),
                 ),
                 arguments,
                 ProbeOutput(table).describe,
@@ -150,7 +162,7 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
 def _execute(
     job: StackDeploy,
     arguments: argparse.Namespace,
-    probe: Callable[[str, str], str],
+    probe: Callable[..., str],
     names: Callable[[str], str],
 ) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
@@ -164,7 +176,7 @@ def _execute(
             _approve(outcome.preview, arguments, names)
         else:
             job.run(lambda preview: _approve(preview, arguments, names))
-            outcome.services = with_probe_output(outcome.services, probe)
+            outcome.services = with_probe_output(outcome.services, partial(probe, mask=outcome.mask))
             _print_logs(outcome)
             _require_converged(outcome, arguments)
     except QuorateError as raised:
@@ -182,8 +194,7 @@ def _execute(
         if error is None and not arguments.check:
             print(f"{arguments.stack}: all services have converged (revision {outcome.revision})")
         if back:
-            never = outcome.former is not None and not outcome.former.converged
-            print(f"To roll back{' (that revision was not seen to converge)' * never}: {back}", flush=True)
+            print(f"To roll back: {back}", flush=True)
     if error is not None:
         raise error
 
@@ -291,6 +302,7 @@ def _document(
         "pins": preview and dict(preview.pins),
         "volume_zones": preview and dict(preview.volume_zones),
         "migrations": preview and dict(preview.migrations),
+        "migration_reasons": preview and dict(preview.migration_reasons),
         "dependencies": preview and dict(preview.dependencies),
         "not_updated": list(outcome.not_updated),
         "logs": outcome.logs,
@@ -309,14 +321,15 @@ def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) ->
                 "revision": revision.number,
                 "created": revision.created,
                 "converged": revision.converged,
+                "deployed_by": revision.origin.deployed_by or None,
+                "commit": revision.origin.commit or None,
                 "images": images,
             }
         )
         if not arguments.json:
-            print(
-                f"{revision.number}  {revision.created}  "
-                f"{'converged' if revision.converged else 'not seen to converge'}"
-            )
+            state = "converged" if revision.converged else "not seen to converge"
+            origin = filter(None, (revision.origin.deployed_by, revision.origin.commit))
+            print(printable("  ".join([str(revision.number), revision.created, state, *origin])))
             print("".join(f"    {name}  {image}\n" for name, image in images.items()), end="")
     if arguments.json:
         print(json.dumps(listed))

@@ -11,6 +11,7 @@ follow/  decide whether each service has converged or failed
 findings.py      how every step reports a note, a hazard or a problem; codes.py lists them
 stack_specs.py   the specs of a stack and their references
 revisions.py     store previous specs in the swarm
+history.py       record each deployment, and choose the release to roll back to
 deploy_lock.py   allow one deployment per stack at a time
 leader_calls.py  retry engine calls across leader changes
 """

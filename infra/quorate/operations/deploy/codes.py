@@ -6,6 +6,7 @@ docs/reference/deploy.md describes each of them.
 NOTES = frozenset(
     {
         "check-skipped",
+        "former-migration",
         "ignored-key",
         "job-recreated",
         "job-reservations",
@@ -28,6 +29,7 @@ HAZARDS = frozenset(
         "network-immutable",
         "not-pinned",
         "pin-start-first",
+        "revision-not-converged",
         "role-overridden",
         "schedule-step",
         "schedule-zone",
@@ -82,6 +84,7 @@ PROBLEMS = FORCEABLE_PROBLEMS | {
     "mode-changed",
     "name-in-use",
     "no-image",
+    "not-a-migration",
     "port-in-use",
     "reserved-port",
     "role-host-network",

@@ -18,13 +18,12 @@ from http import HTTPStatus
 from quorate.errors import Failed
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
+from quorate.swarm.state.deployments import LABEL_LOCK_OF, LOCK_SECONDS
 
-LABEL_LOCK_OF = "quorate.lock-of"
 LABEL_HOLDER = "quorate.holder"
 LABEL_HEARTBEAT = "quorate.heartbeat"
 RENEWAL_SECONDS = 10.0
-EXPIRY_SECONDS = 90.0
-"""Longer than the holder needs to reconnect after a leader failure."""
+EXPIRY_SECONDS = LOCK_SECONDS
 
 
 class DeployLock:
@@ -50,7 +49,7 @@ class DeployLock:
             engine.remove_config(found)
             found = None
         if found is None:
-            labels = {LABEL_LOCK_OF: self._stack, LABEL_HOLDER: _this_user()}
+            labels = {LABEL_LOCK_OF: self._stack, LABEL_HOLDER: this_user()}
             try:
                 engine.create_config(f"quorate-lock.{self._stack}", labels, self._nonce)
             except EngineRefused as refusal:
@@ -84,7 +83,8 @@ class DeployLock:
         return next(iter(engine.configs(LABEL_LOCK_OF, self._stack)), None)
 
 
-def _this_user() -> str:
+def this_user() -> str:
+    """Return this machine's user and hostname."""
     with suppress(KeyError, OSError):  # A CI container may run as a UID that has no username.
         return f"{getpass.getuser()}@{socket.gethostname()}"
     return socket.gethostname()

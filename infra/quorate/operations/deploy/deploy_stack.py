@@ -6,7 +6,7 @@ Every step is idempotent, so a deployment can resume after an interruption or a 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -16,24 +16,38 @@ from quorate.compat.merged_fields import merged_fields
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
-from quorate.operations.deploy.follow.convergence import ServiceProgress, has_converged
+from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.history import DeploymentHistory
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.plan.content_names import unused_versions
-from quorate.operations.deploy.plan.migrations import running_migrations, unstarted_migrations
+from quorate.operations.deploy.plan.migrations import (
+    known_migrations,
+    running_migrations,
+    unstarted_migrations,
+    volume_reader,
+)
 from quorate.operations.deploy.plan.planner import has_versions, plan_stack
 from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.read.cluster import ClusterReaders
 from quorate.operations.deploy.read.dependencies import migrations_of
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.read.secret_sources import secret_mask
 from quorate.operations.deploy.read.specs import fingerprints_of, read_specs
-from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
-from quorate.operations.deploy.stack_specs import FILE_KINDS, Fingerprints, StackSpecs
+from quorate.operations.deploy.revisions import (
+    Origin,
+    Revision,
+    read_revisions,
+)
+from quorate.operations.deploy.stack_specs import FILE_KINDS, StackSpecs
+from quorate.operations.deploy.write.migration_runs import WITHDRAWN, MigrationRuns, withdraw_stalled
 from quorate.operations.deploy.write.rollout import Rollout
 from quorate.operations.deploy.write.rollout_order import moving_services
+from quorate.operations.masking import SecretMask
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.deployments import Stage
+from quorate.swarm.state.migrations import is_stalled
 from quorate.swarm.state.stacks import StackState
 
 T = TypeVar("T")
@@ -51,6 +65,7 @@ class DeployOutcome:
     `written` means that a service may have changed. `former` is the rollback revision, and `added` the
     services that a rollback must remove. `new_stack` means that the stack had no services. `not_updated`
     names the services that still wait for others, and `logs` has the last output of unfinished migrations.
+    `mask` hides the stack's secrets in other output of its tasks.
     """
 
     preview: DeployPreview | None = None
@@ -62,6 +77,7 @@ class DeployOutcome:
     new_stack: bool = False
     not_updated: Sequence[str] = ()
     logs: dict[str, list[str]] = field(default_factory=dict)
+    mask: SecretMask = field(default_factory=SecretMask, repr=False)
 
 
 @merged_fields(
@@ -82,6 +98,8 @@ class StackDeploy:
     outcome: DeployOutcome = field(default_factory=DeployOutcome)
     _lock: DeployLock | None = None
     readers: ClusterReaders = field(default_factory=ClusterReaders, kw_only=True)
+    rerun: Sequence[str] = field(default=(), kw_only=True)
+    origin: Origin = field(default=Origin(), kw_only=True)
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -96,7 +114,6 @@ class StackDeploy:
             approve(prepared.preview)
             if prepared.blockers:
                 raise Failed(prepared.blockers[0].message)
-            self._record_before(before)
             self._roll_out(source, prepared, before)
 
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
@@ -105,7 +122,7 @@ class StackDeploy:
         given = read_specs(self._request, source)
         plan = plan_stack(self._request, given, before)
         prepared = check_plan(self._request, plan)
-        self.outcome.preview = prepared.preview
+        self.outcome.preview, self.outcome.mask = prepared.preview, secret_mask(prepared.specs)
         return prepared
 
     @cached_property
@@ -114,6 +131,7 @@ class StackDeploy:
             stack=self.stack,
             files=self.source if isinstance(self.source, ComposeFiles) else None,
             prune=self.prune,
+            rerun=self.rerun,
             ask=self._ask,
             say=self.say,
             meanwhile=self._continue,
@@ -158,9 +176,12 @@ class StackDeploy:
                 self.leader.ask_once(lock.release)
 
     def _wait_until_idle(self) -> StackState:
-        """Wait for drains, and for migrations that an interrupted deployment has left running."""
+        """Wait for drains, and for migrations that an interrupted deployment has left running.
+
+        A migration that could start at any moment is withdrawn instead.
+        """
         snapshots: list[StackState] = []
-        migrations = migrations_of(self._request.dependencies)
+        revisions = self._ask(partial(read_revisions, stack=self.stack))
         # Limit this wait: a task may be unschedulable, or deleted with its node.
         tasks_due = time.monotonic() + _TASK_CREATION_SECONDS
 
@@ -168,6 +189,13 @@ class StackDeploy:
             snapshots[:] = [self._look()]
             if names := moving_services(snapshots[0]):
                 return f"the steward to finish moving tasks of {', '.join(names)}"
+            migrations = {
+                *migrations_of(self._request.dependencies),
+                *known_migrations(snapshots[0], revisions),
+            }
+            if any(is_stalled(s, snapshots[0].tasks) for s in snapshots[0].services if s.name in migrations):
+                self._ask(partial(withdraw_stalled, stack=self.stack, names=migrations))
+                snapshots[:] = [self._look()]
             if names := running_migrations(migrations, snapshots[0]):
                 abort = f"quorate cluster docker -- service rm {' '.join(names)}"
                 return f"an earlier run of {', '.join(names)} to finish (to abort it: `{abort}`)"
@@ -198,46 +226,90 @@ class StackDeploy:
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
 
-    def _record_before(self, before: StackState) -> None:
-        """Store the current specs and select the rollback revision, before changing anything."""
-        self.outcome.new_stack = not before.services
-        if before.services:
-            # If the deployment is interrupted, no other revision tells a rollback of a new migration.
-            planned = self.outcome.preview.migrations if self.outcome.preview else {}
-            migrations = {name: True for name, action in planned.items() if action == "run"}
-            record = partial(record_revision, stack=self.stack, specs=before.specs, fingerprints={})
-            self._ask(partial(record, converged=has_converged(before), migrations=migrations))
-            self.outcome.former = former_revision(self._ask(partial(read_revisions, stack=self.stack)), {})
-            changes = self.outcome.preview.changes if self.outcome.preview else ()
-            self.outcome.added = any(change.action == "create" for change in changes)
-
     def _roll_out(self, source: ComposeFiles | Revision, prepared: Prepared, before: StackState) -> None:
-        rollout = Rollout(
+        """Write and follow, and record the result however the deployment ends."""
+        restored = source if isinstance(source, Revision) else None
+        origin = replace(self.origin, commit=restored.origin.commit) if restored else self.origin
+        history = DeploymentHistory(self._ask, self.stack, origin, restored.number if restored else 0)
+        history.begin(
+            before, [name for name, action in prepared.preview.migrations.items() if action == "run"]
+        )
+        rollout = self._rollout(prepared, before)
+        stage, self.outcome.written, self.outcome.new_stack = Stage.FAILED, True, not before.services
+        try:
+            stage = self._write_and_follow(source, prepared, rollout, history)
+        except KeyboardInterrupt:
+            stage = Stage.INTERRUPTED
+            raise
+        finally:
+            self._conclude(stage, prepared, rollout, history)
+        versioned = isinstance(source, ComposeFiles) and has_versions(source, prepared.specs)
+        if stage is Stage.CONVERGED and self.prune and versioned:
+            self._ask(partial(self._prune_versions, specs=prepared.specs))
+
+    def _rollout(self, prepared: Prepared, before: StackState) -> Rollout:
+        volumes = volume_reader(self._request, prepared.specs.services)
+        return Rollout(
             self._ask,
             self.say,
             stack=self.stack,
             prepared=prepared,
             dependencies=self._request.dependencies,
             before=before,
-            rollback=isinstance(source, Revision),
+            rollback=self._request.rollback,
+            migrations=MigrationRuns(
+                self._ask, self.say, self.stack, prepared, volumes, lambda: self.leader.docker_host
+            ),
         )
-        self.outcome.written = True
-        try:
-            rollout.start()
-            for _ in POLLS.rounds(self.deadline):
-                if not (rollout.waiting and rollout.advance()):
-                    break
-            record = self._recorder(source, prepared, rollout)
-            record(converged=False)
-            self._follow(rollout)
-        finally:
-            self.outcome.services, self.outcome.not_updated = rollout.services, rollout.waiting
-        if rollout.waiting or any(progress.state != "converged" for progress in rollout.services):
+
+    def _write_and_follow(
+        self,
+        source: ComposeFiles | Revision,
+        prepared: Prepared,
+        rollout: Rollout,
+        history: DeploymentHistory,
+    ) -> Stage:
+        rollout.start()
+        for _ in POLLS.rounds(self.deadline):
+            if not (rollout.waiting and rollout.advance()):
+                break
+        record = _recorder(source, prepared, rollout, history)
+        record(converged=False)
+        self._follow(rollout)
+        states = {progress.state for progress in rollout.services}
+        if rollout.waiting or states - {"converged"}:
             self.outcome.logs = rollout.migration_logs(self.leader.docker_host)
-            return
+            return Stage.FAILED if "failed" in states else Stage.TIMED_OUT
         record(converged=True)
-        if self.prune and isinstance(source, ComposeFiles) and has_versions(source, prepared.specs):
-            self._ask(partial(self._prune_versions, specs=prepared.specs))
+        return Stage.CONVERGED
+
+    def _conclude(
+        self, stage: Stage, prepared: Prepared, rollout: Rollout, history: DeploymentHistory
+    ) -> None:
+        """Complete the outcome, withdraw the migrations that have not started, and log the end."""
+        outcome, former = self.outcome, history.former
+        outcome.services, outcome.not_updated = rollout.services, rollout.waiting
+        outcome.revision, outcome.former = history.revision or None, former
+        # Only a recorded deployment knows which of its new services exist.
+        present = rollout.state.specs.keys() | (() if history.revision else prepared.order)
+        outcome.added = former is not None and bool(present - former.specs.keys())
+
+        def finish(engine: StackEngine) -> None:
+            if self._lock is not None:
+                self._lock.renew(engine)  # It raises if the stack belongs to another deployment by now.
+            unfinished = () if stage is Stage.CONVERGED else prepared.preview.migrations
+            withdrawn = withdraw_stalled(engine, self.stack, unfinished)
+            outcome.services = [
+                replace(progress, state="failed", reason=WITHDRAWN)
+                if progress.service in withdrawn
+                else progress
+                for progress in outcome.services
+            ]
+            history.log(engine, stage, all_written=bool(history.revision) and not rollout.waiting)
+
+        # Without this entry, the next deployment only trusts the stack less. The steward withdraws too.
+        with suppress(QuorateError):
+            (self.leader.ask if stage in {Stage.CONVERGED, Stage.TIMED_OUT} else self.leader.ask_once)(finish)
 
     def _follow(self, rollout: Rollout) -> None:
         for _ in POLLS.rounds(self.deadline):
@@ -263,35 +335,16 @@ class StackDeploy:
                 f"`docker stack deploy` timed out after {self.deadline.seconds:g} s. Increase --timeout"
             )
 
-    def _recorder(
-        self, source: ComposeFiles | Revision, prepared: Prepared, rollout: Rollout
-    ) -> Callable[..., None]:
-        """Return a function that records the stack as it is now, given whether it has `converged`."""
-        written = set(prepared.order) - set(rollout.waiting)
-        # A spec that Swarm has already rolled back does not match the file.
-        taken_back = {
-            service.name for service in rollout.state.services if service.update.startswith("rollback")
-        }
-        fingerprints = {
-            name: known for name, known in fingerprints_of(source).items() if name in written - taken_back
-        }
-        migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
-        return partial(self._record_after, rollout.state.specs, fingerprints, migrations)
 
-    def _record_after(
-        self,
-        specs: Mapping[str, Raw],
-        fingerprints: Mapping[str, Fingerprints],
-        migrations: Mapping[str, bool],
-        *,
-        converged: bool,
-    ) -> None:
-        record = partial(record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints)
-        revision = self._ask(partial(record, converged=converged, migrations=migrations))
-        self.outcome.revision = revision.number
-        former = former_revision(self._ask(partial(read_revisions, stack=self.stack)), specs)
-        # A rollback skips migrations, so it would change nothing if only they differ.
-        if former and former.has(specs, ignoring=revision.migrations):
-            former = None
-        self.outcome.former = former
-        self.outcome.added = former is not None and bool(set(specs) - set(former.specs))
+def _recorder(
+    source: ComposeFiles | Revision, prepared: Prepared, rollout: Rollout, history: DeploymentHistory
+) -> Callable[..., None]:
+    """Return a function that records the stack as it is now, given whether it has `converged`."""
+    written = set(prepared.order) - set(rollout.waiting)
+    # A spec that Swarm has already rolled back does not match the file.
+    taken_back = {service.name for service in rollout.state.services if service.update.startswith("rollback")}
+    fingerprints = {
+        name: known for name, known in fingerprints_of(source).items() if name in written - taken_back
+    }
+    migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
+    return partial(history.record, rollout.state.specs, fingerprints, migrations)

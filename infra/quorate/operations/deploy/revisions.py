@@ -13,7 +13,7 @@ import gzip
 import json
 import zlib
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 
 from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
@@ -23,6 +23,14 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
 MAX_REVISIONS = 10
+
+
+@dataclass(frozen=True)
+class Origin:
+    """Who deployed a revision, and the commit of its Compose files. Each is empty if it is unknown."""
+
+    deployed_by: str = ""
+    commit: str = ""
 
 
 @dataclass(frozen=True)
@@ -39,6 +47,7 @@ class Revision:
     converged: bool = False
     created: str = ""
     migrations: frozenset[str] = frozenset()
+    origin: Origin = Origin()
 
     def has(self, specs: Mapping[str, Raw], ignoring: Collection[str] = ()) -> bool:
         """Return whether these specs match the revision, apart from the services named in `ignoring`."""
@@ -61,6 +70,7 @@ def record_revision(
     *,
     converged: bool,
     migrations: Mapping[str, bool] | None = None,
+    origin: Origin = Origin(),
 ) -> Revision:
     """Store these specs as the latest revision and prune the oldest ones. Idempotent.
 
@@ -75,13 +85,14 @@ def record_revision(
     }
     marked = {**dict.fromkeys(last.migrations, True), **(migrations or {})}
     names = frozenset(name for name in specs if marked.get(name))
-    new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged, migrations=names)
+    new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged, "", names, origin)
     mark = {LABEL_CONVERGED: "true"} if converged else {}
     if stored and last.has(specs) and (last.fingerprints, last.migrations) == (new.fingerprints, names):
         if converged and not last.converged:
             engine.label_config(stored[-1][1], mark)
         return replace(last, converged=converged or last.converged)
     content = {"specs": specs, "fingerprints": new.fingerprints, "migrations": sorted(names)}
+    content |= asdict(origin)
     data = gzip.compress(json.dumps(content).encode())
     labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
@@ -94,9 +105,9 @@ def record_revision(
 
 
 def former_revision(revisions: Sequence[Revision], specs: Mapping[str, Raw]) -> Revision | None:
-    """Return the rollback target: the latest different revision, preferring one that converged."""
-    others = [revision for revision in revisions if not revision.has(specs)]
-    return max(others, key=lambda revision: (revision.converged, revision.number), default=None)
+    """Return the rollback target: the latest different revision that has converged."""
+    others = [revision for revision in revisions if revision.converged and not revision.has(specs)]
+    return max(others, key=lambda revision: revision.number, default=None)
 
 
 def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig]]:
@@ -106,9 +117,10 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
             number, content = int(config.name.rpartition(".")[2]), json.loads(gzip.decompress(config.data))
             specs, fingerprints = content["specs"], content["fingerprints"]
             migrations = frozenset(content.get("migrations", ()))
+            origin = Origin(str(content.get("deployed_by", "")), str(content.get("commit", "")))
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
             continue  # an unrelated config with the same label
         converged = LABEL_CONVERGED in config.labels
         created = f"{config.created[:19]}Z"
-        found.append((Revision(number, specs, fingerprints, converged, created, migrations), config))
+        found.append((Revision(number, specs, fingerprints, converged, created, migrations, origin), config))
     return sorted(found, key=lambda pair: pair[0].number)

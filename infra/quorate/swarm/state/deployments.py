@@ -31,7 +31,6 @@ class Stage(StrEnum):
     STARTED = "started"
     CONVERGED = "converged"
     TIMED_OUT = "timed-out"
-    """All services were written, and may still converge."""
     FAILED = "failed"
     INTERRUPTED = "interrupted"
 
@@ -41,6 +40,7 @@ class LogEntry:
     """A deployment has reached a `Stage` at the Unix time `at`, according to its client's clock.
 
     `revision` is the one that it has stored, and `restores` the one that it rolls back to, or 0.
+    `all_written` means that no service was left waiting for another.
     """
 
     id: str
@@ -50,6 +50,7 @@ class LogEntry:
     commit: str = ""
     revision: int = 0
     restores: int = 0
+    all_written: bool = False
 
 
 def write_entries(entries: Sequence[LogEntry]) -> str:

@@ -28,19 +28,22 @@ def is_withdrawn(service: SwarmService) -> bool:
     return LABEL_WITHDRAWN in service.labels and not service_state(service, ()).desired
 
 
+def is_under_way(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+    """Return whether a migration is running, or about to."""
+    return any(_is_under_way(service, slot) for slot in service_state(service, tasks).slots)
+
+
 def is_stalled(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
-    """Return whether a migration is neither running nor about to, but Swarm could start it later."""
-    if service.is_global or is_withdrawn(service):  # A global service has no count that could be zero.
-        return False
-    slots = service_state(service, tasks).slots
-    if any(_is_under_way(service, slot) for slot in slots):
+    """Return whether a migration is not under way, but Swarm could start it later."""
+    # A global service has no count that could be zero.
+    if service.is_global or is_withdrawn(service) or is_under_way(service, tasks):
         return False
     # A failure is final only outside job mode, and if there are no attempts that Swarm could forget.
     is_final = service.restart_condition == "none" and not service.is_job
     return any(
         slot.phase is not Phase.FINISHED
         and not (is_final and slot.phase is Phase.FAILED and not was_rejected(slot.task))
-        for slot in slots
+        for slot in service_state(service, tasks).slots
     )
 
 

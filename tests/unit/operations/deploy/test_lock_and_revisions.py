@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 from types import SimpleNamespace
-from unittest.mock import Mock
 
 import pytest
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.deploy_stack import StackDeploy
-from quorate.operations.deploy.plan.preview import DeployPreview
-from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.revisions import former_revision, read_revisions, record_revision
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import SwarmConfig
@@ -153,27 +150,3 @@ def test_a_service_stays_a_migration_in_later_revisions_until_a_file_says_otherw
     for version, marks in enumerate([{"shop_job": True}, None, {"shop_job": False}]):
         record_revision(swarm, "shop", {"shop_job": {"v": version}}, {}, converged=True, migrations=marks)
     assert [bool(revision.migrations) for revision in read_revisions(swarm, "shop")] == [True, True, False]
-
-
-def test_a_rollback_after_an_interrupted_deployment_skips_a_newly_declared_migration(
-    swarm: Configs, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    job = {"Name": "shop_job", "Mode": {"ReplicatedJob": {}}, "TaskTemplate": {}}
-    swarm.stack = lambda _: StackState((SwarmService("1", 1, job),))
-    leader = SimpleNamespace(ask=lambda call: call(swarm), ask_once=lambda call: call(swarm))
-    preview, sources = DeployPreview((), (), {}, migrations={"shop_job": "run"}), []
-
-    def prepare(deploy, source, _before):
-        sources.append(source)
-        deploy.outcome.preview = preview
-        return SimpleNamespace(preview=preview, blockers=[])
-
-    monkeypatch.setattr(StackDeploy, "_prepare", prepare)
-    monkeypatch.setattr(StackDeploy, "_roll_out", Mock(side_effect=KeyboardInterrupt))
-    deploy = StackDeploy(leader, "shop", ComposeFiles([], None), False, Deadline(9), print)
-    with pytest.raises(KeyboardInterrupt):
-        deploy.run(lambda _: None)
-
-    StackDeploy(leader, "shop", deploy.outcome.former.number, False, Deadline(9), print).check()
-
-    assert sources[-1].migrations == {"shop_job"}

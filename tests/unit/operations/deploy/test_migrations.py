@@ -81,17 +81,18 @@ def test_a_changed_migration_and_a_job_run_even_after_a_success():
         assert not plan(wanted, stack([live], task("t", live, "complete"))).completed
 
 
-def test_deploy_waits_for_a_running_migration_unless_it_keeps_failing():
+def test_deploy_waits_for_a_running_migration_but_not_between_endless_retries():
     retrying, server = service("migrate", RestartPolicy={"Condition": "on-failure"}), service("migrate")
     states = [
         stack([MIGRATE], task("t", MIGRATE)),
         stack([JOB], task("t", JOB, DesiredState="complete")),
         stack([retrying], *crashes(retrying, 1), task("t", retrying)),
         stack([retrying], *crashes(retrying, 3), task("t", retrying)),
+        stack([retrying], *crashes(retrying, 3), task("t", retrying, "ready", DesiredState="ready")),
         stack([MIGRATE], task("on a down node", MIGRATE, DesiredState="shutdown")),
         stack([server], task("t", server)),
     ]
-    assert [bool(running_migrations(["migrate"], state)) for state in states] == [True] * 3 + [False] * 3
+    assert [bool(running_migrations(["migrate"], state)) for state in states] == [True] * 4 + [False] * 3
 
 
 def test_deploy_waits_for_a_migration_whose_task_swarm_has_not_scheduled_yet():

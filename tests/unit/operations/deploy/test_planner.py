@@ -7,23 +7,15 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.cluster.logs.lines import LogLine
-from quorate.operations.cluster.logs.task_logs import TaskLogs
 from quorate.operations.deploy import leader_calls
-from quorate.operations.deploy.check.prepare import Prepared
-from quorate.operations.deploy.follow.convergence import ServiceProgress
 from quorate.operations.deploy.plan.planner import plan_stack
-from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.read.cluster import ClusterReaders
 from quorate.operations.deploy.read.request import DeployRequest
-from quorate.operations.deploy.read.secret_sources import with_secret_values
 from quorate.operations.deploy.read.specs import read_specs
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.write import rollout
 from quorate.swarm.state.stacks import StackState
 
 from ...job_swarm import job_spec
-from .test_secret_sources import specs as sourced_specs
 
 
 @pytest.fixture
@@ -64,14 +56,3 @@ def test_a_rollback_writes_every_service_except_its_migrations(roll_back):
     specs = {name: job_spec(None, name, completions=1) for name in ("migrate", "other")}
     plan = roll_back(Revision(1, specs, {}, migrations=frozenset({"migrate"})))
     assert (list(plan.specs.services), plan.migrations) == (["other"], {"migrate": "skip"})
-
-
-def test_a_failed_migrations_log_is_returned_without_secret_values(monkeypatch):
-    monkeypatch.setattr(rollout, "last_lines", lambda *_: TaskLogs([LogLine(1, "t", "pg://a:hunter2@db")]))
-    specs = with_secret_values(sourced_specs("ssm:/db"), lambda _: b"hunter2")
-    prepared = Prepared(specs, DeployPreview((), (), {}, migrations={"migrate": "run"}), (), (), set())
-    failed = rollout.Rollout(
-        Mock(), print, stack="shop", prepared=prepared, dependencies={}, before=StackState(), rollback=False
-    )
-    failed.services = [ServiceProgress("migrate", "failed", 0, 1)]
-    assert failed.migration_logs("unused") == {"migrate": ["pg://a:***@db"]}

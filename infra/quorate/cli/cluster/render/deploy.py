@@ -78,5 +78,7 @@ def _migration_text(name: str, preview: DeployPreview, *, rollback: bool) -> str
     if preview.migrations[name] == "skip":
         return f"{'is a migration' if rollback else 'has already completed'}, and will not run again"
     dependents = ", ".join(other for other, awaited in preview.dependencies.items() if name in awaited)
-    after = f" after {', '.join(preview.dependencies[name])} and" if name in preview.dependencies else ""
-    return f"will run to completion{after} before {dependents}"
+    order = {"after": ", ".join(preview.dependencies.get(name, ())), "before": dependents}
+    when = " and".join(f" {word} {names}" for word, names in order.items() if names)
+    reason = preview.migration_reasons.get(name)
+    return f"will run to completion{when}{f', because {reason}' if reason else ''}"

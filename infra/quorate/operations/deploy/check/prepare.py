@@ -69,6 +69,7 @@ def _preview(context: Context, *, prune: bool) -> DeployPreview:
         pins={name: pin.value for name, pin in plan.pins.pins.items()} if plan.pins else {},
         volume_zones=plan.volume_zones,
         migrations=plan.migrations,
+        migration_reasons=plan.migration_reasons,
         dependencies={name: sorted(own) for name, own in sorted(context.dependencies.items()) if own},
         next_runs=plan.next_runs,
     )

@@ -242,7 +242,7 @@ class Convergence:
         for task in reversed(failed):
             # The steward's credentials make Swarm replace a rejected task, whatever the restart policy.
             retried = self._may_lack_login(service.id, now) or all(task.id != other.id for other in latest)
-            if runs_once and was_rejected(task) and retried:
+            if (runs_once or service.name in self._migrations) and was_rejected(task) and retried:
                 continue
             if slot_name(service, task) not in ready and (reason := self._given_up(service, task, failed)):
                 return replace(progress, state="failed", task=_named(stack, service, task), reason=reason)

@@ -9,6 +9,7 @@ from quorate.compat.merged_fields import merged_fields
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.job_reservations import (
     counts_finished_jobs,
     has_reservations,
@@ -78,3 +79,15 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
             remedy = "To remove them, deploy with --with-registry-auth"
             findings.append(Finding("job-evicts", job.name, cause, remedy))
     return JobPlan(replace(specs, services=services), tuple(recreated), findings=tuple(findings))
+
+
+def protect_jobs(specs: StackSpecs, before: StackState, *, rollback: bool) -> StackSpecs:
+    """Keep health checks from stopping jobs. A rollback leaves an unchanged job, which would run again."""
+    current = before.specs
+    protected = {
+        name: {**spec, "TaskTemplate": run_to_completion(spec["TaskTemplate"])}
+        for name, spec in specs.services.items()
+        if SwarmService(name, 0, spec).is_job
+        and not (rollback and by_path(spec) == by_path(current.get(name, {})))
+    }
+    return replace(specs, services={**specs.services, **protected})

@@ -1,22 +1,46 @@
-"""Plan a stack's migrations: the services that others need to have completed. This module performs no I/O.
+"""Plan a stack's migrations: the services that others need, or once needed, to have completed.
 
-A job runs in every deployment. Any other migration runs unless its current spec has already succeeded.
+A migration runs unless its current spec has succeeded on its database's current volumes. A job always runs.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_SCHEDULE
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.migration_volumes import (
+    VolumeCopy,
+    database_volumes,
+    volume_change,
+    volume_record,
+)
 from quorate.operations.deploy.plan.preview import ServiceChange, replaces_tasks
+from quorate.operations.deploy.read.dependencies import migrations_of
+from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.revisions import Revision, read_revisions
 from quorate.operations.deploy.stack_specs import StackSpecs, with_force_update
+from quorate.swarm.state.completion import run_to_completion
+from quorate.swarm.state.migrations import (
+    LABEL_MIGRATION,
+    LABEL_WITHDRAWN,
+    is_migration,
+    is_under_way,
+    is_withdrawn,
+)
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
+
+_FAILED = "its last run did not succeed"
+_OWN_LABELS = frozenset({LABEL_MIGRATION, LABEL_WITHDRAWN})
+_WITHDRAWAL = re.compile(rf"replicas 0 |Mode\.ReplicatedJob\.|Labels\.{LABEL_WITHDRAWN},")
+"""The differences from the last revision that a withdrawal causes."""
 
 
 @merged_fields("findings", "specs completed repeated problems")
@@ -25,27 +49,96 @@ class MigrationPlan:
     """The specs to deploy.
 
     `completed` names the migrations to leave alone, and `repeated` unchanged ones that have not succeeded.
+    `reasons` says why each of the others runs.
     """
 
     specs: StackSpecs
     completed: frozenset[str] = frozenset()
     repeated: frozenset[str] = frozenset()
     findings: Sequence[Finding] = field(default=(), kw_only=True)
+    reasons: Mapping[str, str] = field(default_factory=dict, kw_only=True)
 
     def describe(self, change: ServiceChange) -> ServiceChange:
         """Correct a change that was found by comparing files."""
-        if change.service in self.completed:
-            return ServiceChange(change.service, "unchanged")
-        if change.service in self.repeated:
-            return ServiceChange(change.service, "update", (*change.details, "its last run did not succeed"))
-        return change
+        name = change.service
+        if name in self.completed:
+            return ServiceChange(name, "unchanged")
+        if name not in self.reasons or change.action == "create":
+            return change
+        details = tuple(detail for detail in change.details if not _WITHDRAWAL.match(detail))
+        return ServiceChange(name, "update", (*details, _FAILED) if name in self.repeated else details)
+
+
+def known_migrations(state: StackState, revisions: Sequence[Revision]) -> set[str]:
+    """Return the services that earlier deployments have written as migrations."""
+    recorded = revisions[-1].migrations if revisions else frozenset()
+    return {found.name for found in state.services if is_migration(found) or found.name in recorded}
+
+
+def plan_stack_migrations(
+    request: DeployRequest, specs: StackSpecs, before: StackState, networks: Mapping[str, Raw]
+) -> MigrationPlan:
+    """Find the migrations in the files and decide which of them run. A rollback runs none."""
+    if request.rollback:
+        return MigrationPlan(specs)
+    revisions = request.ask(partial(read_revisions, stack=request.stack))
+    awaited = migrations_of(request.dependencies).keys()
+    # With Swarm's default restart policy, a former migration would run forever.
+    former = (known_migrations(before, revisions) & specs.services.keys()) - awaited
+    former = {name for name in former if _may_run_once(SwarmService(name, 0, specs.services[name]))}
+    names = {*awaited, *former}
+    findings = [
+        Finding(
+            "former-migration",
+            name,
+            f"nothing waits for {name} any more, but it remains a migration",
+            "To run it as a server, set `deploy.restart_policy.condition: any`",
+        )
+        for name in sorted(former)
+    ]
+    released = next((found.specs for found in reversed(revisions) if found.converged), before.specs)
+    volumes, due = volume_reader(request, specs.services), {}
+    for live in (service for service in before.services if service.name in names):
+        name, found = live.name, volumes(live.name, before)
+        if (record := volume_record(live)) is None:  # An earlier release has written it.
+            record = dict.fromkeys(database_volumes(name, released, request.dependencies, before, None), "")
+        due[name] = volume_change(record, found)
+        if not due[name] and any(copy.durable and not copy.id for copy in found.values()):
+            cause = f"cannot check whether a durable volume was restored since {name} last ran"
+            findings.append(Finding("check-skipped", name, cause, "After a restore, pass --rerun"))
+    for given in request.rerun:
+        if matching := names & {given, f"{request.stack}_{given}"}:
+            due |= dict.fromkeys(matching, "--rerun names it")
+        else:
+            cause = f"--rerun names {given!r:.80}, which is not a migration in these files"
+            remedy = f"Choose from: {', '.join(sorted(names))}" if names else "Remove the option"
+            findings.append(Finding("not-a-migration", given, cause, remedy))
+    plan = plan_migrations(specs, names, before, networks, due)
+    return replace(plan, findings=[*findings, *plan.findings])
+
+
+def volume_reader(
+    request: DeployRequest, specs: Mapping[str, Raw]
+) -> Callable[[str, StackState], dict[str, VolumeCopy]]:
+    """Return a function that reads a migration's volumes, and their present copies in a state."""
+
+    def read(name: str, state: StackState) -> dict[str, VolumeCopy]:
+        find = partial(database_volumes, name, specs, request.dependencies, state)
+        has_durable = any(copy.durable for copy in find(None).values())
+        return find(request.readers.volume_facts().registry if has_durable else None)
+
+    return read
 
 
 def plan_migrations(
-    specs: StackSpecs, names: Collection[str], before: StackState, networks: Mapping[str, Raw]
+    specs: StackSpecs,
+    names: Collection[str],
+    before: StackState,
+    networks: Mapping[str, Raw],
+    due: Mapping[str, str] | None = None,
 ) -> MigrationPlan:
-    """Make each migration in `names` run once, unless it has already succeeded."""
-    services, completed, repeated = dict(specs.services), set(), set()
+    """Make each migration in `names` run once, unless it has succeeded and `due` has no reason for it."""
+    services, reasons = dict(specs.services), dict[str, str]()
     problems: list[Finding] = []
     existing, current = {service.name: service for service in before.services}, before.specs
     for name in sorted(names):
@@ -53,34 +146,35 @@ def plan_migrations(
         services[name] = wanted.spec
         problems += _problems(wanted)
         if (live := existing.get(name)) is None:
-            continue
-        unchanged = _is_unchanged(wanted, replace(live, spec=current[name]), networks)
-        if unchanged and not _has_succeeded(live, before):
-            repeated.add(name)
-        if wanted.is_job:
-            continue
-        if unchanged and name not in repeated:
-            # Even an identical update can run it again (`swarm.state.reruns`), so it is not written at all.
-            completed.add(name)
-        else:
+            reasons[name] = "it is new"
+        elif not _is_unchanged(wanted, replace(live, spec=_run_once(current[name])), networks):
+            reasons[name] = "it has changed"
+        elif is_withdrawn(live) or not _has_succeeded(live, before):
+            reasons[name] = _FAILED
+        elif reason := (due or {}).get(name) or "it is a job, which runs in every deployment" * wanted.is_job:
+            reasons[name] = reason
+        if live and name in reasons and not wanted.is_job:
             # Swarm replaces only a task whose template differs, and the old one must not count as the result.
             services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
     return MigrationPlan(
-        replace(specs, services=services), frozenset(completed), frozenset(repeated), findings=problems
+        replace(specs, services=services),
+        # Even an identical update can run one again (`swarm.state.reruns`), so these are not written at all.
+        frozenset(names) - reasons.keys(),
+        frozenset(name for name, reason in reasons.items() if reason == _FAILED),
+        findings=problems,
+        reasons=reasons,
     )
 
 
 def running_migrations(names: Collection[str], state: StackState) -> list[str]:
-    """Return the migrations that an update would interrupt. One that keeps failing does not count."""
+    """Return the migrations that an update would interrupt."""
     return [
         service.name
         for service in state.services
         if service.name in names
         and may_finish(service)
-        and any(
-            slot.task.occupies and slot.task.wanted != "shutdown" and len(slot.failures) < CRASH_LOOP_FAILURES
-            for slot in service_state(service, state.tasks).slots
-        )
+        and is_under_way(service, state.tasks)
+        and any(task.occupies and task.wanted != "shutdown" for task in state.tasks_of(service))
     ]
 
 
@@ -92,6 +186,7 @@ def unstarted_migrations(names: Collection[str], state: StackState) -> list[str]
         if service.name in names
         and may_finish(service)
         and service.replicas != 0
+        and not is_withdrawn(service)
         and _awaits_task([task for task in state.tasks_of(service) if task.id not in state.outdated])
     ]
 
@@ -100,14 +195,22 @@ def _awaits_task(tasks: Sequence[ServiceTask]) -> bool:
     return not tasks or any(task.state in {"new", "pending"} and task.wanted != "shutdown" for task in tasks)
 
 
+def _may_run_once(service: SwarmService) -> bool:
+    """Return whether the file leaves it open that the service runs once in a deployment."""
+    condition = (service.template.get("RestartPolicy") or {}).get("Condition")
+    return condition != "any" and LABEL_JOB_SCHEDULE not in service.labels
+
+
 def _run_once(spec: Raw) -> Raw:
     """Apply Compose's default of no restart, instead of Swarm's, which repeats the task forever."""
     policy = spec["TaskTemplate"].get("RestartPolicy") or {}
     condition = policy.get("Condition") or ("on-failure" if policy.get("MaxAttempts") else "none")
-    spec = {
-        **spec,
-        "TaskTemplate": {**spec["TaskTemplate"], "RestartPolicy": {**policy, "Condition": condition}},
-    }
+    policy = {**policy, "Condition": condition}
+    if condition == "on-failure":
+        # Within a window, or without a maximum, Swarm would retry it long after the deployment has failed.
+        policy = {**policy, "MaxAttempts": policy.get("MaxAttempts") or CRASH_LOOP_FAILURES - 1}
+        policy.pop("Window", None)
+    spec = {**spec, "TaskTemplate": run_to_completion({**spec["TaskTemplate"], "RestartPolicy": policy})}
     if SwarmService("", 0, spec).is_job:
         return spec
     return {
@@ -134,7 +237,8 @@ def _problems(service: SwarmService) -> Iterator[Finding]:
 def _is_unchanged(wanted: SwarmService, live: SwarmService, networks: Mapping[str, Raw]) -> bool:
     def settings(service: SwarmService) -> object:
         placement = by_path(service.template.get("Placement") or {})
-        return service.is_job, service.replicas, service.labels, placement
+        labels = {key: value for key, value in service.labels.items() if key not in _OWN_LABELS}
+        return service.is_job, is_withdrawn(live) or service.replicas, labels, placement
 
     return settings(wanted) == settings(live) and not replaces_tasks(wanted.spec, live.spec, networks)
 

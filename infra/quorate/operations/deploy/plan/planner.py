@@ -11,13 +11,12 @@ from typing import Literal
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import with_content_names
 from quorate.operations.deploy.plan.durable_zones import StackVolumes, has_named_volumes, plan_volumes
-from quorate.operations.deploy.plan.jobs import plan_jobs
-from quorate.operations.deploy.plan.migrations import plan_migrations
+from quorate.operations.deploy.plan.jobs import plan_jobs, protect_jobs
+from quorate.operations.deploy.plan.migrations import plan_stack_migrations
 from quorate.operations.deploy.plan.pinning import StackPins, plan_pins
 from quorate.operations.deploy.plan.preview import ServiceChange, change_by_spec, file_changes, replaces_tasks
 from quorate.operations.deploy.plan.replica_counts import present_counts
 from quorate.operations.deploy.plan.schedules import has_schedules, plan_schedules
-from quorate.operations.deploy.read.dependencies import migrations_of
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import sourced_secrets
@@ -43,6 +42,7 @@ class StackPlan:
     """None without `pinVolumes`."""
     volume_zones: Mapping[str, str] = field(default_factory=dict)
     migrations: Mapping[str, Literal["run", "skip"]] = field(default_factory=dict)
+    migration_reasons: Mapping[str, str] = field(default_factory=dict)
     next_runs: Mapping[str, str] = field(default_factory=dict)
     recreated: Sequence[str] = ()
     """The IDs of the jobs to remove before they are written."""
@@ -71,9 +71,9 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     # Read outside `ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
     schedules = ask(partial(plan_schedules, specs=specs, report=report))
-    jobs = ask(partial(plan_jobs, specs=schedules.specs, before=before, rollback=request.rollback))
-    migrating = migrations_of(request.dependencies)
-    migrations = plan_migrations(jobs.specs, migrating, before, networks)
+    specs = protect_jobs(schedules.specs, before, rollback=request.rollback)
+    jobs = ask(partial(plan_jobs, specs=specs, before=before, rollback=request.rollback))
+    migrations = plan_stack_migrations(request, jobs.specs, before, networks)
     specs = migrations.specs
 
     # Compare before adding the constraints for data, which `current` does not have either.
@@ -98,9 +98,10 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
         pins=pins,
         volume_zones=volumes.zones,
         migrations={
-            name: "skip" if name in untouched | migrations.completed else "run"
-            for name in sorted({*untouched, *migrating})
+            name: "run" if name in migrations.reasons else "skip"
+            for name in sorted({*untouched, *migrations.completed, *migrations.reasons})
         },
+        migration_reasons=migrations.reasons,
         next_runs=dict(schedules.next_runs),
         recreated=jobs.recreated,
         findings=[finding for step in steps for finding in step.findings],

@@ -65,6 +65,8 @@ class DeployPreview:
     """The zone to which each service with durable volumes is constrained."""
     migrations: Mapping[str, Literal["run", "skip"]] = field(default_factory=dict)
     """Whether each migration runs. It is skipped if it has already succeeded, and in a rollback."""
+    migration_reasons: Mapping[str, str] = field(default_factory=dict)
+    """Why each migration that runs does so."""
     dependencies: Mapping[str, Sequence[str]] = field(default_factory=dict)
     """The services for which each service waits."""
     next_runs: Mapping[str, str] = field(default_factory=dict)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -25,6 +25,8 @@ class DeployRequest:
     stack: str
     files: ComposeFiles | None
     prune: bool = False
+    rerun: Sequence[str] = ()
+    """The migrations to run even if they have completed, with or without the stack's prefix."""
     ask: Ask
     say: Callable[[str, str], None] = lambda _subject, _message: None
     meanwhile: Callable[[StackEngine], None] = lambda _engine: None

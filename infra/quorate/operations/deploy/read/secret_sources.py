@@ -19,6 +19,7 @@ from quorate.errors import Failed, UsageError
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE, StackSpecs
+from quorate.operations.masking import SecretMask
 from quorate.swarm.state.services import Raw
 
 _SOURCE = re.compile(r"(ssm|secretsmanager):([\w/+=.@:!-]{1,2048})(?:#(.+))?", re.ASCII)
@@ -33,7 +34,6 @@ _MISSING = frozenset({"ParameterNotFound", "ParameterVersionNotFound", "Resource
 _DENIED = frozenset({"AccessDenied", "AccessDeniedException", "DecryptionFailure", "InvalidKeyId"})
 _REJECTED = frozenset({"InvalidParameterException", "InvalidRequestException", "ValidationException"})
 _VERSION_LENGTHS = range(32, 65)
-_SHORTEST_MASKED = 4
 
 
 @dataclass(frozen=True)
@@ -138,15 +138,14 @@ def with_secret_values(specs: StackSpecs, read: Callable[[SecretSource], bytes])
     return replace(specs, objects={**specs.objects, "secret": secrets})
 
 
+def secret_mask(specs: StackSpecs) -> SecretMask:
+    """Return a mask for the values of the stack's secrets. Those of external secrets are unknown."""
+    return SecretMask(base64.b64decode(spec.get("Data") or "") for spec in specs.objects["secret"].values())
+
+
 def mask_secrets(lines: Iterable[str], specs: StackSpecs) -> list[str]:
     """Hide the values of the stack's secrets in a task's output, which may end up in a pipeline's log."""
-    values = (base64.b64decode(spec.get("Data") or "") for spec in specs.objects["secret"].values())
-    parts = {part.strip() for value in values for part in value.decode(errors="replace").splitlines()}
-    masked = list(lines)
-    for part in sorted(parts, key=len, reverse=True):
-        if len(part) >= _SHORTEST_MASKED:
-            masked = [line.replace(part, "***") for line in masked]
-    return masked
+    return list(map(secret_mask(specs), lines))
 
 
 def _parse_source(label: str) -> SecretSource | None:

@@ -40,6 +40,10 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         specs = StackSpecs(
             {name: spec for name, spec in source.specs.items() if name not in source.migrations}
         )
+        if not source.converged:
+            cause = f"revision {source.number} was not seen to converge, and may be a mix of two releases"
+            remedy = "Choose one that --revisions lists as converged"
+            findings.append(Finding("revision-not-converged", request.stack, cause, remedy))
     else:
         converted = _convert(request, source)
         specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))

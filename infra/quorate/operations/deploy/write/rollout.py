@@ -2,38 +2,24 @@
 
 from __future__ import annotations
 
-import re
 import time
-from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 
-from quorate.errors import QuorateError
-from quorate.operations.cluster.logs.lines import LogLine
-from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import Convergence, ServiceProgress, progress_text
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.plan.replica_counts import present_counts
-from quorate.operations.deploy.read.dependencies import Dependencies, migrations_of
-from quorate.operations.deploy.read.secret_sources import mask_secrets
-from quorate.operations.deploy.stack_specs import with_force_update
+from quorate.operations.deploy.read.dependencies import Dependencies
+from quorate.operations.deploy.write.migration_runs import MigrationRuns
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import schedule_of
-from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw
+from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
-_LOG_LINES = 20
-_LOG_WINDOW = 1000
-_STALE_NETWORK = re.compile(
-    r"^invalid config for network |^(starting container failed: .*)?network \S+ not found"
-)
-"""Errors of a task that never started, because its node still had an earlier network of the same name."""
-_START_RETRIES = 3
 _Write = Callable[[StackEngine], list[str]]
 
 
@@ -53,20 +39,21 @@ class Rollout:
         dependencies: Dependencies,
         before: StackState,
         rollback: bool,
+        migrations: MigrationRuns | None = None,
     ) -> None:
         self.state = before
         self.services: Sequence[ServiceProgress] = ()
         self._ask, self._say, self._stack = ask, say, stack
         self._prepared, self._rollback = prepared, rollback
-        self._order = RolloutOrder(prepared, dependencies, before)
+        self._migrations = migrations or MigrationRuns(ask, say, stack, prepared)
+        names = () if rollback else prepared.preview.migrations
+        self._order = RolloutOrder(prepared, dependencies, before, names)
         # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
         fitting = set(prepared.order) - {outcome.service for outcome in prepared.preview.unplaced}
         awaiting_nodes = fitting if prepared.preview.growth else ()
-        self._convergence = Convergence((), before, before, awaiting_nodes, migrations_of(dependencies))
+        self._convergence = Convergence((), before, before, awaiting_nodes, names)
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
-        self._retries: Counter[str] = Counter()
-        self._retry_at: dict[str, float] = {}
 
     @property
     def waiting(self) -> Sequence[str]:
@@ -101,7 +88,7 @@ class Rollout:
     def poll(self) -> bool:
         """Report changes in progress. Return whether a service is still converging."""
         self._look()
-        self.services = [*map(self._retry_start, self._convergence.look(self.state, time.monotonic()))]
+        self.services = [*map(self._review, self._convergence.look(self.state, time.monotonic()))]
         scheduled = {service.name for service in self.state.services if schedule_of(service)}
         for progress in self.services:
             if progress.state == "converged" and progress.service in self._prepared.preview.migrations:
@@ -112,24 +99,12 @@ class Rollout:
 
     def migration_logs(self, docker_host: str) -> dict[str, list[str]]:
         """Return the last output of each unfinished migration's failed task, or else its running ones."""
-        logs = {}
-        for progress in self.services:
-            name = progress.service
-            if progress.state == "converged" or name not in self._prepared.preview.migrations:
-                continue
-            ids = {service.id for service in self.state.services if service.name == name}
-            tasks = [task for task in self.state.tasks if task.service in ids]
-            failed = [task for task in tasks if progress.task and task.id == progress.task.id]
-            try:
-                found = last_lines(docker_host, failed or [task for task in tasks if task.alive], _LOG_WINDOW)
-            except QuorateError as error:
-                self._say(name, f"cannot read its log: {error}")
-                continue
-            if found.unread and not found.lines:
-                self._say(name, "cannot read its log from its node")
-            else:
-                logs[name] = mask_secrets(_last_of_each_stream(found.lines), self._prepared.specs)
-        return logs
+        logs = {
+            progress.service: self._migrations.read_log(docker_host, progress, self.state)
+            for progress in self.services
+            if progress.state != "converged" and progress.service in self._prepared.preview.migrations
+        }
+        return {name: lines for name, lines in logs.items() if lines is not None}
 
     def _look(self) -> None:
         self.state = self._ask(partial(StackEngine.stack, name=self._stack))
@@ -146,18 +121,10 @@ class Rollout:
             self._ask(partial(StackEngine.remove_service, service_id=service_id))
         return batch
 
-    def _retry_start(self, progress: ServiceProgress) -> ServiceProgress:
-        """Start a migration again if a stale network stopped it. Swarm does that only for other services."""
-        name, now = progress.service, time.monotonic()
-        stale = progress.state == "failed" and progress.task and _STALE_NETWORK.search(progress.task.error)
-        alone = self._prepared.preview.migrations.get(name) == "run" and progress.wanted == 1
-        if not (stale and alone and self._retries[name] < _START_RETRIES):
+    def _review(self, progress: ServiceProgress) -> ServiceProgress:
+        if progress.service not in self._prepared.preview.migrations:
             return progress
-        if now >= self._retry_at.setdefault(name, now + DEFAULT_RESTART_DELAY_SECONDS):
-            del self._retry_at[name]
-            self._retries[name] += 1
-            self._write([name])
-        return replace(progress, state="converging", reason="trying again")
+        return self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
 
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
@@ -165,35 +132,25 @@ class Rollout:
         labels = {name: prepared.specs.services[name].get("Labels") or {} for name in batch}
         specs = prepared.specs.with_counts(present_counts(labels, self.state.specs, time.time()))
         for name in batch:
-            spec, migration = with_ids(specs.services[name], self._ids), prepared.preview.migrations.get(name)
-            if self._retries[name]:
-                spec = with_force_update(
-                    spec, spec["TaskTemplate"].get("ForceUpdate", 0) + self._retries[name]
-                )
+            planned, migration = (
+                with_ids(specs.services[name], self._ids),
+                name in prepared.preview.migrations,
+            )
+            spec = self._migrations.spec_to_run(name, planned, self.state) if migration else planned
+            self._order.waiting = [other for other in self._order.waiting if other != name]
+            if spec is None:
+                continue
             write: _Write = partial(
                 write_service,
                 spec=spec,
                 login=specs.logins.get(name, ""),
                 skip_unchanged=self._rollback,
-                keeps_tasks=name not in prepared.replaced,
+                keeps_tasks=not migration and name not in prepared.replaced,
             )
-            self._order.waiting = [other for other in self._order.waiting if other != name]
-            if migration != "skip":
-                for warning in self._ask(_without_restart(write, spec) if migration else write):
-                    self._say(name, warning)
+            for warning in self._ask(_without_restart(write, spec) if migration else write):
+                self._say(name, warning)
         self._look()
         self._convergence.add(batch, self.state)
-
-
-def _last_of_each_stream(lines: Sequence[LogLine]) -> list[str]:
-    """Keep an error visible when buffered standard output is flushed after it."""
-    remaining = Counter(line.stream for line in lines)
-    kept = []
-    for line in lines:
-        if remaining[line.stream] <= _LOG_LINES:
-            kept.append(line.text)
-        remaining[line.stream] -= 1
-    return kept
 
 
 def _without_restart(write: _Write, spec: Raw) -> _Write:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import ServiceProgress
@@ -18,11 +18,17 @@ _STARTED = frozenset({"starting", "running", "complete"})
 class RolloutOrder:
     """Tracks the services that are `waiting` to be written, and those that remain to be removed."""
 
-    def __init__(self, prepared: Prepared, dependencies: Dependencies, before: StackState) -> None:
+    def __init__(
+        self,
+        prepared: Prepared,
+        dependencies: Dependencies,
+        before: StackState,
+        migrations: Collection[str] = (),
+    ) -> None:
         self.waiting = list(prepared.order)
         self._prepared = prepared
         self._dependencies = dependencies
-        self._migrations = migrations_of(dependencies)
+        self._migrations = {*migrations_of(dependencies), *migrations}
         self._removable = [service for service in before.services if service.id in prepared.removed]
 
     def next_services(self, stack: StackState, services: Sequence[ServiceProgress]) -> list[str]:
@@ -32,7 +38,13 @@ class RolloutOrder:
         for name in self.waiting:
             holders = self._prepared.port_holders.get(name, ())
             ports_are_free = all(other in batch or other not in self.waiting for other in holders)
-            if ports_are_free and name not in moving and not self.blockers(name, stack, progress):
+            is_alone = name not in self._migrations or self._migrations.isdisjoint(batch)
+            if (
+                ports_are_free
+                and is_alone
+                and name not in moving
+                and not self.blockers(name, stack, progress)
+            ):
                 batch.append(name)
         return batch
 
@@ -44,7 +56,7 @@ class RolloutOrder:
         """
         converged = {service.service for service in services if service.state == "converged"}
         later = set(self.waiting) - set(batch)
-        migrated = not later or self._migrations.keys() <= converged
+        migrated = not later or self._migrations <= converged
         needed = {resource for name in batch for resource in _resources(self._prepared.specs.services[name])}
         removed = [
             service
@@ -56,8 +68,12 @@ class RolloutOrder:
         return [service.id for service in removed]
 
     def blockers(self, name: str, stack: StackState, progress: Mapping[str, ServiceProgress]) -> list[str]:
-        """Return the dependencies of a service that have not met their conditions."""
-        found = []
+        """Return the dependencies of a service that have not met their conditions.
+
+        A migration also waits for any other one that is running.
+        """
+        running = (other for other, own in progress.items() if own.state == "converging")
+        found = sorted(self._migrations.intersection(running)) if name in self._migrations else []
         for other, dependency in sorted(self._dependencies.get(name, {}).items()):
             state = progress[other].state if other in progress else "waiting"
             # A migration gets one attempt, so a database that has only started is not enough for it.
@@ -68,7 +84,7 @@ class RolloutOrder:
                 or (state == "converging" and may_start and _has_started(other, stack))
             ):
                 found.append(other)
-        return found
+        return list(dict.fromkeys(found))
 
 
 def moving_services(stack: StackState) -> list[str]:

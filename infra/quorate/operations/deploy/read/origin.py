@@ -1,0 +1,37 @@
+"""Find out who deploys, and from which commit. Neither is required, so nothing here fails."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.errors import QuorateError
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.deploy_lock import this_user
+from quorate.operations.deploy.revisions import Origin
+
+_GIT_SECONDS = 10.0
+_DESCRIBE = ("--no-optional-locks", "describe", "--always", "--dirty", "--abbrev=64", "--exclude=*")
+_COMMIT = re.compile(r"[0-9a-f]{7,64}(-dirty)?")
+_CI_VARIABLES = ("GITHUB_SHA", "CI_COMMIT_SHA")
+
+
+def read_origin(table: RequestTable, files: Sequence[str]) -> Origin:
+    """Return the caller's ARN, and the commit of the repository that contains the first file."""
+    deployed_by = this_user()
+    with suppress(QuorateError):
+        deployed_by = table.caller()
+    return Origin(deployed_by, _commit(Path(files[0]).parent) if files else "")
+
+
+def _commit(directory: Path) -> str:
+    found = [os.environ.get(name, "") for name in _CI_VARIABLES]
+    with suppress(OSError, ValueError, subprocess.SubprocessError):
+        command = ["git", "-C", str(directory), *_DESCRIBE]
+        git = subprocess.run(command, capture_output=True, text=True, timeout=_GIT_SECONDS, check=True)
+        found.insert(0, git.stdout.strip())
+    return next(filter(_COMMIT.fullmatch, found), "")

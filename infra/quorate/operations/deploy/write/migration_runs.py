@@ -1,0 +1,151 @@
+"""Start a deployment's migrations, and make sure that none starts after the deployment has given it up."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections import Counter
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from quorate.errors import QuorateError
+from quorate.operations.cluster.logs.lines import LogLine
+from quorate.operations.cluster.logs.task_logs import last_lines
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.leader_calls import Ask
+from quorate.operations.deploy.plan.migration_volumes import (
+    VolumeCopy,
+    volume_change,
+    volume_record,
+    with_volume_record,
+)
+from quorate.operations.deploy.read.secret_sources import mask_secrets
+from quorate.operations.deploy.stack_specs import with_force_update
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.migrations import is_stalled, is_under_way, is_withdrawn, withdrawn_spec
+from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw, SwarmService
+from quorate.swarm.state.stacks import StackState
+
+WITHDRAWN = "it was withdrawn, so only another deployment starts it"
+_LOG_LINES = 20
+_LOG_WINDOW = 1000
+_STALE_NETWORK = re.compile(
+    r"^invalid config for network |^(starting container failed: .*)?network \S+ not found"
+)
+"""Errors of a task that never started, because its node still had an earlier network of the same name."""
+_START_RETRIES = 3
+
+
+def withdraw_stalled(engine: StackEngine, stack: str, names: Collection[str]) -> list[str]:
+    """Withdraw those of these migrations that Swarm could start later, and return their names."""
+    state = engine.stack(stack) if names else StackState()
+    stalled = [found for found in state.services if found.name in names and is_stalled(found, state.tasks)]
+    for service in stalled:
+        engine.write_service(service, withdrawn_spec(service), "")
+    return [service.name for service in stalled]
+
+
+@dataclass
+class MigrationRuns:
+    """The migrations of one deployment. `volumes` returns a migration's volumes in a state of the stack."""
+
+    ask: Ask
+    say: Callable[[str, str], None]
+    stack: str
+    prepared: Prepared
+    volumes: Callable[[str, StackState], dict[str, VolumeCopy]] = lambda _name, _state: {}
+    docker_host: Callable[[], str] = str
+    _failed: dict[str, ServiceProgress] = field(default_factory=dict)
+    _logs: dict[str, list[str] | None] = field(default_factory=dict)
+    _retries: Counter[str] = field(default_factory=Counter)
+    _retry_at: dict[str, float] = field(default_factory=dict)
+    _started: set[str] = field(default_factory=set)
+
+    def spec_to_run(self, name: str, spec: Raw, state: StackState) -> Raw | None:
+        """Return the spec that starts a migration whose dependencies are ready, or None to skip it."""
+        volumes, live = self.volumes(name, state), _find(state, name)
+        if self.prepared.preview.migrations[name] == "skip" and name not in self._started:
+            # The preview cannot know where Swarm places a database that the deployment replaces.
+            record = volume_record(live) if live else None
+            if not (reason := record is not None and volume_change(record, volumes)):
+                return None
+            self.say(name, f"running it again, because {reason}")
+        if live and (self._retries[name] or not live.is_job):
+            # Swarm replaces only a task whose template differs, and the old one must not count as the result.
+            spec = with_force_update(spec, live.template.get("ForceUpdate", 0) + 1)
+        self._started.add(name)
+        return with_volume_record(spec, volumes)
+
+    def review(
+        self, progress: ServiceProgress, state: StackState, restart: Callable[[], None]
+    ) -> ServiceProgress:
+        """Return a migration's progress. A failure is final: the migration can then no longer start."""
+        name, live = progress.service, _find(state, progress.service)
+        if name in self._failed:
+            return self._failed[name]
+        if live and is_withdrawn(live):
+            progress = replace(progress, state="failed", reason=WITHDRAWN)
+        if progress.state != "failed":
+            return progress
+        if live and is_under_way(live, state.tasks):
+            return replace(progress, state="converging", reason="")
+        if self._retries_start(progress, restart):
+            return replace(progress, state="converging", reason="trying again")
+        if docker_host := self.docker_host():
+            self.read_log(docker_host, progress, state)  # A withdrawal can delete it.
+        self.ask(partial(withdraw_stalled, stack=self.stack, names=[name]))
+        # New credentials may have started it just before the withdrawal.
+        now = self.ask(partial(StackEngine.stack, name=self.stack))
+        if (live := _find(now, name)) and not is_withdrawn(live) and is_under_way(live, now.tasks):
+            self._logs.pop(name, None)
+            return replace(progress, state="converging", reason="")
+        self._failed[name] = progress
+        return progress
+
+    def read_log(self, docker_host: str, progress: ServiceProgress, state: StackState) -> list[str] | None:
+        """Return the last output of a migration's failed task, or else of its running ones."""
+        name = progress.service
+        if name not in self._logs:
+            self._logs[name] = None
+            tasks = state.tasks_of(live) if (live := _find(state, name)) else []
+            failed = [task for task in tasks if progress.task and task.id == progress.task.id]
+            try:
+                found = last_lines(docker_host, failed or [t for t in tasks if t.alive], _LOG_WINDOW)
+            except QuorateError as error:
+                self.say(name, f"cannot read its log: {error}")
+                return None
+            if found.unread and not found.lines:
+                self.say(name, "cannot read its log from its node")
+            else:
+                self._logs[name] = mask_secrets(_last_of_each_stream(found.lines), self.prepared.specs)
+        return self._logs[name]
+
+    def _retries_start(self, progress: ServiceProgress, restart: Callable[[], None]) -> bool:
+        """Start a migration again if a stale network stopped it. Swarm does that only for other services."""
+        name, now = progress.service, time.monotonic()
+        stale = progress.task and _STALE_NETWORK.search(progress.task.error)
+        alone = name in self._started and progress.wanted == 1
+        if not (stale and alone and self._retries[name] < _START_RETRIES):
+            return False
+        if now >= self._retry_at.setdefault(name, now + DEFAULT_RESTART_DELAY_SECONDS):
+            del self._retry_at[name]
+            self._retries[name] += 1
+            restart()
+        return True
+
+
+def _find(state: StackState, name: str) -> SwarmService | None:
+    return next((service for service in state.services if service.name == name), None)
+
+
+def _last_of_each_stream(lines: Sequence[LogLine]) -> list[str]:
+    """Keep an error visible when buffered standard output is flushed after it."""
+    remaining = Counter(line.stream for line in lines)
+    kept = []
+    for line in lines:
+        if remaining[line.stream] <= _LOG_LINES:
+            kept.append(line.text)
+        remaining[line.stream] -= 1
+    return kept
