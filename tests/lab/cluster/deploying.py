@@ -90,7 +90,9 @@ class Deployer:
         return sorted(self.tasks(stack).values())
 
     def configs(self) -> list[str]:
-        return sorted(config["Spec"]["Name"] for config in self.ask("/configs"))
+        """Return the names of all configs, except each stack's log of deployments."""
+        configs = (config["Spec"] for config in self.ask("/configs"))
+        return sorted(spec["Name"] for spec in configs if "quorate.deployments" not in (spec["Labels"] or ()))
 
     def clean(self) -> None:
         """Kill unfinished deploys, and remove every stack and its lock."""
@@ -106,7 +108,7 @@ class Deployer:
             return not networks
 
         eventually(removed, pause=0.5)
-        for name in self.configs():
+        for name in (config["Spec"]["Name"] for config in self.ask("/configs")):
             if name.startswith("quorate-"):
                 witness.docker(witness.manager(), "config", "rm", name)
 

@@ -11,10 +11,11 @@ import pytest
 from quorate.errors import Failed
 from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.plan.jobs import plan_jobs
+from quorate.operations.deploy.plan.jobs import plan_jobs, protect_jobs
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.convert import convert
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.stacks import StackState
 
 from .. import debian_13, engine_api
@@ -113,8 +114,10 @@ def test_quorate_deploy_writes_the_same_service_specs_as_docker_stack_deploy(swa
         result = swarm.plain(*files)
         assert result.returncode == 0, result.stderr
         expected.append(swarm.specs())
-    # The two documented differences: a job has no reservations, and an autoscaled service keeps its count.
+    # The documented differences: a job has no reservations and no inherited health check, and an autoscaled
+    # service keeps its count.
     for specs in expected:
+        specs["shop_job"]["TaskTemplate"] = run_to_completion(specs["shop_job"]["TaskTemplate"])
         specs["shop_job"]["TaskTemplate"]["Resources"].get("Reservations", {}).pop("MemoryBytes", None)
     count = max(int(specs["shop_scaled"]["Labels"]["quorate.scale.min"]) for specs in expected)
     expected[2]["shop_scaled"]["Mode"] = {"Replicated": {"Replicas": count}}
@@ -127,6 +130,7 @@ def test_quorate_deploy_writes_the_same_service_specs_as_docker_stack_deploy(swa
     wanted = swarm.leader.ask(
         lambda engine: convert(engine, "shop", steps[-1], options=(), variables={}, meanwhile=lambda: None)
     )
+    wanted = protect_jobs(wanted, StackState(), rollback=False)
     wanted = swarm.leader.ask(lambda engine: plan_jobs(engine, wanted, StackState(), rollback=False)).specs
     for name, raw in swarm.listed("service").items():
         assert not replaces_tasks(wanted.services[name], raw["Spec"], swarm.listed("network"))

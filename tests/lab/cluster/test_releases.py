@@ -4,6 +4,9 @@ import base64
 import gzip
 import itertools
 import json
+import re
+import subprocess
+import time
 from contextlib import closing, nullcontext
 from pathlib import Path
 from types import SimpleNamespace
@@ -16,6 +19,8 @@ from quorate.operations.deploy.follow import convergence
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
+from quorate_lab.hosts.fabric import ECR_HOST
+from quorate_lab.hosts.registry import busybox_rootfs
 from quorate_lab.lab import Lab
 
 from ..waiting import eventually
@@ -177,7 +182,8 @@ def fail_after(patch, count, error):
     def failing(method):
         def call(*arguments, **keywords):
             result = method(*arguments, **keywords)
-            if "quorate-lock" not in str(arguments[1]) and next(writes) == count:
+            is_bookkeeping = re.search("quorate-(lock|deployments)", str(arguments[1]))
+            if not is_bookkeeping and next(writes) == count:
                 raise error
             return result
 
@@ -228,6 +234,77 @@ def test_a_migration_from_ecr_waits_for_the_stewards_credentials(deployer):
     image = Ecr(deployer.user.shared, token_seconds=3600).image("migrations")
     run(deployer, release(deployer, "1", migration={"image": image}))
     assert (runs(deployer), deployer.running()) == (["1 rejected", "1 complete"], ["web 1"])
+
+
+def test_a_health_check_never_turns_an_unfinished_migration_into_a_success(deployer):
+    witness, image = deployer.user.shared, f"{deployer.image}-app"
+    probe = "HEALTHCHECK --interval=1s --retries=2 CMD wget -qO- http://127.0.0.1:8000/"
+    command = ["docker", "-H", witness.manager(), "import", "--change", probe, "-", image]
+    subprocess.run(command, input=busybox_rootfs(), capture_output=True, check=True)
+    witness.docker(witness.manager(), "push", image)
+    script = "trap 'exit 0' TERM; for n in $$(seq 8); do sleep 1; done; echo finished"
+
+    run(deployer, release(deployer, "1", script, migration={"image": image}))
+    assert deployer.user.cluster("logs", "shop_migrate", "--raw").stdout.split() == ["finished"]
+
+    own = {"image": image, "healthcheck": {"test": "echo password=hunter2; exit 1"}}
+    failed = run(deployer, release(deployer, "2", script, migration=own), code=1)
+    assert (deployer.running(), "password=***" in failed["error"]) == (["web 1"], True), failed
+
+
+def test_the_migration_of_a_failed_deployment_does_not_start_when_its_image_arrives(deployer):
+    ecr, name = Ecr(deployer.user.shared, token_seconds=40), f"late{int(time.time())}"
+    late = release(deployer, "1", migration={"image": f"{ECR_HOST}/{name}:latest"})
+    run(deployer, late, code=1)
+
+    ecr.image(name)
+    time.sleep(45)  # The steward renews tokens every 20 seconds.
+    assert (runs(deployer), deployer.running()) == ([], [])
+
+    assert run(deployer, late)["migration_reasons"] == {"shop_migrate": "its last run did not succeed"}
+
+
+def interrupt_migration(deployer, file, version):
+    process = deployer.begin(file)
+    read_until(process, "waiting for shop_migrate")
+    eventually(lambda: f"{version} running" in runs(deployer))
+    process.terminate()
+    assert end_of(process).code == 130
+
+
+def test_the_rollback_after_a_resumed_deployment_restores_the_previous_release(deployer):
+    run(deployer, release(deployer, "1", worker=deployer.service("1")))
+    file = release(deployer, "2", "sleep 15", worker=deployer.service("2"))
+    interrupt_migration(deployer, file, "2")
+
+    run(deployer, "--revision", str(run(deployer, file)["former_revision"]))
+
+    assert deployer.running() == ["web 1", "worker 1"]
+    eventually(lambda: "rollback to revision 1 by arn:" in deployer.user.cluster("events").stdout, pause=3)
+
+
+def test_a_migration_runs_on_a_new_volume_and_only_once_without_dependents(deployer):
+    def file(volume, **web):
+        db = deployer.service() | {"volumes": [f"{volume}:/data"]}
+        migrate = deployer.service("1", "true") | {"depends_on": ["db"], "restart": "no"}
+        return write(
+            deployer, {"db": db, "migrate": migrate, "web": deployer.service() | web}, volumes={volume: {}}
+        )
+
+    run(deployer, file("first", depends_on=COMPLETED))
+    assert run(deployer, file("second", depends_on=COMPLETED))["migrations"] == {"shop_migrate": "run"}
+    assert run(deployer, file("second"))["migrations"] == {"shop_migrate": "skip"}
+    assert runs(deployer) == ["1 complete"] * 2
+
+
+def test_a_renamed_migration_waits_for_the_one_that_is_still_running(deployer):
+    interrupt_migration(deployer, release(deployer, "1", "sleep 25"), "1")
+    web = deployer.service("2") | {"depends_on": {"migrate2": COMPLETED["migrate"]}}
+
+    run(deployer, write(deployer, {"migrate2": deployer.service("2", "true"), "web": web}))
+
+    (first,), (second,) = tasks(deployer, "migrate"), tasks(deployer, "migrate2")
+    assert first["Status"]["State"] == "complete" and first["Status"]["Timestamp"] < second["CreatedAt"]
 
 
 def test_secrets_from_aws_roll_their_services_only_when_a_value_changes(deployer):
@@ -285,7 +362,8 @@ def test_secrets_from_aws_roll_their_services_only_when_a_value_changes(deployer
 
     deploy("--revision", "1")
     assert value("db") == "hunter2-old"
-    revisions = [gzip.decompress(base64.b64decode(raw["Spec"]["Data"])) for raw in deployer.ask("/configs")]
+    stored = deployer.ask("/configs", label=["quorate.revision-of"])
+    revisions = [gzip.decompress(base64.b64decode(raw["Spec"]["Data"])) for raw in stored]
     seen = repr([results, revisions, deployer.ask("/services"), deployer.ask("/secrets")])
     assert len(revisions) == 3
     assert "hunter2" not in seen and base64.b64encode(b"hunter").decode() not in seen
