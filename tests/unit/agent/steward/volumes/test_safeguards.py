@@ -9,7 +9,7 @@ from quorate.contract.volume_requests import DELETE, VolumeRequest
 from quorate.operations.cluster.volumes.ownership import delete_retired
 
 from .operator_model import Operator
-from .test_commands import deploy, disk
+from .test_commands import deploy, disk, kill_at_step
 from .world import UNRESPONSIVE, ZONE_B, World
 
 
@@ -77,3 +77,12 @@ def test_a_move_fences_a_partitioned_writer_before_the_final_snapshot(operator):
             host.availability = "drain"
     operator.run(f"move db --zone {ZONE_B} --yes")
     assert disk(world) is not old and disk(world).rows[: len(old.rows)] == old.rows
+
+
+def test_a_service_that_is_started_during_a_moves_final_snapshot_does_not_get_the_old_volume(operator):
+    world = deploy(operator)
+    old, spec, world.aws.delay = disk(world), world.services["db"].spec, 4
+    kill_at_step(operator, "final-snapshot", f"move db --zone {ZONE_B} --yes")
+    world.update("db", spec)
+    world.run(6)
+    assert world.tasks and world.volume().volume_id == old.id and not old.instance
