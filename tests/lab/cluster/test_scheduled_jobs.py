@@ -163,6 +163,33 @@ def test_a_failed_run_reaches_status_events_and_the_metric_until_one_succeeds(us
     eventually(lambda: ("job-failed", "shop_flaky") not in warnings(user), pause=3)
 
 
+def test_a_run_that_hangs_or_gets_no_node_is_stopped_and_fails(user, deployer):
+    hanging = job(deployer, "@yearly us/eastern", "trap 'exit 0' TERM; sleep 600 & wait")
+    homeless = job(deployer, "* * * * * US/Eastern")
+    homeless["deploy"]["placement"] = {"constraints": ["node.labels.absent==true"]}
+    for service, timeout in ((hanging, "20s"), (homeless, "5s")):
+        service["deploy"]["labels"]["quorate.job.timeout"] = timeout
+    path = deployer.folder / "shop.yaml"
+    assert "-01-01T05:00:00Z" in deploy(deployer, hanging=hanging).said
+    path.write_text(
+        json.dumps({"version": "3.9", "services": {"homeless": homeless}, "volumes": {"ledger": {}}})
+    )
+    # Docker starts the job's own task, which has to give way as well.
+    user.shared.docker(
+        user.shared.manager(), "stack", "deploy", "--resolve-image=never", "-c", str(path), "shop"
+    )
+
+    result = user.cluster("run", "shop_hanging", "--json")
+
+    assert (result.returncode, json.loads(result.stdout)["state"]) == (1, "failed"), result.stderr
+    assert "did not finish within its quorate.job.timeout of 20s" in result.stderr
+    assert ledger(user, "hanging") == ["now 1"] and "shop_hanging" not in on_worker(user, "docker ps")
+    failed = {("job-failed", "shop_hanging"), ("job-failed", "shop_homeless")}
+    eventually(lambda: failed <= warnings(user), pause=3)
+    events = user.cluster("events").stdout
+    assert events.count("stopped shop_homeless: ") == 1 and "no suitable node" in events
+
+
 def test_a_job_keeps_its_schedule_and_runs_once_when_an_earlier_leader_returns(user, deployer):
     lab = user.shared.lab
     managers = {host.docker_host: host for host in lab.hosts() if host.role == "manager"}

@@ -151,3 +151,10 @@ def test_a_schedule_that_cannot_be_read_raises_the_alarm_until_it_is_removed(ste
     steward.swarm.remove_service("report")
     steward.poll(4)
     assert steward.codes == []
+
+
+def test_a_corrected_job_waits_at_most_an_hour_for_a_run_with_the_old_settings(steward):
+    swarm = start(steward, job_spec("* 3,4 * * *", timeout="5s"), node="", state="pending")
+    swarm.deploy(job_spec("* 3,4 * * *", Env=["CORRECTED=1"]))
+    assert steward.poll(3.1, 3.9) == ["report-run-1"]
+    assert steward.poll(4.01, 4.02) == ["report-run-1", "report-run-2"]
