@@ -31,6 +31,9 @@ URI_PREFIX = f"http://127.0.0.1:{CREDENTIALS_PORT}/"
 AUTHORIZATION_VARIABLE = "AWS_CONTAINER_AUTHORIZATION_TOKEN"
 AUTHORIZATION = "quorate"
 """The Authorization header. It is no secret: it stops requests that a task is tricked into relaying."""
+TOKEN_FILE_VARIABLE = "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"  # noqa: S105 - not a secret
+TOKEN_FILE = "/quorate-role-token"  # noqa: S105 - not a secret
+"""Contains AUTHORIZATION, for the SDKs that read it only from a file. It does not select a role."""
 
 SESSION_SECONDS = 3600
 """The longest session that STS grants to a caller that is itself a role."""

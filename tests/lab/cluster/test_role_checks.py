@@ -60,6 +60,7 @@ def test_deploy_refuses_and_status_reports_services_that_would_get_no_credential
     (deployed,) = deployer.ask("/services")
     assert deployed["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] == [
         "AWS_CONTAINER_AUTHORIZATION_TOKEN=quorate",
+        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=/quorate-role-token",
         "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:9378/uploads",
         "VERSION=1",
     ]

@@ -12,6 +12,7 @@ from quorate.operations.deploy.read.convert import convert
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys
 from quorate.operations.deploy.read.request import DeployRequest
+from quorate.operations.deploy.read.role_token import with_token_files
 from quorate.operations.deploy.read.secret_sources import with_secret_values
 from quorate.operations.deploy.read.variables.environments import environment_findings
 from quorate.operations.deploy.read.volume_sizes import with_plain_sizes
@@ -47,6 +48,7 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
     else:
         converted = _convert(request, source)
         specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))
+        specs = with_token_files(request.stack, specs, _running_with_role(request, specs))
         specs = with_secret_values(specs, request.readers.read_secret)
         inspected = not any(document.error for document in request.documents)
         findings += source.findings
@@ -86,6 +88,13 @@ def _with_role(spec: Raw) -> Raw:
     added = [f"{name}={value}" for name, value in role_variables(role).items() if name not in defined]
     # Sorted like the Docker CLI's, so that a plain deployment with the same variables restarts nothing.
     return with_container(spec, {"Env": sorted([*environment, *added])}) if added else spec
+
+
+def _running_with_role(request: DeployRequest, specs: StackSpecs) -> dict[str, Raw]:
+    """Return the present specs of the services that ask for a role."""
+    names = [name for name, spec in specs.services.items() if LABEL_AWS_ROLE in (spec.get("Labels") or {})]
+    found = {name: request.ask(partial(StackEngine.service, name=name)) for name in names}
+    return {name: service.spec for name, service in found.items() if service}
 
 
 def _convert(request: DeployRequest, files: ComposeFiles) -> StackSpecs:

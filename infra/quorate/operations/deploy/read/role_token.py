@@ -1,0 +1,64 @@
+"""Give each service with an IAM role the token file, without which some SDKs ignore the role."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from collections.abc import Mapping
+from dataclasses import replace
+
+from quorate.contract.service_roles import AUTHORIZATION, LABEL_AWS_ROLE, TOKEN_FILE, TOKEN_FILE_VARIABLE
+from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_LONGEST_CONFIG_NAME = 64
+
+
+def with_token_files(stack: str, specs: StackSpecs, current: Mapping[str, Raw]) -> StackSpecs:
+    """Mount the token as a config. No service is restarted only in order to get it."""
+    name = _config_name(stack)
+    changed = {
+        service: _with_token_file(spec, name)
+        for service, spec in specs.services.items()
+        if _needs_token_file(spec, current.get(service))
+    }
+    if not changed:
+        return specs
+    data = base64.b64encode(AUTHORIZATION.encode()).decode()
+    configs = {**specs.objects["config"], name: {"Name": name, "Labels": {LABEL_STACK: stack}, "Data": data}}
+    return replace(
+        specs, services={**specs.services, **changed}, objects={**specs.objects, "config": configs}
+    )
+
+
+def _needs_token_file(spec: Raw, live: Raw | None) -> bool:
+    defined = {entry.partition("=")[0] for entry in container_of(spec).get("Env") or ()}
+    if LABEL_AWS_ROLE not in (spec.get("Labels") or {}) or TOKEN_FILE_VARIABLE in defined:
+        return False
+    # Such a change replaces the tasks anyway. A live service that has the file differs by its variable.
+    return live is None or _release(spec) != _release(live)
+
+
+def _release(spec: Raw) -> tuple[str, set[str]]:
+    return container_of(spec).get("Image", ""), set(container_of(spec).get("Env") or ())
+
+
+def _with_token_file(spec: Raw, config: str) -> Raw:
+    container = container_of(spec)
+    reference = {
+        "File": {"Name": TOKEN_FILE, "UID": "0", "GID": "0", "Mode": 0o444},
+        "ConfigID": "",
+        "ConfigName": config,
+    }
+    environment = sorted([*(container.get("Env") or ()), f"{TOKEN_FILE_VARIABLE}={TOKEN_FILE}"])
+    return with_container(
+        spec, {"Env": environment, "Configs": [*(container.get("Configs") or ()), reference]}
+    )
+
+
+def _config_name(stack: str) -> str:
+    name = f"{stack}_quorate-role-token"
+    if len(name) <= _LONGEST_CONFIG_NAME:
+        return name
+    return f"quorate-role-token-{hashlib.sha256(stack.encode()).hexdigest()[:12]}"
