@@ -189,6 +189,15 @@ def test_a_run_that_hangs_or_gets_no_node_is_stopped_and_fails(user, deployer):
     events = user.cluster("events").stdout
     assert events.count("stopped shop_homeless: ") == 1 and "no suitable node" in events
 
+    # Without a timeout, only the correction can end the next run's wait before an hour has passed.
+    update = ("service", "update", "--detach", "--label-rm", "quorate.job.timeout", "shop_homeless")
+    user.shared.docker(user.shared.manager(), *update)
+    assert user.cluster("run", "shop_homeless", "--timeout", "10s").returncode != 0
+    deploy(deployer, homeless=job(deployer, "* * * * * US/Eastern", version="2"))
+    eventually(lambda: ledger(user, "homeless"), 150, pause=3)
+    assert all(line.endswith(" 2") for line in ledger(user, "homeless"))
+    assert "a deployment has changed what it needs" in user.cluster("events").stdout
+
 
 def test_a_job_keeps_its_schedule_and_runs_once_when_an_earlier_leader_returns(user, deployer):
     lab = user.shared.lab

@@ -1,4 +1,4 @@
-"""Decide whether a run has taken too long, so that no job blocks its schedule forever."""
+"""Decide whether a run has to be stopped, so that no job blocks its schedule forever."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from quorate.contract.labels import LABEL_JOB_TIMEOUT
 from quorate.durations import format_duration
-from quorate.swarm.state.job_runs import is_unfinished
-from quorate.swarm.state.services import ServiceTask
+from quorate.swarm.state.job_runs import JobRun, is_unfinished, run_spec
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 WITHDRAW_SECONDS = 3600.0
 """How long a run may wait for a node, its image and its volumes."""
@@ -32,8 +32,33 @@ def exceeded_limit(
         cause = f"it did not {verb} within its {LABEL_JOB_TIMEOUT} of {format_duration(timeout)}{error}"
         return ExceededLimit("timeout", cause)
     # A task may have been waiting for the resources of another, so it gets the full time once that has ended.
-    waiting_since = max([began, *(task.changed for task in tasks if not is_unfinished(task))])
+    waiting_since = max([began, *(task.created if is_unfinished(task) else task.changed for task in tasks)])
     if is_waiting and now - waiting_since > WITHDRAW_SECONDS:
         cause = f"it was withdrawn after waiting {format_duration(WITHDRAW_SECONDS)} to start{error}"
         return ExceededLimit("not-started", cause)
     return None
+
+
+def superseded(run: JobRun, job: SwarmService) -> ExceededLimit | None:
+    """Return a cause if no task of the run has found a node, and its job now has other requirements.
+
+    After any other change the run keeps waiting, because a node may be launching for it.
+    """
+    is_unplaced = bool(run.tasks) and all(task.error and not task.node for task in run.tasks)
+    is_changed = job.updated > run.service.created
+    if is_unplaced and is_changed and _requirements(run.service.spec) != _requirements(run_spec(job, 0)):
+        cause = f"it found no node, and a deployment has changed what it needs ({run.tasks[0].error})"
+        return ExceededLimit("superseded", cause)
+    return None
+
+
+def _requirements(spec: Raw) -> list[object]:
+    """Return the parts of a run's spec that decide which nodes can run it."""
+    template = spec.get("TaskTemplate") or {}
+    parts = (
+        template.get("Placement"),
+        (template.get("Resources") or {}).get("Reservations"),
+        (template.get("ContainerSpec") or {}).get("Mounts"),
+        (spec.get("EndpointSpec") or {}).get("Ports"),
+    )
+    return [part or None for part in parts]

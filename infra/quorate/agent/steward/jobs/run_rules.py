@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from quorate.agent.steward.jobs.limits import exceeded_limit
+from quorate.agent.steward.jobs.limits import exceeded_limit, superseded
 from quorate.contract.job_records import JobRecord
 from quorate.contract.reports import ReportedWarning
 from quorate.scaling.job_schedule import JobSchedule
@@ -90,15 +90,17 @@ def next_step(job: Job, now: float) -> JobStep:
     if schedule := schedule_of(job.service):
         record = _with_result(job, _current_record(job, schedule), step)
         record = _with_own_tasks_stopped(job, record, now, step)
-        # A due time waits for the next poll, which sees whether the requested run has started.
-        step.record = record if step.request else _with_due_time(job, record, schedule.last(now), now, step)
+        # A due time waits for the next poll, which sees whether that run has started or stopped.
+        waits = step.request or step.stop
+        step.record = record if waits else _with_due_time(job, record, schedule.last(now), now, step)
     return step
 
 
 def _stop_overdue_run(job: Job, now: float, step: JobStep) -> None:
     if (run := job.active) is None or run.stop_cause:
         return
-    if limit := exceeded_limit(run.service.created, run.tasks, timeout_of(job.service), now):
+    exceeded = exceeded_limit(run.service.created, run.tasks, timeout_of(job.service), now)
+    if limit := superseded(run, job.service) or exceeded:
         step.stop.append((run.service, stopped_spec(run, limit.cause)))
         step.events.append(JobEvent("stop-job", limit.reason, f"stopped {run.service.name}: {limit.cause}"))
 
@@ -107,8 +109,9 @@ def _with_own_tasks_stopped(job: Job, record: JobRecord, now: float, step: JobSt
     """Apply the same limits to the tasks that `docker stack deploy` starts, which also block the schedule."""
     service = job.service
     tasks = [task for task in job.tasks if task.iteration == service.iteration]
-    began = min((task.created for task in tasks if is_unfinished(task)), default=None)
-    if began is None or not (limit := exceeded_limit(began, tasks, timeout_of(service), now)):
+    # Every update starts an iteration. Its tasks can be much younger, because Swarm restarts those that fail.
+    began, timeout = service.updated, timeout_of(service)
+    if not any(map(is_unfinished, tasks)) or not (limit := exceeded_limit(began, tasks, timeout, now)):
         return record
     step.stop.append((service, template_spec(service)))
     step.events.append(JobEvent("stop-job", limit.reason, f"stopped {service.name}: {limit.cause}"))

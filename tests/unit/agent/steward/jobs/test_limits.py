@@ -153,8 +153,92 @@ def test_a_schedule_that_cannot_be_read_raises_the_alarm_until_it_is_removed(ste
     assert steward.codes == []
 
 
-def test_a_corrected_job_waits_at_most_an_hour_for_a_run_with_the_old_settings(steward):
-    swarm = start(steward, job_spec("* 3,4 * * *", timeout="5s"), node="", state="pending")
-    swarm.deploy(job_spec("* 3,4 * * *", Env=["CORRECTED=1"]))
-    assert steward.poll(3.1, 3.9) == ["report-run-1"]
-    assert steward.poll(4.01, 4.02) == ["report-run-1", "report-run-2"]
+UNPLACED = {"node": "", "state": "pending", "error": "no suitable node"}
+
+
+def hourly_job(*constraints, memory=0, **container):
+    spec = job_spec("0 3,4 * * *", **container)
+    spec["TaskTemplate"] |= {
+        "Placement": {"Constraints": list(constraints)},
+        "Resources": {"Reservations": {"MemoryBytes": memory}},
+    }
+    return spec
+
+
+def redeploy(swarm, spec):
+    swarm.now += 60
+    swarm.deploy(spec)
+
+
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        hourly_job("node.labels.absent==true"),
+        hourly_job(memory=2**50),
+        hourly_job(Mounts=[{"Source": "data", "VolumeOptions": {"DriverConfig": {"Name": "absent"}}}]),
+        hourly_job() | {"EndpointSpec": {"Ports": [{"PublishedPort": 80, "PublishMode": "host"}]}},
+    ],
+    ids=["constraint", "reservation", "volume driver", "port"],
+)
+@pytest.mark.parametrize("polls", [[3.1], []], ids=["at once", "at the due time"])
+def test_a_run_without_a_node_gives_way_to_the_corrected_job(steward, mistake, polls):
+    swarm = start(steward, mistake, **UNPLACED)
+    redeploy(swarm, hourly_job())
+
+    assert steward.poll(*polls) == ["report-run-1"]
+    assert steward.poll(4) == ["report-run-1", "report-run-2"]
+    assert steward.events == [("stop-job", "superseded"), ("fail-job", "task-failed")]
+
+
+def test_a_run_keeps_waiting_for_a_node_if_a_deployment_changes_nothing_that_it_needs(steward):
+    swarm = start(steward, hourly_job("node.role==worker"), **UNPLACED)
+    redeploy(swarm, hourly_job("node.role==worker", Image="shop:2", Env=["VERSION=2"]))
+    steward.poll(3.5)
+    assert steward.events == []
+
+
+def test_a_run_that_differs_from_an_unchanged_job_keeps_waiting(steward):
+    swarm = start(steward, hourly_job(), **UNPLACED)
+    run = last_run(swarm).service
+    swarm.by_name[run.name] = replace(run, spec={**run.spec, "TaskTemplate": {}})
+    steward.poll(3.5)
+    assert steward.events == []
+
+
+@pytest.mark.parametrize("state", ["preparing", "running", "complete"])
+def test_a_deployment_does_not_withdraw_a_run_of_which_any_task_has_had_a_node(steward, state):
+    two_tasks = {"Mode": {"ReplicatedJob": {"MaxConcurrent": 2}}}
+    swarm = start(steward, hourly_job("node.role==worker") | two_tasks, state=state)
+    swarm.all_tasks[1] = replace(swarm.all_tasks[1], **UNPLACED)
+    redeploy(swarm, hourly_job() | two_tasks)
+    steward.poll(3.5)
+    assert steward.events == []
+
+
+def test_a_deployment_does_not_withdraw_a_run_that_swarm_has_yet_to_place(steward):
+    swarm = start(steward, hourly_job("node.role==worker"), node="", state="pending")
+    redeploy(swarm, hourly_job())
+    steward.poll(3.02)
+    assert steward.events == []
+
+
+def test_the_timeout_stops_a_task_of_dockers_that_fails_and_restarts_forever(steward):
+    swarm = steward.swarm
+    swarm.deploy(job_spec(completions=1, timeout="30m"))
+    # Swarm keeps only the latest attempts.
+    late = MIDNIGHT + HOUR - 9
+    failed = ServiceTask("old", swarm.service("report").id, "node", 0, "failed", created=late, changed=late)
+    swarm.all_tasks += [failed, replace(failed, id="new", state="ready", wanted="ready")]
+
+    steward.poll(1)
+
+    assert steward.events == [("stop-job", "timeout")]
+
+
+def test_a_task_that_docker_starts_long_after_the_deployment_gets_a_full_hour(steward):
+    swarm = steward.swarm
+    swarm.deploy(job_spec(completions=1))
+    job = swarm.service("report")
+    swarm.all_tasks.append(ServiceTask("own", job.id, "node", state="preparing", created=MIDNIGHT + 2 * HOUR))
+    steward.poll(2.1)
+    assert steward.events == []
