@@ -55,7 +55,10 @@ def _find_field_dialect(words: Sequence[str]) -> Dialect | None:
         return Dialect("'?' is not supported", plain) if "?" in words else None
     if "?" in {words[2], words[4]}:
         return Dialect("EventBridge's year field and '?' are not supported", _from_eventbridge(words))
-    return Dialect("a sixth field for seconds or years is not supported", _without_seconds(words))
+    # The sixth field may also be a year, so the reason says which field the advice omits.
+    if fields := _without_seconds(words):
+        return Dialect("a leading field for seconds is not supported", fields)
+    return Dialect("a sixth field for seconds or years is not supported")
 
 
 def _from_interval(text: str) -> list[str]:
@@ -79,7 +82,7 @@ def _from_eventbridge(words: Sequence[str]) -> list[str]:
 
 def _without_seconds(words: Sequence[str]) -> list[str]:
     # Quartz and Spring both have '?', and number the weekdays differently.
-    if words[0] != "0" or ("?" in words and re.search("[0-9]", words[5])):
+    if words[0] != "0" or re.search("[0-9]" if "?" in words else "[0-9]{4}", words[5]):
         return []
     zone = [word for word in words[6:] if word != "*"]
     return ["*" if word == "?" else word for word in (*words[1:6], *zone)]

@@ -6,11 +6,19 @@ Operating systems differ: Debian 13 omits older names such as `US/Eastern`, whic
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from functools import cache
 from importlib.resources import files
 from zoneinfo import ZoneInfo
 
 _FIXED_OFFSET = re.compile(r"(Etc/)?(UTC|GMT)|Etc/GMT[+-][1-9][0-9]?")
+
+
+class _PackagedZone(ZoneInfo):
+    """Unlike other zones that are read from a file, it can be copied and pickled."""
+
+    def __reduce__(self) -> tuple[Callable[[str], ZoneInfo], tuple[str]]:
+        return find_zone, (self.key,)
 
 
 def find_zone(name: str) -> ZoneInfo:
@@ -55,7 +63,7 @@ def _regional_names() -> frozenset[str]:
 @cache
 def _packaged_zone(key: str) -> ZoneInfo:
     with files("tzdata").joinpath(f"zoneinfo/{key}").open("rb") as file:
-        return ZoneInfo.from_file(file, key)
+        return _PackagedZone.from_file(file, key)
 
 
 def _read(path: str) -> str:

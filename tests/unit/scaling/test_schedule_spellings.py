@@ -1,6 +1,8 @@
 """Job and scaling schedules accept unambiguous spellings, and explain those of other schedulers."""
 
+import copy
 import os
+import pickle
 import subprocess
 import sys
 import zoneinfo
@@ -116,3 +118,13 @@ def test_a_zone_that_only_the_machine_has_is_still_read_and_recognized(tmp_path)
         zoneinfo.reset_tzpath()
     assert has_machine_zone(times) and not has_new_spelling(times)
     assert not has_machine_zone(job_times("0 3 * * * est"))
+
+
+def test_a_schedule_can_be_copied_and_pickled():
+    times = job_times("0 3 * * * US/Eastern")
+    assert copy.deepcopy(times) == pickle.loads(pickle.dumps(times)) == times
+
+
+def test_the_advice_for_six_fields_says_which_one_it_has_dropped():
+    with pytest.raises(ValueError, match=r"a leading field for seconds .* as '3 \* \* \* \*'"):
+        job_times("0 3 * * * *")
