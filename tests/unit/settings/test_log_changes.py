@@ -31,6 +31,19 @@ def test_a_nat_gateway_stays_while_nodes_send_logs_to_another_region(settings):
         plan(settings(egress="endpoints", endpoints=["logs"]), node, node, None)
 
 
+@pytest.mark.parametrize("options", [{"awslogs-region": "eu-west-1"}, {}], ids=["one update", "two updates"])
+def test_a_nat_gateway_also_stays_if_only_the_drivers_region_has_changed(settings, options):
+    node = user_data(**{"awslogs-region": "eu-west-1"})
+    with pytest.raises(SettingsRefused, match="must be nat while nodes send logs to another region"):
+        plan(settings(egress="endpoints", engine=AWSLOGS), user_data(**options), node, ())
+
+
+def test_a_region_that_is_still_configured_is_left_to_preflight(settings):
+    options = {"awslogs-group": "swarm", "awslogs-region": "eu-west-1"}
+    configured = settings(egress="endpoints", engine=AWSLOGS | {"logOptions": options})
+    assert not plan(configured, user_data(**options), user_data(**options), ()).warnings
+
+
 def test_the_record_lasts_until_no_node_has_the_driver(settings):
     plain = user_data(UNSET)
     assert plan(settings(), plain, user_data(), ()).awslogs_policies == ()

@@ -76,7 +76,7 @@ def plan_log_changes(
     """Raise `SettingsRefused` if tasks on existing nodes would hang or fail.
 
     `template` and `awslogs_policies` are from the last update. `read_nodes` is called only if this one
-    removes something, or while nodes may have an awslogs driver that is no longer configured.
+    removes something, or while nodes may have awslogs settings that are no longer configured.
     """
     roles, is_configured = task_roles(settings), settings.engine.log_driver == "awslogs"
     record = tuple(role.pool for role in roles if role.has_policies)
@@ -86,7 +86,9 @@ def plan_log_changes(
     loses_group = settings.logs is None and template.agent_log_group != UNSET
     loses_driver = not is_configured and (driver == "awslogs" or awslogs_policies is not None)
     emptied = [role for role in roles if role.pool in (awslogs_policies or ()) and not role.has_policies]
-    nodes = read_nodes() if loses_group or loses_driver or emptied else ()
+    # Nodes may send to a region that an earlier update has removed from the configuration.
+    may_lose_route = driver == "awslogs" and _has_own_endpoints(settings)
+    nodes = read_nodes() if loses_group or loses_driver or may_lose_route or emptied else ()
     problems = [*(_lost_group(nodes) if loses_group else ()), *_lost_route(settings, nodes)]
     # The permission may have moved out of the stack, which only the user can know.
     permissions = list(_lost_permissions(emptied, nodes))
@@ -121,7 +123,8 @@ def _lost_route(settings: Settings, nodes: Sequence[LaunchedNodes]) -> Iterator[
         )
         limit = "must include logs while nodes use the awslogs driver"
         yield Problem("endpoints", list(map(str, settings.endpoints)), limit, reason)
-    if _has_own_endpoints(settings) and (users := _instances(nodes, _logs_to_another_region)):
+    users = _instances(nodes, lambda node: _logs_to_former_region(node, settings))
+    if users and _has_own_endpoints(settings):
         reason = f"tasks on {users} could not start. Run `pulumi up` and `quorate cluster upgrade` first"
         limit = "must be nat while nodes send logs to another region"
         yield Problem("egress", str(settings.egress), limit, reason)
@@ -142,9 +145,10 @@ def _uses_awslogs(node: UserData) -> bool:
     return node.engine_log_driver == "awslogs"
 
 
-def _logs_to_another_region(node: UserData) -> bool:
-    options = node.log_options
-    elsewhere = options.get("awslogs-region", "") not in ("", node.region)
+def _logs_to_former_region(node: UserData, settings: Settings) -> bool:
+    """Preflight checks the region that is still configured."""
+    options, configured = node.log_options, settings.engine.log_options.get("awslogs-region")
+    elsewhere = options.get("awslogs-region", "") not in ("", node.region, configured)
     return _uses_awslogs(node) and elsewhere and "awslogs-endpoint" not in options
 
 
