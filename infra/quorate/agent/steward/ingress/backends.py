@@ -29,7 +29,7 @@ def find_backends(
         networks = {attachment.get("Target") for attachment in _attachments(proxy)}
         for name in dict.fromkeys(_SERVER.findall(_routes(proxy, read_config))):
             matches = [service for service in services if _has_name(service, name, networks)]
-            stacks = {service.labels.get(LABEL_STACK, service.name) for service in matches}
+            stacks = {each.labels.get(LABEL_STACK, each.name) for each in matches if each.replicas != 0}
             names = tuple(sorted(service.name for service in matches))
             yield ProxyBackend(proxy.name, name, names, ambiguous=len(stacks) > 1)
 

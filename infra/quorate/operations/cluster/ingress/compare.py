@@ -65,7 +65,7 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
 def _ambiguous(backend: ProxyBackend) -> IngressGap:
     text = (
         f"its backend {backend.name} is a name of {', '.join(backend.services)}, so they share its requests. "
-        f"Deploy it with one full name, such as INGRESS_BACKEND={backend.services[0]}, or edit its routes"
+        "Deploy it with INGRESS_BACKEND set to the full name of the right one, or edit its routes"
     )
     return IngressGap(f"service {backend.proxy}", "service", text)
 

@@ -33,7 +33,18 @@ SHOP, STAGING = service("shop", "web"), service("staging", "web")
 def test_a_short_name_that_two_stacks_share_is_a_gap_that_names_both():
     (gap,) = find_gaps(SwarmIngress(backends=backends("web", SHOP, STAGING)), AwsIngress())
     assert (gap.about, gap.part) == ("service ingress_proxy", "service")
-    assert "shop_web, staging_web" in gap.text and "INGRESS_BACKEND=shop_web" in gap.text
+    assert "shop_web, staging_web" in gap.text and "INGRESS_BACKEND" in gap.text
+
+
+def test_the_advice_does_not_choose_the_service_that_gets_all_requests():
+    (gap,) = find_gaps(SwarmIngress(backends=backends("web", SHOP, service("dev", "web"))), AwsIngress())
+    assert "=dev_web" not in gap.text
+
+
+def test_a_service_that_is_scaled_to_zero_shares_no_requests():
+    standby = SwarmService("staging_web", 1, STAGING.spec | {"Mode": {"Replicated": {"Replicas": 0}}})
+    (backend,) = backends("web", SHOP, standby)
+    assert backend.services == ("shop_web", "staging_web") and not backend.ambiguous
 
 
 @pytest.mark.parametrize(
