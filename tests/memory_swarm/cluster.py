@@ -22,8 +22,8 @@ from quorate.cli import account, command, main
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report
 from quorate.errors import Unknown
-from quorate.operations.cluster import find_cluster, probe_output, request_table
-from quorate.operations.cluster.access import leader_engine
+from quorate.operations.cluster import find_cluster, request_table
+from quorate.operations.cluster.access import leader_engine, node_engine
 from quorate.operations.cluster.access.engine_api import EngineApi, NotFound
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.swarm.cloud.table import ItemCalls
@@ -190,10 +190,10 @@ def _replace_engine(patch, cluster):
     patch.setattr(EngineApi, "stream", stream)
     patch.setattr(leader_engine, "require_ssh", lambda: None)
     patch.setattr(leader_engine, "_try_managers", lambda *_: tunnel)
-    patch.setattr(probe_output, "require_ssh", lambda: None)
-    patch.setattr(probe_output, "running_nodes", lambda _: [])
-    patch.setattr(probe_output, "named_node", lambda *_: None)
-    patch.setattr(probe_output, "engine_tunnel", lambda *_: nullcontext(tunnel))
+    patch.setattr(node_engine, "require_ssh", lambda: None)
+    patch.setattr(node_engine, "running_nodes", lambda _: [])
+    patch.setattr(node_engine, "named_node", lambda *_: None)
+    patch.setattr(node_engine, "engine_tunnel", lambda *_: nullcontext(tunnel))
     patch.setenv("DOCKER_CONFIG", str(cluster.folder / ".docker"))
 
 
@@ -221,6 +221,7 @@ def _replace_aws(patch, cluster):
 
     aws = SimpleNamespace(
         get_caller_identity=lambda: {"Arn": CALLER},
+        get_paginator=lambda _: SimpleNamespace(paginate=lambda **_: []),
         get_parameter=lambda **call: {"Parameter": {"Value": value(call["Name"], "ParameterNotFound")}},
         get_secret_value=lambda **call: {
             "SecretString": value(call["SecretId"], "ResourceNotFoundException")

@@ -63,11 +63,12 @@ def health_check_of(container, image):
 
 @dataclass(frozen=True)
 class Image:
-    """`healthcheck` is as in the Engine API. A `private` image needs credentials."""
+    """`healthcheck` is as in the Engine API. A `private` image needs credentials. `volumes` are paths."""
 
     digest: str
     healthcheck: dict | None = None
     private: bool = False
+    volumes: tuple = ()
 
 
 class Registry:

@@ -1,6 +1,7 @@
 """The Engine API of a swarm in memory."""
 
 import json
+import posixpath
 import re
 
 from .orchestrator import ENDED, Orchestrator, Service, timestamp
@@ -100,7 +101,7 @@ class MemoryEngine(Orchestrator):
                 tasks = (self._task(label.partition("=")[2]) for label in filters["label"])
                 return [{"Id": task.id} for task in tasks if task and task.started]
             case ["containers", key, "json"]:
-                return {"State": _container_state(self._task(key))}
+                return self._container_entry(self._task(key))
         raise AssertionError(f"the in-memory engine does not serve GET /{'/'.join(parts)}")
 
     def _write(self, method, parts, version, body, login):
@@ -227,6 +228,18 @@ class MemoryEngine(Orchestrator):
         if service.is_job:
             entry["JobStatus"] = {"JobIteration": {"Index": service.iteration}}
         return entry
+
+    def _container_entry(self, task):
+        image = self.registry.find(task.container["Image"], "any")
+        mounts = dict.fromkeys(image.volumes if image else (), "volume")
+        mounts |= {
+            posixpath.normpath(mount["Target"]): mount["Type"] for mount in task.container.get("Mounts", ())
+        }
+        return {
+            "State": _container_state(task),
+            "Config": {"Healthcheck": task.health and task.health[1]},
+            "Mounts": [{"Type": kind, "Destination": path} for path, kind in mounts.items()],
+        }
 
     def _task(self, key):
         return next((task for task in self.tasks if task.id == key), None)
@@ -358,4 +371,10 @@ def _container_state(task):
     probe = task.health[0]
     output = "".join(f"{text}\n" for *_, text in probe.lines)
     status = "unhealthy" if task.unhealthy else "starting" if probe.exit_code else "healthy"
-    return {"Health": {"Status": status, "Log": [{"ExitCode": probe.exit_code, "Output": output}]}}
+    return {
+        "Health": {
+            "Status": status,
+            "FailingStreak": task.health[1]["Retries"] * task.unhealthy,
+            "Log": [{"ExitCode": probe.exit_code, "Output": output}],
+        }
+    }

@@ -432,6 +432,9 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "T": "quorate.compat.table",
         "asking": "quorate.operations.aws_errors:translate_aws_errors",
     },
+    "quorate.operations.cluster.probe_output": {
+        "CALL_SECONDS": "quorate.operations.cluster.access.node_engine"
+    },
     "quorate.operations.cluster.run_playbook": {
         "ENVIRONMENT": "quorate.compat.constants",
         "ROOT": "quorate.compat.constants:REPOSITORY",

@@ -211,7 +211,7 @@ def test_ecr_login_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tm
             eventually(lambda: ecr.service(DB)["Version"] != version)
 
         document = shop.deploy(shop.file("1", **once))
-        assert any("shop_job cannot be pinned" in warning for warning in document["warnings"])
+        assert shop.pinned_to("shop_job") == document["pins"]["shop_once"]
         home, task, runs = shop.write_rows(), shop.task()["ID"], finished()
         await_renewal()
         assert (shop.task()["ID"], shop.pinned_to()) == (task, home)

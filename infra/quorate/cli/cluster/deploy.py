@@ -50,7 +50,13 @@ Requires the Docker CLI, the OpenSSH client and the AWS session-manager-plugin.
 
 exit codes: 0 all services converged; 1 refused or failed; 2 usage error or
 invalid Compose file; 3 no response from AWS or the swarm"""
-_LATER_OPTIONS = {"rerun": None, "env_file": None, "content_names": False, "strict": False}
+_LATER_OPTIONS = {
+    "rerun": None,
+    "env_file": None,
+    "content_names": False,
+    "strict": False,
+    "delete_volumes": None,
+}
 """The defaults for a caller that builds the arguments itself."""
 
 
@@ -67,6 +73,14 @@ def parser() -> Parser:
     parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
     parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
     parser.add_argument("--strict", action="store_true", help="Refuse hazards instead of warning about them")
+    parser.add_argument(
+        "--delete-volumes",
+        nargs="*",
+        action="extend",
+        metavar="NAME",
+        help="Permanently delete the anonymous volumes of the stopped tasks: those named as SERVICE:/PATH, "
+        "or all of them if you give no name",
+    )
     parser.add_argument(
         "--with-registry-auth", action="store_true", help="Send your `docker login` credentials to the nodes"
     )
@@ -135,6 +149,9 @@ def deploy(arguments: argparse.Namespace) -> int:
                     output.print_event,
                     readers=cluster_readers(table),
                     rerun=arguments.rerun or (),
+                    delete_volumes=["*"]
+                    if arguments.delete_volumes == []
+                    else arguments.delete_volumes or (),
                     origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),
                 ),
                 arguments,
@@ -177,6 +194,7 @@ def _execute(
         else:
             job.run(lambda preview: _approve(preview, arguments, names))
             outcome.services = with_probe_output(outcome.services, partial(probe, mask=outcome.mask))
+            _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
             _print_logs(outcome)
             _require_converged(outcome, arguments)
     except QuorateError as raised:
@@ -277,7 +295,7 @@ def _document(
     stack: str, outcome: DeployOutcome, back: str | None, error: QuorateError | None
 ) -> dict[str, Any]:
     preview = outcome.preview
-    findings = preview.findings if preview else ()
+    findings = [*preview.findings, *outcome.findings] if preview else []
     problems = sorted(
         (found for found in findings if found.level is Level.PROBLEM), key=lambda found: found.forceable
     )
@@ -300,6 +318,7 @@ def _document(
         and [{"code": found.code, "subject": found.subject, "message": found.message} for found in problems],
         "growth": preview and dict(preview.growth),
         "pins": preview and dict(preview.pins),
+        "new_volumes": preview and [asdict(volume) for volume in preview.new_volumes],
         "volume_zones": preview and dict(preview.volume_zones),
         "migrations": preview and dict(preview.migrations),
         "migration_reasons": preview and dict(preview.migration_reasons),

@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import closing
 from dataclasses import dataclass, field, replace
 
 from quorate.contract.reports import Report
 from quorate.errors import QuorateError
-from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
-from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
-from quorate.operations.cluster.access.ssh import require_ssh
+from quorate.operations.cluster.access.node_engine import node_engine
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.masking import SecretMask
-from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.health_checks import MAX_PROBES, describe_probe, unhealthy_task
 
-CALL_SECONDS = 10.0
 _PASSWORDS = SecretMask()
 
 
@@ -46,10 +41,5 @@ class ProbeOutput:
         return replace(report, warnings=tuple(warnings))
 
     def _read(self, task_id: str, hostname: str, mask: Callable[[str], str]) -> str:
-        require_ssh()
-        node = named_node(hostname, running_nodes(self.table))
-        with (
-            engine_tunnel(self.table.session, node) as tunnel,
-            closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine,
-        ):
+        with node_engine(self.table, hostname) as engine:
             return describe_probe(engine.health_log(task_id), mask)

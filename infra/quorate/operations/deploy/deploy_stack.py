@@ -16,7 +16,9 @@ from quorate.compat.merged_fields import merged_fields
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.follow.task_containers import new_anonymous_volumes, with_health_stops
 from quorate.operations.deploy.history import DeploymentHistory
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.plan.content_names import unused_versions
@@ -65,6 +67,7 @@ class DeployOutcome:
     `written` means that a service may have changed. `former` is the rollback revision, and `added` the
     services that a rollback must remove. `new_stack` means that the stack had no services. `not_updated`
     names the services that still wait for others, and `logs` has the last output of unfinished migrations.
+    `findings` are those about the new tasks, in addition to the preview's.
     `mask` hides the stack's secrets in other output of its tasks.
     """
 
@@ -78,6 +81,7 @@ class DeployOutcome:
     not_updated: Sequence[str] = ()
     logs: dict[str, list[str]] = field(default_factory=dict)
     mask: SecretMask = field(default_factory=SecretMask, repr=False)
+    findings: Sequence[Finding] = ()
 
 
 @merged_fields(
@@ -99,6 +103,7 @@ class StackDeploy:
     _lock: DeployLock | None = None
     readers: ClusterReaders = field(default_factory=ClusterReaders, kw_only=True)
     rerun: Sequence[str] = field(default=(), kw_only=True)
+    delete_volumes: Sequence[str] = field(default=(), kw_only=True)
     origin: Origin = field(default=Origin(), kw_only=True)
 
     def check(self) -> None:
@@ -115,6 +120,7 @@ class StackDeploy:
             if prepared.blockers:
                 raise Failed(prepared.blockers[0].message)
             self._roll_out(source, prepared, before)
+            self._inspect_tasks(prepared, before)
 
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
         """Read, plan and check. None of these steps changes the swarm."""
@@ -132,6 +138,7 @@ class StackDeploy:
             files=self.source if isinstance(self.source, ComposeFiles) else None,
             prune=self.prune,
             rerun=self.rerun,
+            delete_volumes=self.delete_volumes,
             ask=self._ask,
             say=self.say,
             meanwhile=self._continue,
@@ -310,6 +317,14 @@ class StackDeploy:
         # Without this entry, the next deployment only trusts the stack less. The steward withdraws too.
         with suppress(QuorateError):
             (self.leader.ask if stage in {Stage.CONVERGED, Stage.TIMED_OUT} else self.leader.ask_once)(finish)
+
+    def _inspect_tasks(self, prepared: Prepared, before: StackState) -> None:
+        """Add what only the nodes know. The deployment's result stands even if the leader is lost now."""
+        self.outcome.services = with_health_stops(self._request, self.outcome.services)
+        with suppress(QuorateError):
+            found = new_anonymous_volumes(self._request, before, self._look())
+            known = {finding.cause for finding in prepared.preview.findings}
+            self.outcome.findings = [finding for finding in found if finding.cause not in known]
 
     def _follow(self, rollout: Rollout) -> None:
         for _ in POLLS.rounds(self.deadline):

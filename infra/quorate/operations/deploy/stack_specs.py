@@ -24,12 +24,14 @@ class StackSpecs:
     """Service specs by name, and the `objects` that the stack defines. External objects are not included.
 
     `logins` has the `X-Registry-Auth` header of each service, and `warnings` those of the Docker CLI.
+    `lookup_errors` has the status and the message for each image whose digest the registry did not return.
     """
 
     services: Mapping[str, Raw]
     objects: Objects = field(default_factory=lambda: {"network": {}, "config": {}, "secret": {}}, repr=False)
     logins: Mapping[str, str] = field(default_factory=dict, repr=False)
     warnings: tuple[str, ...] = ()
+    lookup_errors: Mapping[str, str] = field(default_factory=dict)
 
     def uses(self, kind: str) -> bool:
         return bool(self.objects[kind]) or any(referenced(spec, kind) for spec in self.services.values())
@@ -46,6 +48,17 @@ class StackSpecs:
 
 def container_of(spec: Raw) -> Raw:
     return spec["TaskTemplate"].get("ContainerSpec") or {}
+
+
+def mounts_of(spec: Raw) -> list[Raw]:
+    """Return a service's mounts, each with a `Type` and a `Target`."""
+    return [{"Type": "bind", "Target": "", **mount} for mount in container_of(spec).get("Mounts") or ()]
+
+
+def driver_of(mount: Raw) -> tuple[str, Mapping[str, str]]:
+    """Return the name and the options of a volume mount's driver."""
+    driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+    return driver.get("Name") or "local", driver.get("Options") or {}
 
 
 def with_container(spec: Raw, settings: Raw) -> Raw:

@@ -138,6 +138,25 @@ class StackEngine(Engine):
         plugins = self._call("plugin list", lambda api: api.plugins()) or ()
         return any(plugin["Enabled"] and plugin["Name"] in {name, f"{name}:latest"} for plugin in plugins)
 
+    def volume_drivers(self) -> set[str]:
+        """Return the volume drivers that at least one node reports."""
+        engines = (
+            raw.get("Description", {}).get("Engine", {})
+            for raw in self._call("node list", lambda api: api.nodes())
+        )
+        plugins = (plugin for engine in engines for plugin in engine.get("Plugins") or ())
+        return {plugin["Name"] for plugin in plugins if plugin["Type"] == "Volume"}
+
+    def task_container(self, task_id: str) -> Raw:
+        """Inspect a task's container on this engine. The result is empty if there is none."""
+        own = {"label": f"com.docker.swarm.task.id={task_id}"}
+        found = self._call("container list", lambda api: api.containers(all=True, filters=own))
+        return (
+            dict(self._call("container inspect", lambda api: api.inspect_container(found[0]["Id"])))
+            if found
+            else {}
+        )
+
     def stack(self, name: str) -> StackState:
         """Return a stack's services and all their tasks. The result is empty for an unknown stack."""
         own = {"label": f"{LABEL_STACK}={name}"}

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from quorate.swarm.state.followed_pins import with_followed_pin
 from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
@@ -46,7 +47,7 @@ class StackState:
 
 def as_written(spec: Raw) -> Raw:
     """Return a spec without the constraints that keep its tasks with their data."""
-    return with_volume_zone(with_pin(spec, None), "")
+    return with_followed_pin(with_volume_zone(with_pin(spec, None), ""))
 
 
 def read_stack(services: Sequence[Raw], tasks: Sequence[Raw], nodes: Sequence[Raw]) -> StackState:

@@ -21,6 +21,7 @@ from quorate.contract.reports import ReportedWarning
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.job_store import JobStore
 from quorate.swarm.docker.local_socket import ServiceEvents
+from quorate.swarm.state.followed_pins import at_current_home
 from quorate.swarm.state.job_runs import next_run_spec, run_spec, runs_of, schedule_of, why_not_runnable
 from quorate.swarm.state.services import SwarmService
 
@@ -128,7 +129,7 @@ class JobScheduler:
         ]
 
     def _apply(self, job: Job, step: JobStep, services: Sequence[SwarmService]) -> None:
-        service, engine = job.service, self.store.engine
+        service, engine = at_current_home(job.service, services), self.store.engine
         for overdue, stopped in step.stop:
             apply.stop_run(engine, overdue, stopped)
         for run in step.remove:

@@ -35,6 +35,11 @@ def preview_lines(preview: DeployPreview, *, rollback: bool) -> list[str]:
     lines += [
         f"{name} runs in {zone}, with its volumes" for name, zone in sorted(preview.volume_zones.items())
     ]
+    lines += [
+        f"{new.service} creates the empty {'durable' if new.durable else 'local'} volume {new.name}"
+        + ("" if new.certain else ", unless it already exists")
+        for new in preview.new_volumes
+    ]
     lines += [f"Pool {pool} will grow by {counted(nodes, 'node')}" for pool, nodes in preview.growth.items()]
     lines += [
         f"An outage of {zone} would stop {describe(progress)}"

@@ -119,7 +119,11 @@ def _ingress_overlaps(created: Sequence[NetworkUse], existing: Sequence[NetworkU
     for ingress, network in product((network for network in existing if network.ingress), created):
         if any(a.overlaps(b) for a, b in product(_subnets(ingress), _subnets(network))):
             cause = f"{network.title} overlaps {ingress.title}"
-            yield Finding("subnet-in-use", network.name, cause, "Choose another subnet")
+            remedy = (
+                "Choose another subnet, or remove it. To keep it, create the cluster with another "
+                "`overlayCidr`"
+            )
+            yield Finding("subnet-in-use", network.name, cause, remedy)
 
 
 def _subnets(network: NetworkUse) -> list[IPv4Network]:

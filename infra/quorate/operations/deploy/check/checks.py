@@ -7,12 +7,16 @@ from dataclasses import replace
 
 from quorate.operations.deploy.check import (
     addresses,
+    anonymous_volumes,
     data_warnings,
+    dropped_settings,
     host_needs,
     labels,
     ports,
     service_roles,
+    updates,
     validation,
+    volumes,
 )
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding, Level
@@ -34,14 +38,25 @@ CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
     validation.check_objects,
     ports.check_ports,
     host_needs.check_sysctls,
+    volumes.check_unusable_mounts,
     service_roles.check_service_roles,
     # What does not fit
     _check_scheduling,
     host_needs.check_generic_resources,
     addresses.check_network_sizes,
     # What puts data at risk
+    anonymous_volumes.check_anonymous_volumes,
+    volumes.check_replaced_mounts,
+    volumes.check_split_volumes,
     data_warnings.check_local_data,
     # What would not run as the file says
+    dropped_settings.check_bind_sources,
+    dropped_settings.check_port_addresses,
+    dropped_settings.check_restart,
+    dropped_settings.check_subpaths,
+    updates.check_aliases,
+    updates.check_only_tasks,
+    labels.check_secret_labels,
     labels.check_service_labels,
     validation.check_network_changes,
 )

@@ -5,15 +5,19 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cached_property
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
 from http import HTTPStatus
 
 from quorate.contract.port_numbers import CREDENTIALS_PORT
+from quorate.contract.volume_options import DRIVER
 from quorate.errors import QuorateError
 from quorate.operations.deploy.check.capacity import Capacity, check_capacity
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.durable_zones import has_named_volumes
 from quorate.operations.deploy.plan.planner import StackPlan
+from quorate.operations.deploy.read.anonymous_volumes import AnonymousVolumes, read_anonymous_volumes
+from quorate.operations.deploy.read.cluster import VolumeFacts
 from quorate.operations.deploy.read.compose import PASSING
 from quorate.operations.deploy.read.compose_document import ComposeDocument
 from quorate.operations.deploy.read.dependencies import Dependencies
@@ -23,17 +27,20 @@ from quorate.operations.deploy.stack_specs import (
     PREDEFINED_NETWORKS,
     Objects,
     StackSpecs,
+    driver_of,
+    mounts_of,
     published,
     referenced,
 )
 from quorate.operations.docker_cli import parse_api_version
 from quorate.placement import Occupancy
 from quorate.placement.addresses import NetworkUse
+from quorate.placement.filters import satisfies
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.service_roles import requested_role
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 _BUILT_IN_DRIVERS = frozenset({"overlay", "default"})
 
@@ -43,7 +50,7 @@ class EngineAnswers:
     """What only the engine can say about a stack's specs."""
 
     api_version: str = ""
-    """Read only if the stack has a config."""
+    """Read only if the stack has a config or a subpath."""
     rejections: Mapping[str, str] = field(default_factory=dict)
     """Why it rejects each invalid service."""
     changed_content: Collection[tuple[str, str]] = ()
@@ -52,6 +59,8 @@ class EngineAnswers:
     """The networks that are referenced by ID, or that the network list omits."""
     plugins: Collection[str] = ()
     """The installed ones among the network drivers that the stack names."""
+    volume_drivers: Collection[str] = ()
+    """Those of all nodes. Read only if the stack names an unusual one."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,6 +71,9 @@ class Context:
     plan: StackPlan
     rollback: bool = False
     documents: Sequence[ComposeDocument] = ()
+    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    """Those that the Docker CLI substitutes in the documents."""
+    delete_volumes: Sequence[str] = ()
     dependencies: Dependencies = field(default_factory=dict)
     live: Mapping[str, Raw]
     """The engine's entries for all of the swarm's services, except those in `removed`."""
@@ -73,6 +85,9 @@ class Context:
     networks: Sequence[NetworkUse] | None
     """The addresses in use, or None if they cannot be counted."""
     role_names: Collection[str] | None
+    facts: VolumeFacts = field(default_factory=VolumeFacts)
+    anonymous: AnonymousVolumes = field(default_factory=AnonymousVolumes)
+    """Those of the services in `stopped`."""
     skipped: Sequence[Finding] = ()
     """A note for each fact that could not be read."""
 
@@ -85,9 +100,40 @@ class Context:
         """The services as they will be written, sorted by name."""
         return [SwarmService(name, 0, spec) for name, spec in sorted(self.specs.services.items())]
 
+    @cached_property
+    def displaced(self) -> set[str]:
+        """The services with a running task on a node that their new constraints exclude."""
+        nodes, before = {node.id: node for node in self.now.nodes}, self.plan.before
+        return {
+            service.name
+            for service in before.services
+            if service.name in self.specs.services
+            for task in before.tasks_of(service)
+            if task.state == "running" and task.stays and task.node in nodes
+            for constraint in set(constraints_of(self.specs.services[service.name]))
+            - set(constraints_of(service.spec))
+            if not satisfies(nodes[task.node], constraint)
+        }
 
-def gather_context(engine: StackEngine, request: DeployRequest, plan: StackPlan) -> Context:
+    @property
+    def stopped(self) -> set[str]:
+        """The existing services of which the deployment stops at least one task."""
+        counts = {name: SwarmService("", 0, spec).replicas or 0 for name, spec in self.plan.current.items()}
+        reduced = {s.name for s in self.services if (s.replicas or 0) < counts.get(s.name, 0)}
+        return {*self.plan.replaced, *self.removed, *self.displaced, *reduced} & self.plan.current.keys()
+
+
+def gather_context(request: DeployRequest, plan: StackPlan) -> Context:
     """Read the cluster's state. A fact that only some stacks need is read only for those."""
+    context = request.ask(partial(_read_swarm, request=request, plan=plan))
+    anonymous = read_anonymous_volumes(request, plan.before, context.stopped)
+    needs_facts = has_named_volumes(plan.specs.services) or any(anonymous.paths.values())
+    return replace(
+        context, anonymous=anonymous, facts=request.readers.volume_facts() if needs_facts else VolumeFacts()
+    )
+
+
+def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) -> Context:
     wanted, live, now = plan.specs.services, engine.objects("service"), engine.occupancy()
     pruned = plan.current.keys() - wanted.keys() if request.prune else ()
     removed = {name: live.pop(name)["ID"] for name in pruned if name in live}
@@ -112,6 +158,8 @@ def gather_context(engine: StackEngine, request: DeployRequest, plan: StackPlan)
         plan=plan,
         rollback=request.rollback,
         documents=request.documents,
+        variables=request.files.sources.docker if request.files and request.files.sources else {},
+        delete_volumes=request.delete_volumes,
         dependencies=request.dependencies,
         live=live,
         removed=removed,
@@ -143,8 +191,11 @@ def ask_engine(engine: StackEngine, specs: StackSpecs, existing: Objects) -> Eng
         for driver in (spec["Driver"], (spec.get("IPAM") or {}).get("Driver"))
         if driver and driver not in _BUILT_IN_DRIVERS
     }
+    mounts = [mount for spec in specs.services.values() for mount in mounts_of(spec)]
+    has_subpath = any((mount.get("VolumeOptions") or {}).get("Subpath") for mount in mounts)
+    unusual_drivers = {driver_of(mount)[0] for mount in mounts} - {"local", DRIVER}
     return EngineAnswers(
-        api_version=engine.api_version() if specs.objects["config"] else "",
+        api_version=engine.api_version() if specs.objects["config"] or has_subpath else "",
         rejections=dict(_rejections(engine, specs)),
         changed_content={
             (kind, name)
@@ -157,6 +208,7 @@ def ask_engine(engine: StackEngine, specs: StackSpecs, existing: Objects) -> Eng
         },
         other_networks={name: raw for name in sorted(unlisted) if (raw := engine.swarm_network(name))},
         plugins={driver for driver in drivers if engine.has_plugin(driver)},
+        volume_drivers=engine.volume_drivers() if unusual_drivers else (),
     )
 
 

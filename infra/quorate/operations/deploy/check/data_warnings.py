@@ -9,6 +9,7 @@ from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.swarm.rules.local_data import why_not_pinnable
+from quorate.swarm.state.followed_pins import followed_pin
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.volume_marks import MountClass, invalid_marks, marked_class
 from quorate.swarm.state.volumes import local_mounts
@@ -17,7 +18,9 @@ RECOMMEND_PINS = "Set `pinVolumes: true`, or an update can restart its task on a
 
 
 def check_local_data(context: Context) -> Iterator[Finding]:
-    return local_data_findings(context.services, recommend_pins=context.plan.pins is None)
+    # The pinned service that a job follows is reported instead of the job.
+    services = [service for service in context.services if not any(followed_pin(service.spec))]
+    return local_data_findings(services, recommend_pins=context.plan.pins is None)
 
 
 def local_data_findings(services: Iterable[SwarmService], *, recommend_pins: bool) -> Iterator[Finding]:

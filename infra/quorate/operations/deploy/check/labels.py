@@ -8,12 +8,15 @@ from collections.abc import Iterator
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.content_names import LABEL_VERSION_OF
 from quorate.operations.deploy.plan.schedules import JOB_LABEL_PREFIXES
-from quorate.operations.deploy.stack_specs import container_of, with_container
+from quorate.operations.deploy.read.compose_document import locate
+from quorate.operations.deploy.stack_specs import FILE_KINDS, LABEL_SOURCE, container_of, with_container
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
 
 MISSPELLED_PREFIX = re.compile(r"(?!quorate\.)(qu?o?rate|qourate|quorat|quorrate)[._-](scale|drain|volume)")
+_LIKE_QUORATE = re.compile(r"\W*(qu?o?rate|qourate|quorat|quorrate)", re.IGNORECASE)
 
 
 def check_service_labels(context: Context) -> Iterator[Finding]:
@@ -23,6 +26,21 @@ def check_service_labels(context: Context) -> Iterator[Finding]:
             key: value for key, value in service.labels.items() if not key.startswith(JOB_LABEL_PREFIXES)
         }
         yield from invalid_labels(service.name, {**service.spec, "Labels": labels})
+
+
+def check_secret_labels(context: Context) -> Iterator[Finding]:
+    """Report a mistyped source, which would deploy a local file in place of the value from AWS."""
+    for kind in FILE_KINDS:
+        for name, spec in sorted(context.specs.objects[kind].items()):
+            labels = spec.get("Labels") or {}
+            written = labels.get(LABEL_VERSION_OF, name)
+            for key in sorted(filter(_LIKE_QUORATE.match, labels.keys() - {LABEL_SOURCE, LABEL_VERSION_OF})):
+                cause = (
+                    f"{kind} {written} has the unknown label {key!r:.80}, which has no effect on its content"
+                )
+                remedy = f"To fill a secret from AWS, write `labels: {{{LABEL_SOURCE}: SOURCE}}`"
+                place = locate(context.documents, f"{kind}s", written.removeprefix(f"{context.stack}_"))
+                yield Finding("secret-label", written, cause, remedy, *place)
 
 
 def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from quorate.operations.deploy.check.checks import run_checks
 from quorate.operations.deploy.check.context import Context, gather_context
 from quorate.operations.deploy.check.ports import port_holders, write_order
+from quorate.operations.deploy.check.volumes import new_volumes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.plan.planner import StackPlan
-from quorate.operations.deploy.plan.preview import DeployPreview, preview
+from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.occupancy import read_service
@@ -40,7 +40,7 @@ class Prepared:
 
 def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
     """Run all checks. The result has no `order` if it has `blockers`."""
-    context = request.ask(partial(gather_context, request=request, plan=plan))
+    context = gather_context(request, plan)
     found = replace(_preview(context, prune=request.prune), findings=run_checks(context))
     wanted, removed = plan.specs.services, [*context.removed.values(), *plan.recreated]
     prepared = Prepared(plan.specs, found, (), removed, plan.replaced, port_holders(wanted, context.live))
@@ -55,7 +55,13 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
 def _preview(context: Context, *, prune: bool) -> DeployPreview:
     plan = context.plan
     arriving = [read_service({"ID": service.name, "Spec": service.spec}) for service in context.services]
-    simulated = preview(context.now, arriving, plan.changes, prune=prune, stack=list(plan.current))
+    changes = [
+        ServiceChange(change.service, "update", ("its tasks move to their data",))
+        if change.action == "unchanged" and change.service in context.displaced
+        else change
+        for change in plan.changes
+    ]
+    simulated = preview(context.now, arriving, changes, prune=prune, stack=list(plan.current))
     # A migration has no task to lose once it has completed.
     zone_loss = {
         zone: tuple(outcome for outcome in short if outcome.service not in plan.migrations)
@@ -72,4 +78,5 @@ def _preview(context: Context, *, prune: bool) -> DeployPreview:
         migration_reasons=plan.migration_reasons,
         dependencies={name: sorted(own) for name, own in sorted(context.dependencies.items()) if own},
         next_runs=plan.next_runs,
+        new_volumes=tuple(new_volumes(context)),
     )

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from quorate.compat.merged_fields import merged_fields
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.preview import ServiceChange
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.completion import run_to_completion
@@ -35,6 +36,16 @@ class JobPlan:
     specs: StackSpecs
     recreated: tuple[str, ...] = ()
     findings: Sequence[Finding] = field(default=(), kw_only=True)
+
+    def describe(self, change: ServiceChange, before: StackState, *, rollback: bool) -> ServiceChange:
+        """Correct a change that was found by comparing specs: an unchanged job still gets new tasks."""
+        live = next((service for service in before.services if service.name == change.service), None)
+        if live is None or change.action != "unchanged":
+            return change
+        if live.id in self.recreated:
+            return ServiceChange(change.service, "update", ("it is recreated",))
+        runs = live.is_job and not schedule_of(live) and not rollback
+        return replace(change, details=("it is a job, so it runs again",)) if runs else change
 
 
 def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rollback: bool) -> JobPlan:

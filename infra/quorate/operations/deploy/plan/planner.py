@@ -11,6 +11,8 @@ from typing import Literal
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import with_content_names
 from quorate.operations.deploy.plan.durable_zones import StackVolumes, has_named_volumes, plan_volumes
+from quorate.operations.deploy.plan.followed_pins import FollowedPins, plan_followed_pins
+from quorate.operations.deploy.plan.images import plan_images
 from quorate.operations.deploy.plan.jobs import plan_jobs, protect_jobs
 from quorate.operations.deploy.plan.migrations import plan_stack_migrations
 from quorate.operations.deploy.plan.pinning import StackPins, plan_pins
@@ -66,8 +68,8 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     untouched = source.migrations if isinstance(source, Revision) else frozenset[str]()
     current = {name: spec for name, spec in before.specs.items() if name not in untouched}
 
-    specs = _with_versioned_names(request, given)
-    specs = _with_autoscaled_counts(request, specs, current)
+    images = plan_images(_with_versioned_names(request, given), current)
+    specs = _with_autoscaled_counts(request, images.specs, current)
     # Read outside `ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
     schedules = ask(partial(plan_schedules, specs=specs, report=report))
@@ -78,17 +80,32 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
 
     # Compare before adding the constraints for data, which `current` does not have either.
     changes = [migrations.describe(change) for change in _changes(request, source, specs, current)]
+    changes = [jobs.describe(change, before, rollback=request.rollback) for change in changes]
+    changes = [
+        change
+        if change.service in migrations.completed
+        else _with_replacement(change, specs, current, networks)
+        for change in changes
+    ]
 
     volumes = _plan_volumes(request, specs, before)
     specs = replace(specs, services=volumes.constrain(specs.services))
-    pins = None
+    pins, followed = None, FollowedPins()
     if pinning := request.readers.pinning:
         pins = ask(
             partial(plan_pins, pinning=pinning, specs=specs.services, before=before, networks=networks)
         )
         specs = replace(specs, services=pins.constrain(specs.services, before))
+        follow = partial(plan_followed_pins, before=before, networks=networks, rollback=request.rollback)
+        followed = ask(
+            partial(follow, specs=specs.services, migrations={*migrations.reasons, *migrations.completed})
+        )
+        specs = replace(specs, services=followed.constrain(specs.services))
+        pins.findings = [
+            f for f in pins.findings if f.code != "not-pinned" or f.subject not in followed.homes
+        ]
 
-    steps = (given, schedules, jobs, migrations, volumes, pins or StackPins())
+    steps = (given, images, schedules, jobs, migrations, volumes, pins or StackPins(), followed)
     return StackPlan(
         specs=specs,
         existing=given.existing,
@@ -139,6 +156,18 @@ def _changes(
         return [change_by_spec(spec, current.get(name)) for name, spec in sorted(specs.services.items())]
     last = next(reversed(request.ask(partial(read_revisions, stack=request.stack))), None)
     return file_changes(specs.services, fingerprints_of(source), current, last)
+
+
+def _with_replacement(
+    change: ServiceChange, specs: StackSpecs, current: Mapping[str, Raw], networks: Mapping[str, Raw]
+) -> ServiceChange:
+    """The same files can give another spec, for example with another Docker CLI."""
+    name = change.service
+    if change.action == "unchanged" and replaces_tasks(specs.services[name], current[name], networks):
+        return ServiceChange(
+            name, "update", ("its settings are converted differently, which replaces its tasks",)
+        )
+    return change
 
 
 def _plan_volumes(request: DeployRequest, specs: StackSpecs, before: StackState) -> StackVolumes:

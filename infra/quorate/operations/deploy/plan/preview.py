@@ -43,6 +43,16 @@ class ServiceChange:
     details: tuple[str, ...] = ()
 
 
+@dataclass(frozen=True)
+class NewVolume:
+    """A volume that will be created empty. Unless that is `certain`, it may already exist."""
+
+    name: str
+    service: str
+    durable: bool
+    certain: bool
+
+
 @merged_fields(
     "findings",
     "changes unplaced zone_loss warnings problems placement_problems growth pins volume_zones migrations "
@@ -71,6 +81,7 @@ class DeployPreview:
     """The services for which each service waits."""
     next_runs: Mapping[str, str] = field(default_factory=dict)
     """The next due time of each scheduled job."""
+    new_volumes: Sequence[NewVolume] = ()
 
 
 def preview(

@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 
 from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.plan import Plan
 from quorate.contract.reports import Report
 from quorate.errors import QuorateError, Unknown
+from quorate.operations.cluster.access.node_engine import node_engine
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.read.pool_growth import read_offers
 from quorate.operations.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
@@ -22,6 +23,7 @@ from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.services import Raw
 
 Offers = Callable[[Occupancy], Sequence[Offer]]
 """Returns the autoscaled pools. It calls AWS, so it is used only if the current nodes are not enough."""
@@ -60,16 +62,19 @@ class ClusterReaders:
     read_secret: Callable[[SecretSource], bytes] = read_without_aws
     role_names: RoleNames = lambda: None
     read_report: Callable[[], Report | None] = lambda: None
+    inspect_tasks: Callable[[str, Sequence[str]], Mapping[str, Raw]] | None = None
+    """Takes a hostname and task IDs, and returns each task's container, which is empty if it is gone."""
 
 
 def cluster_readers(table: RequestTable) -> ClusterReaders:
     return ClusterReaders(
         pools=partial(read_offers, table),
         pinning=read_pinning(table),
-        volume_facts=partial(read_volume_facts, table),
+        volume_facts=cache(partial(read_volume_facts, table)),
         read_secret=AwsSecrets(table.session).read,
         role_names=partial(read_role_names, table),
         read_report=table.report,
+        inspect_tasks=partial(_inspect_tasks, table),
     )
 
 
@@ -95,10 +100,11 @@ def read_volume_facts(table: RequestTable) -> VolumeFacts:
     plan = registry = inventories = None
     with suppress(QuorateError, ValueError):
         plan = table.plan()
-        if plan is None or plan.durable_volumes is None:
-            return VolumeFacts(plan)
-        with suppress(Unknown):
-            registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
+        if plan is None:
+            return VolumeFacts()
+        if plan.durable_volumes is not None:
+            with suppress(Unknown):
+                registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
         inventories = table.read_item(INVENTORY_ITEM, decode)
     return VolumeFacts(plan, registry, inventories)
 
@@ -110,3 +116,8 @@ def read_role_names(table: RequestTable) -> list[str] | None:
     except QuorateError:
         return None
     return None if plan is None else [role.name for role in plan.service_roles]
+
+
+def _inspect_tasks(table: RequestTable, hostname: str, task_ids: Sequence[str]) -> dict[str, Raw]:
+    with node_engine(table, hostname) as engine:
+        return {task_id: engine.task_container(task_id) for task_id in task_ids}

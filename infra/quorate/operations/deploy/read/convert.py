@@ -18,7 +18,7 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingUnixStreamServer
 from tempfile import TemporaryDirectory
 from typing import Any
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qs, unquote, urlsplit
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.read.compose import stack_deploy
@@ -50,7 +50,13 @@ def convert(
     # The CLI ignores a failed digest lookup, but a lost connection must not unpin an image.
     if recorder.error:
         raise recorder.error
-    return StackSpecs(recorder.written.pop("service"), recorder.written, recorder.logins, tuple(warnings))
+    return StackSpecs(
+        recorder.written.pop("service"),
+        recorder.written,
+        recorder.logins,
+        tuple(warnings),
+        recorder.lookup_errors,
+    )
 
 
 class _Recorder:
@@ -58,6 +64,7 @@ class _Recorder:
         self.api_version = engine.api_version()
         self.written: dict[str, dict[str, Raw]] = {"service": {}, "network": {}, "config": {}, "secret": {}}
         self.logins: dict[str, str] = {}
+        self.lookup_errors: dict[str, str] = {}
         self.error: QuorateError | None = None
         self._forward = cache(engine.forward)  # The CLI looks up an image once per service.
 
@@ -78,6 +85,12 @@ class _Recorder:
                 result = [{"ID": PLACEHOLDER_ID, "Spec": {"Name": name}} for name in names]
             case "GET", "configs" | "secrets", *_:
                 return HTTPStatus.NOT_FOUND, {"message": "not found"}
+            case "GET", "distribution", *image, "json":
+                status, result = self._forward(url, login)
+                if status != HTTPStatus.OK:
+                    message = " ".join(str(result.get("message", "")).split())
+                    self.lookup_errors[unquote("/".join(image))] = f"{status} {message:.200}"
+                return status, result
             case "GET", *_:
                 return self._forward(url, login)
             case "POST", kinds, *_, "create" | "update" if kinds[:-1] in self.written:

@@ -42,6 +42,12 @@ _CHECKED_ELSEWHERE = frozenset({"expose", "restart"})
 """`expose` changes nothing in Docker Compose either, and the Docker CLI converts most values of `restart`."""
 _MERGE_TAGS = ("!reset", "!override")
 _LOG_LINE = re.compile(r'time="[^"]*" level=\w+ msg="(.*)"|WARN\[\d+\] *(.*)')
+_FAILED_LOOKUP = re.compile(
+    r"image \S+ could not be accessed on a registry|its digest\. Each node"
+    r"|possibly leading to|versions of the image"
+)
+"""The four lines of a warning that `plan_images` replaces."""
+_HOST_ADDRESS = "ignoring IP-address"
 
 
 def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: bool) -> Iterator[Finding]:
@@ -81,7 +87,8 @@ def cli_findings(stack: str, lines: Iterable[str], *, inspected: bool) -> Iterat
     for line in lines:
         found = _LOG_LINE.fullmatch(line.strip())
         text = (found[1] or found[2] or "").replace('\\"', '"') if found else line.strip()
-        if not (inspected and is_repeated(text)):
+        repeated = inspected and (is_repeated(text) or text.startswith(_HOST_ADDRESS))
+        if not (repeated or _FAILED_LOOKUP.match(text)):
             code = "ignored-setting" if text.lower().startswith("ignoring") else "other"
             yield Finding(code, stack, f"Docker reports: {text.rstrip('.:'):.300}")
 

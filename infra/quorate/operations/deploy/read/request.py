@@ -27,6 +27,8 @@ class DeployRequest:
     prune: bool = False
     rerun: Sequence[str] = ()
     """The migrations to run even if they have completed, with or without the stack's prefix."""
+    delete_volumes: Sequence[str] = ()
+    """Patterns for the anonymous volumes that the user has agreed to delete."""
     ask: Ask
     say: Callable[[str, str], None] = lambda _subject, _message: None
     meanwhile: Callable[[StackEngine], None] = lambda _engine: None

@@ -1,0 +1,26 @@
+"""Connect to one node's engine, for what only that node knows about its containers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
+from quorate.operations.cluster.access.ssh import require_ssh
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.docker.stack_client import StackEngine
+
+CALL_SECONDS = 10.0
+
+
+@contextmanager
+def node_engine(table: RequestTable, hostname: str) -> Iterator[StackEngine]:
+    """Open an SSH session to the node. Raises QuorateError if it cannot be reached."""
+    require_ssh()
+    node = named_node(hostname, running_nodes(table))
+    with (
+        engine_tunnel(table.session, node) as tunnel,
+        closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine,
+    ):
+        yield engine

@@ -1,0 +1,103 @@
+"""Keep a deployment from deleting the data in anonymous volumes, which Swarm deletes with their task."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import PurePosixPath
+
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_POOL
+from quorate.contract.plan import Plan
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.anonymous_volumes import has_named_volume
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.placement import NodeInfo
+from quorate.placement.filters import suits
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.volume_marks import MountClass, classify_mount, marked_class, matches
+from quorate.swarm.state.volumes import VolumePlace, volume_place
+
+_PREVENTION = f"Mount a named volume at exactly that path, or list the path in the label {LABEL_DISPOSABLE}"
+
+
+def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
+    """Refuse to stop a task whose data has bypassed its volume. Any other anonymous volume is a hazard."""
+    for name, paths in context.anonymous.paths.items():
+        live = context.plan.current[name]
+        for path in data_paths(
+            [live, context.specs.services.get(name, live)], paths, context.now.nodes, context.facts.plan
+        ):
+            volume = f"{name}:{path}"
+            if matches(volume, context.delete_volumes):
+                yield Finding(
+                    "volume-deleted", name, f"anonymous volume {volume} will be deleted, as requested"
+                )
+            elif bypassed := _bypassed_mount(live, path):
+                cause = f"{_describe_bypass(name, path, bypassed)}. This deployment would delete that data"
+                remedy = (
+                    f"Copy the data out with `quorate cluster exec {name}`, mount the volume at "
+                    f"exactly {path}, "
+                    f"and pass `--delete-volumes {volume}`. If it is not data, list {path} in the label "
+                    f"{LABEL_DISPOSABLE}"
+                )
+                yield Finding("volume-bypassed", name, cause, remedy)
+            else:
+                yield anonymous_volume(live, path)
+    for name, error in context.anonymous.errors.items():
+        cause = f"the anonymous volumes of {name} are not checked: {error:.200}"
+        if has_named_volume(context.plan.current[name]):
+            yield Finding("volumes-unchecked", name, cause, "Deploy again when the node responds")
+        else:
+            yield Finding("check-skipped", name, cause)
+
+
+def anonymous_volume(spec: Raw, path: str) -> Finding:
+    """Describe a running task's anonymous volume."""
+    name, bypassed = spec["Name"], _bypassed_mount(spec, path)
+    subject = (
+        _describe_bypass(name, path, bypassed) if bypassed else f"{name} stores {path} in an anonymous volume"
+    )
+    return Finding("anonymous-volume", name, f"{subject}. Every update or restart deletes it", _PREVENTION)
+
+
+def data_paths(
+    specs: Sequence[Raw], paths: Iterable[str], nodes: Sequence[NodeInfo], plan: Plan | None
+) -> Iterator[str]:
+    """Leave out the paths that any of a service's `specs` marks as safe to lose, or that all its pools do."""
+    service = SwarmService("", 0, specs[0])
+    demands = read_service({"ID": service.name, "Spec": service.spec})
+    pools = {node.labels.get(LABEL_POOL, "") for node in nodes if suits(node, demands)}
+    patterns = {pool.pool: pool.disposable for pool in plan.pool_volumes} if plan else {}
+    safe = {MountClass.DISPOSABLE, *([MountClass.REPLICATED] if service.replicas != 1 else [])}
+    for path in paths:
+        mount = LocalMount(MountKind.ANONYMOUS, f"{service.name}:{path}")
+        in_pools = pools and all(matches(mount.name, patterns.get(pool, ())) for pool in pools)
+        if not in_pools and safe.isdisjoint(marked_class(mount, spec) for spec in specs):
+            yield path
+
+
+def _bypassed_mount(spec: Raw, path: str) -> Raw | None:
+    """Return the mount that was meant to hold the data at the path of an image's `VOLUME`."""
+    anonymous = PurePosixPath(path)
+    if any(PurePosixPath(mount["Target"]) == anonymous for mount in mounts_of(spec)):
+        return None  # The file itself asks for this anonymous volume.
+    for mount in mounts_of(spec):
+        place, kind = volume_place(mount), classify_mount(mount, spec)
+        if mount.get("ReadOnly") or not mount.get("Source") or kind is MountClass.DISPOSABLE:
+            continue
+        target = PurePosixPath(mount["Target"])
+        hidden = anonymous.is_relative_to(target) and (place or kind is not MountClass.NOT_DATA)
+        # PostgreSQL 18 writes next to the usual mount point. Shared storage there holds uploads.
+        missed = target.is_relative_to(anonymous) and place in {VolumePlace.NODE, VolumePlace.ATTACHED}
+        if hidden or missed:
+            return mount
+    return None
+
+
+def _describe_bypass(name: str, path: str, mount: Raw) -> str:
+    return (
+        f"the image of {name} declares `VOLUME {path}`, so data there goes to an anonymous volume instead of "
+        f"{mount['Source']}, which is mounted at {mount['Target']}"
+    )

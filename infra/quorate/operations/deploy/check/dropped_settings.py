@@ -1,0 +1,134 @@
+"""Find the settings of Compose files whose meaning the Docker CLI changes when it converts them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import PurePosixPath
+
+from yaml import Node
+
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose_document import entries, items, scalar
+from quorate.operations.deploy.read.env_values import InvalidValue
+from quorate.operations.deploy.read.variables.interpolation import docker_value
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.operations.docker_cli import parse_api_version
+from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.services import Raw, SwarmService
+
+_OWN_DIRECTORY = re.compile(r"\$\{?(PWD|HOME)\b")
+_HOST_ADDRESS = re.compile(r"(\[.*\]|[^\[]*):[\d-]*:[\d-]+(/\w+)?")
+_ALL_ADDRESSES = frozenset({"", "0.0.0.0", "[::]", "::"})  # noqa: S104
+_SUBPATH_API = (1, 45)
+_Place = tuple[str, int]
+
+
+def check_restart(context: Context) -> Iterator[Finding]:
+    """The Docker CLI converts `restart: "no"` to no restart policy, and Swarm's default is to restart."""
+    for service in context.services:
+        for node, place in _written(context, service, "restart")[-1:]:
+            overridden = any("restart_policy" in entries(n) for n, _ in _written(context, service, "deploy"))
+            restarts = service.restart_condition != "none" and not schedule_of(service)
+            if _expanded(context, node) == "no" and restarts and not overridden:
+                cause = f'Swarm ignores `restart: "no"`, and will run {service.name} again after it exits'
+                remedy = "Set `deploy.restart_policy.condition: none`"
+                yield Finding("restart-ignored", service.name, cause, remedy, *place)
+
+
+def check_port_addresses(context: Context) -> Iterator[Finding]:
+    for service in context.services:
+        for node, place in _written_items(context, service, "ports"):
+            found = _HOST_ADDRESS.fullmatch(_expanded(context, node))
+            if found and found[1] not in _ALL_ADDRESSES:
+                cause = (
+                    f"Swarm ignores the address in {scalar(node):.80}, and publishes the port of "
+                    f"{service.name} on all addresses"
+                )
+                remedy = (
+                    "Remove the port. Other services need none, and you can use `quorate cluster forward`"
+                )
+                yield Finding("port-address-ignored", service.name, cause, remedy, *place)
+
+
+def check_bind_sources(context: Context) -> Iterator[Finding]:
+    """The Docker CLI resolves a relative source against this machine's directories, which no node has."""
+    remedy = "Use `configs` for a file, a named volume for data, or copy it into the image"
+    for service in context.services:
+        for mount, node, place in _written_mounts(context, service):
+            source = scalar(entries(node).get("source")) or scalar(node)
+            if mount["Type"] == "bind" and _is_on_this_machine(context, source):
+                cause = (
+                    f"{service.name} mounts a path of this machine at {mount['Target']}, but its "
+                    f"tasks look for that path on their nodes"
+                )
+                yield Finding("local-bind", service.name, cause, remedy, *place)
+    for document in context.documents:
+        for name, node in document.section("volumes").items():
+            device = entries(entries(node).get("driver_opts")).get("device")
+            if device is not None and (
+                _OWN_DIRECTORY.match(scalar(device)) or scalar(device).startswith((".", "~"))
+            ):
+                cause = (
+                    f"volume {name} binds a path of this machine, but tasks look for that path on their nodes"
+                )
+                yield Finding("local-bind", name, cause, remedy, document.name, device.start_mark.line + 1)
+
+
+def check_subpaths(context: Context) -> Iterator[Finding]:
+    """An older Docker CLI or engine drops `subpath` without a warning."""
+    for service in context.services:
+        for mount, node, place in _written_mounts(context, service):
+            if not _expanded(context, entries(entries(node).get("volume")).get("subpath")):
+                continue
+            if not (mount.get("VolumeOptions") or {}).get("Subpath"):
+                culprit, remedy = "this Docker CLI", "Use Docker CLI 28 or later"
+            elif parse_api_version(context.answers.api_version) < _SUBPATH_API:
+                culprit, remedy = "the cluster's engine", "Upgrade the nodes to Docker Engine 26 or later"
+            else:
+                continue
+            cause = (
+                f"{culprit} drops `subpath`, so {service.name} gets all of {mount.get('Source')} at "
+                f"{mount['Target']}"
+            )
+            yield Finding("subpath-ignored", service.name, cause, remedy, *place)
+
+
+def _is_on_this_machine(context: Context, source: str) -> bool:
+    return bool(_OWN_DIRECTORY.search(source)) or not _substitute(context, source).startswith("/")
+
+
+def _written(context: Context, service: SwarmService, key: str) -> list[tuple[Node, _Place]]:
+    """Return the value of a service's key in each file that sets it."""
+    name = service.name.removeprefix(f"{context.stack}_")
+    values = ((d.name, entries(d.section("services").get(name)).get(key)) for d in context.documents)
+    return [(node, (file, node.start_mark.line + 1)) for file, node in values if node is not None]
+
+
+def _written_items(context: Context, service: SwarmService, key: str) -> Iterator[tuple[Node, _Place]]:
+    for node, (file, _) in _written(context, service, key):
+        yield from ((item, (file, item.start_mark.line + 1)) for item in items(node))
+
+
+def _written_mounts(context: Context, service: SwarmService) -> Iterator[tuple[Raw, Node, _Place]]:
+    """Pair each mount of the spec with its entry. A later file replaces the entry for the same target."""
+    by_target = {}
+    for node, place in _written_items(context, service, "volumes"):
+        parts = _expanded(context, node).split(":")
+        target = _expanded(context, entries(node).get("target")) or parts[len(parts) > 1]
+        by_target[PurePosixPath(target)] = node, place
+    for mount in mounts_of(service.spec):
+        if entry := by_target.get(PurePosixPath(mount["Target"])):
+            yield mount, *entry
+
+
+def _expanded(context: Context, node: Node | None) -> str:
+    return _substitute(context, scalar(node))
+
+
+def _substitute(context: Context, text: str) -> str:
+    try:
+        return docker_value(text, context.variables)
+    except InvalidValue:
+        return text

@@ -1,0 +1,70 @@
+"""Find the writes that would interrupt or divert a running service."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.followed_pins import runs_to_completion
+from quorate.operations.deploy.stack_specs import published
+from quorate.swarm.state.service_state import is_periodic
+from quorate.swarm.state.services import Raw, job_of_run
+from quorate.swarm.state.stacks import LABEL_STACK
+from quorate.swarm.state.volumes import zonal_volumes
+
+
+def check_only_tasks(context: Context) -> Iterator[Finding]:
+    """Report an update that stops a service's only task first. A file that sets the order accepts that."""
+    before = context.plan.before
+    running = {
+        service.name: sum(task.state == "running" and task.stays for task in before.tasks_of(service))
+        for service in before.services
+    }
+    for service in () if context.rollback else context.services:
+        serves = not (runs_to_completion(service, context.plan.migrations) or is_periodic(service))
+        stops_first = service.name in context.plan.replaced and not (
+            service.spec.get("UpdateConfig") or {}
+        ).get("Order")
+        if serves and stops_first and running[service.name] == 1 and service.replicas in {1, None}:
+            exclusive = (
+                zonal_volumes(service.template)
+                or "host" in published(service.spec.get("EndpointSpec")).values()
+            )
+            remedy = (
+                "Its volume or host port allows only one task. To accept that, set "
+                "`update_config.order: stop-first`"
+                if exclusive
+                else "Set `update_config.order` to start-first, or to stop-first to accept the interruption"
+            )
+            cause = f"the update stops the only task of {service.name} before the new one starts"
+            yield Finding("only-task-stopped", service.name, cause, remedy)
+
+
+def check_aliases(context: Context) -> Iterator[Finding]:
+    """Report a name that Docker's DNS would resolve to services of two stacks. Each service's key is one."""
+    networks = context.plan.existing["network"]
+    ids = {name: raw["Id"] for name, raw in {**networks, **context.answers.other_networks}.items()}
+    others = {
+        name: raw["Spec"]
+        for name, raw in sorted(context.live.items())
+        if (raw["Spec"].get("Labels") or {}).get(LABEL_STACK) != context.stack and not job_of_run(raw["Spec"])
+    }
+    for service in context.services:
+        for network, own in _names_by_network(service.spec).items():
+            for other, spec in others.items():
+                if shared := sorted(own & _names_by_network(spec).get(ids.get(network, ""), set())):
+                    cause = (
+                        f"{service.name} and {other} both answer to {shared[0]} on network {network}, so "
+                        "clients of that name reach either one"
+                    )
+                    remedy = "Rename one of the services, or address them as STACK_SERVICE"
+                    yield Finding("alias-in-use", service.name, cause, remedy)
+
+
+def _names_by_network(spec: Raw) -> dict[str, set[str]]:
+    attachments = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
+    return {
+        entry["Target"]: {name.lower() for name in (spec["Name"], *(entry.get("Aliases") or ()))}
+        for entry in attachments
+    }

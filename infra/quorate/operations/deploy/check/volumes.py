@@ -1,0 +1,160 @@
+"""Find the mounts that would be empty, left behind, or rejected by every node."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from difflib import get_close_matches
+from pathlib import PurePosixPath
+
+from quorate.contract.volume_options import DRIVER
+from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.durable_checks import KnownData
+from quorate.operations.deploy.plan.followed_pins import local_sources, runs_to_completion, shareable_sources
+from quorate.operations.deploy.plan.preview import NewVolume
+from quorate.operations.deploy.stack_specs import driver_of, mounts_of
+from quorate.placement.filters import suits
+from quorate.swarm.rules.local_data import named_mounts
+from quorate.swarm.state import services as swarm
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.pins import pin_of
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.volume_marks import MountClass, classify_mount
+from quorate.swarm.state.volumes import volume_place
+
+
+def new_volumes(context: Context) -> Iterator[NewVolume]:
+    """List the local and durable volumes that the deployment will create empty."""
+    before, facts = context.plan.before, context.facts
+    live = [*before.services, *map(swarm.read_service, context.live.values())]
+    known = KnownData(facts.registry, facts.inventories, live, before.tasks)
+    seen = {name for service in live if service.replicas != 0 for name in known.other_names(service)}
+    if facts.registry is None:
+        seen |= {name for service in live for name in known.durable_names(service)}
+    complete = bool(facts.inventories) and not any(
+        inventory.from_specs or inventory.truncated for inventory in (facts.inventories or {}).values()
+    )
+    ids = {service.name: service.id for service in before.services}
+    for service in (replace(s, id=ids.get(s.name, s.name)) for s in context.services if s.replicas != 0):
+        for name in known.durable_names(service):
+            if name not in seen and not (facts.registry and facts.registry.active(name)):
+                seen.add(name)
+                yield NewVolume(name, service.name, durable=True, certain=facts.registry is not None)
+        for name, mount in known.other_names(service).items():
+            if (
+                name not in seen
+                and mount.source in local_sources(service.spec)
+                and not known.local_holders(name)
+            ):
+                seen.add(name)
+                yield NewVolume(name, service.name, durable=False, certain=complete and "{{" not in name)
+
+
+def check_replaced_mounts(context: Context) -> Iterator[Finding]:
+    """Report a service that stops using the mount that has its data."""
+    in_use = {mount.get("Source") for service in context.services for mount in mounts_of(service.spec)}
+    for service in (service for service in context.services if service.name in context.plan.current):
+        name, live = service.name, context.plan.current[service.name]
+        sources = {PurePosixPath(mount["Target"]): mount.get("Source") for mount in mounts_of(service.spec)}
+        for mount in mounts_of(live):
+            old, target = mount.get("Source"), mount["Target"]
+            if old in sources.values() or not _holds_data(mount, live):
+                continue
+            remedy = "The data stays where it is. To keep using it, restore the mount"
+            if mount["Type"] == "volume":
+                remedy += f", or give the new volume `name: {old}`"
+            if new := sources.get(PurePosixPath(target)):
+                cause = f"{name} will mount {new} at {target} instead of {old}, which has its data"
+                yield Finding("volume-replaced", name, cause, remedy)
+            elif old not in in_use:
+                cause = f"{name} will no longer mount {old}, which has its data from {target}"
+                yield Finding("volume-replaced", name, cause, remedy)
+
+
+def check_split_volumes(context: Context) -> Iterator[Finding]:
+    """Report services that share local data with a job or a pinned service, but can run on "
+    "different nodes."""
+    users: dict[str, list[SwarmService]] = defaultdict(list)
+    for service in context.services:
+        if service.replicas != 0 and context.plan.migrations.get(service.name) != "skip":
+            for source in sorted(shareable_sources(service.spec)):
+                users[source].append(service)
+    for source, services in users.items():
+        matters = any(runs_to_completion(s, context.plan.migrations) or pin_of(s.spec) for s in services)
+        if len(services) < 2 or not matters or not any(source in named_mounts(s) for s in services):
+            continue
+        demands = [read_service({"ID": service.name, "Spec": service.spec}) for service in services]
+        if sum(any(suits(node, demand) for demand in demands) for node in context.now.nodes) > 1:
+            names = " and ".join(service.name for service in services)
+            cause = f"{names} mount {source}, but can run on different nodes, each of which has its own copy"
+            remedy = (
+                "Constrain them to one node, or use shared storage. With `pinVolumes`, jobs follow the data"
+            )
+            yield Finding("volume-split", services[0].name, cause, remedy)
+
+
+def check_unusable_mounts(context: Context) -> Iterator[Finding]:
+    """Refuse a mount that every node would reject. One that a running task has is known to work."""
+    tasks = [task for task in context.plan.before.tasks if task.state == "running"]
+    working = {mount.get("Source") for task in tasks for mount in mounts_of({"TaskTemplate": task.template})}
+    for service in (service for service in context.services if service.replicas != 0):
+        for mount in mounts_of(service.spec):
+            if refusal := _target_refusal(mount) or (
+                mount["Type"] == "volume"
+                and _driver_refusal(mount, context, exists=mount.get("Source") in working)
+            ):
+                reason, remedy = refusal
+                cause = (
+                    f"no node can mount {mount.get('Source') or mount['Target']:.200} for "
+                    f"{service.name}: {reason}"
+                )
+                yield Finding("unusable-mount", service.name, cause, remedy)
+
+
+def _holds_data(mount: Raw, spec: Raw) -> bool:
+    kind = classify_mount(mount, spec)
+    stores = volume_place(mount) is not None or kind is not MountClass.NOT_DATA
+    return (
+        bool(mount.get("Source"))
+        and stores
+        and not mount.get("ReadOnly")
+        and kind is not MountClass.DISPOSABLE
+    )
+
+
+def _target_refusal(mount: Raw) -> tuple[str, str] | None:
+    target = PurePosixPath(mount["Target"])
+    if target.is_absolute() and target.name:
+        return None
+    return f"its target is {mount['Target']!r:.200}", "Use an absolute path other than /"
+
+
+def _driver_refusal(mount: Raw, context: Context, *, exists: bool) -> tuple[str, str] | None:
+    driver, options = driver_of(mount)
+    if driver == "local":
+        # Docker ignores the options of a volume that exists.
+        return None if exists else _local_refusal(options)
+    if driver == DRIVER or not {driver, f"{driver}:latest"}.isdisjoint(context.answers.volume_drivers):
+        return None
+    similar = get_close_matches(driver[:80], [DRIVER, "local", *context.answers.volume_drivers], 1, 0.8)
+    remedy = (
+        f"Set `driver: {similar[0]}`"
+        if similar
+        else f"Install it, or use a durable volume (`driver: {DRIVER}`)"
+    )
+    return f"the volume driver {driver!r:.80} is not installed", remedy
+
+
+def _local_refusal(options: Mapping[str, str]) -> tuple[str, str] | None:
+    """Apply `validateOpts` of Moby's volume/local package. `size` needs quotas, which nodes lack."""
+    if unknown := sorted(options.keys() - {"type", "o", "device"}):
+        remedy = f"For a durable volume, add `driver: {DRIVER}`. Otherwise, remove the option"
+        return f"the local driver does not support the option {unknown[0]!r:.40}", remedy
+    if options and (missing := sorted({"type", "device"} - options.keys())):
+        return (
+            f"the local driver needs the option {missing[0]}",
+            "Set both `type` and `device` in `driver_opts`",
+        )
+    return None
