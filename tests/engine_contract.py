@@ -198,6 +198,12 @@ class DeploymentContract:
         assert [(line.task, line.text) for line in lines] == [(inherited.id, "finished")]
         assert (stopped.error, "unhealthy container" in killed.error) == ("", True)
 
+    def test_a_task_that_swarm_shuts_down_never_completes_whatever_its_exit_code(self, stack):
+        stack.write(stack.spec("replaced", "trap 'exit 0' TERM; sleep 3; sleep 3; sleep 3; sleep 9999"))
+        stack.reaches("replaced", "running")
+        stack.write(stack.spec("replaced", "true"))
+        stack.reaches("replaced", "shutdown", "complete")
+
     def test_a_restart_policy_allows_one_attempt_more_than_its_maximum(self, stack):
         policy = {"Condition": "on-failure", "MaxAttempts": 1, "Delay": 10**8}
         stack.write(stack.spec("retried", "exit 3", restart=policy))

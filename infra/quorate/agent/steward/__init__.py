@@ -6,6 +6,7 @@ pacing.py     how long the loop waits between passes
 observe.py    reads nodes, groups, instances and the table into a snapshot
 decide.py     runs the rules in order
 apply.py      executes actions, proving leadership before AWS writes
+deployments.py  events for deployments, and the migrations that they leave
 state/        the cluster view, actions, and memory between passes
 membership/   labelling, promotion, demotion, replacement and teardown
 drain/        moving tasks off nodes, and rebalancing services

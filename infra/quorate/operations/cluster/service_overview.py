@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
 from quorate.errors import UsageError
@@ -100,6 +100,9 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
 
 def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[ServiceTask]) -> ServiceRow:
     count, image = configured_count(service), _serving_image(service, tasks)
+    if is_withdrawn(service):
+        cause = "the migration did not complete, and runs again in the next deployment"
+        state = replace(state, phase=Phase.FAILED, cause=cause)
     # The last exit of any other service was a crash.
     completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
     return ServiceRow(
@@ -128,8 +131,6 @@ def _serving_image(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
 
 
 def _update_note(service: SwarmService) -> str:
-    if is_withdrawn(service):
-        return "the migration did not complete, and runs again in the next deployment"
     if service.update in HALTED:
         return service.update_says or "its update is paused"
     if service.update in UPDATING:

@@ -109,7 +109,8 @@ def test_a_failed_migration_never_starts_by_itself(cluster, migration):
     cluster.sleep(600)
 
     assert [task for task in cluster.swarm.history if task.started] == started and len(started) <= 3
-    assert "runs again in the next deployment" in cluster.run("cluster", "services").stdout
+    (row,) = cluster.run("cluster", "services", "--json").document["services"]
+    assert (row["state"], "runs again in the next deployment" in row["cause"]) == ("failed", True)
 
 
 def test_the_steward_withdraws_the_migration_of_a_killed_deployment_once_its_lock_expires(cluster, steward):
