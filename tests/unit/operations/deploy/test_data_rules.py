@@ -94,6 +94,7 @@ def test_every_way_of_stopping_such_a_task_is_refused_and_nothing_else_is(cluste
     assert refused == ["scaled in", "moved", "pruned"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mount", "volume", "expected"),
     [
