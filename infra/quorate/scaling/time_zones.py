@@ -11,6 +11,8 @@ from functools import cache
 from importlib.resources import files
 from zoneinfo import ZoneInfo
 
+import tzdata  # type: ignore[import-untyped]
+
 _FIXED_OFFSET = re.compile(r"(Etc/)?(UTC|GMT)|Etc/GMT[+-][1-9][0-9]?")
 
 
@@ -62,9 +64,9 @@ def _regional_names() -> frozenset[str]:
 
 @cache
 def _packaged_zone(key: str) -> ZoneInfo:
-    with files("tzdata").joinpath(f"zoneinfo/{key}").open("rb") as file:
+    with files(tzdata).joinpath(f"zoneinfo/{key}").open("rb") as file:
         return _PackagedZone.from_file(file, key)
 
 
 def _read(path: str) -> str:
-    return files("tzdata").joinpath(path).read_text(encoding="utf-8")
+    return files(tzdata).joinpath(path).read_text(encoding="utf-8")
