@@ -4,10 +4,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.components.lookup import deployed_stack
 from quorate.contract.user_data import UNSET
 from quorate.settings.changes.logs import LaunchedNodes, LogChanges, plan_log_changes
 from quorate.settings.problems import SettingsRefused
 
+from ..operations.cluster.drill.surveys import PLAN
 from .conftest import ACCEPTED
 
 POOL = ACCEPTED["workers"][0]["name"]
@@ -42,6 +44,20 @@ def test_a_region_that_is_still_configured_is_left_to_preflight(settings):
     options = {"awslogs-group": "swarm", "awslogs-region": "eu-west-1"}
     configured = settings(egress="endpoints", engine=AWSLOGS | {"logOptions": options})
     assert not plan(configured, user_data(**options), user_data(**options), ()).warnings
+
+
+@pytest.mark.parametrize("template", [None, user_data()], ids=["new stack", "existing stack"])
+def test_a_stack_with_the_driver_has_a_record(settings, template):
+    assert plan(settings(engine=AWSLOGS), template, user_data(), None).awslogs_policies == ()
+
+
+@pytest.mark.parametrize("deployed_plan", [None, PLAN], ids=["no plan", "plan"])
+def test_the_next_update_reads_the_record_from_the_outputs(monkeypatch, deployed_plan):
+    records = SimpleNamespace(previous={"prod": {"awslogs": {"policies": [POOL]}}})
+    monkeypatch.setattr(deployed_stack, "stack_records", lambda: records)
+    monkeypatch.setattr(deployed_stack, "_read_plan", lambda _: deployed_plan)
+    monkeypatch.setattr(deployed_stack, "_read_report", lambda _: None)
+    assert deployed_stack.read_deployed_stack("prod").awslogs_policies == (POOL,)
 
 
 def test_the_record_lasts_until_no_node_has_the_driver(settings):

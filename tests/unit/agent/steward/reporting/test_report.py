@@ -64,3 +64,9 @@ def test_a_node_that_becomes_schedulable_is_reported_at_once():
     for scene in (changed(whole(), {"hosts": {"w1": {"availability": "drain"}}}), whole(), whole()):
         reporter.report(snapshot_of(scene), Decision(), ())
     assert [report.pools[0].nodes["i-w1"] for report in ledger.reports] == [False, True]
+
+
+def test_the_leader_reports_that_it_runs_and_limits_jobs() -> None:
+    ledger: Any = Ledger()
+    Reporter(ledger, Journal("steward")).report(snapshot_of(whole()), Decision(), ())
+    assert ledger.reports[0].runs_jobs and ledger.reports[0].limits_jobs

@@ -5,9 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.cli.cluster import verify as command
 from quorate.contract.verification import LABEL_VERIFY
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster.verify import node_checks
+from quorate.operations.cluster.verify import node_checks, run
 from quorate.operations.cluster.verify.leftovers import find_leftovers
 from quorate.operations.cluster.verify.probe_engine import ProbeEngine
 from quorate.operations.cluster.verify.probe_nodes import SwarmNode
@@ -85,3 +86,12 @@ PROBED = [passed("probes", ""), passed("cleanup", "")]
 )
 def test_verify_does_not_succeed_if_it_checked_nothing_or_postponed_a_check(results, only, code):
     assert exit_code(without_empty_success(results, only)) == code
+
+
+def test_the_command_exits_with_3_if_its_only_check_was_skipped(monkeypatch, capsys):
+    verification = run.Verification(None, [skipped("backup", "disabled", "`backup` is not enabled")], [])
+    monkeypatch.setattr(command.common, "open_table", lambda _: SimpleNamespace(cluster="prod"))
+    monkeypatch.setattr(run, "verify", lambda *_: verification)
+
+    assert command.run(["--only", "backup", "--json"]) == 3
+    assert '"ok": false' in capsys.readouterr().out
