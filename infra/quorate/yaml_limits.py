@@ -6,7 +6,6 @@ from pathlib import Path
 from typing import IO, Any
 
 import yaml
-from yaml.composer import Composer
 from yaml.scanner import ScannerError
 
 from quorate.errors import UsageError
@@ -21,7 +20,7 @@ _UNCLOSED = MAX_VALUES, 0
 """The size of a node that contains itself."""
 _MAX_DEPTH = 500
 _LONGEST_NUMBER = 1000
-_SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_FastParser: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 """PyYAML's wheels include LibYAML, whose parser is ten times faster, and is the origin of Docker's."""
 
 
@@ -49,34 +48,41 @@ class TooManyValues(yaml.MarkedYAMLError):  # type: ignore[misc]
     """A document exceeds MAX_VALUES or MAX_CHARACTERS."""
 
 
-class _Composer(Composer):  # type: ignore[misc]
-    """Takes precedence over the C composer, whose methods cannot be overridden."""
-
-
-class LimitedLoader(_Composer, _SafeLoader):  # type: ignore[misc]
+class LimitedLoader(yaml.SafeLoader):  # type: ignore[misc]
     """A safe loader that checks the first document against the limits before it builds any node."""
 
     def __init__(self, stream: str | bytes | IO[Any]) -> None:
-        if isinstance(stream, str | bytes):
-            content = stream
-        else:
-            content = stream.read()
-            stream.seek(0)
-        try:
-            _check_limits(_SafeLoader(stream))
-        except ScannerError as error:
-            error.problem += _hint(content, error.problem_mark)
-            raise
-        if not isinstance(stream, str | bytes):
-            stream.seek(0)
-        _SafeLoader.__init__(self, stream)
-        _Composer.__init__(self)
+        super().__init__("")
+        # Only the events come from LibYAML, because the methods of its composer cannot be overridden.
+        parser = _checked_parser(stream, _FastParser)
+        self.check_event, self.peek_event = parser.check_event, parser.peek_event
+        self.get_event = parser.get_event
 
     def resolve(self, kind: type[yaml.Node], value: str | None, implicit: object) -> str:
         # Converting a number takes quadratic time.
         if value is not None and len(value) > _LONGEST_NUMBER:
             return str(self.DEFAULT_SCALAR_TAG)
         return str(super().resolve(kind, value, implicit))
+
+
+def _checked_parser(stream: str | bytes | IO[Any], kind: Any) -> Any:
+    """Return a new parser for a document that is within the limits."""
+    try:
+        _check_limits(kind(_rewound(stream)))
+    except ScannerError as error:
+        # LibYAML refuses `[a:]` and `{a:}`, which Docker and PyYAML's own parser accept.
+        if error.problem == "found unexpected ':'" and kind is not yaml.SafeLoader:
+            return _checked_parser(stream, yaml.SafeLoader)
+        content = stream if isinstance(stream, str | bytes) else _rewound(stream).read()
+        error.problem += _hint(content, error.problem_mark)
+        raise
+    return kind(_rewound(stream))
+
+
+def _rewound(stream: Any) -> Any:
+    if not isinstance(stream, str | bytes):
+        stream.seek(0)
+    return stream
 
 
 def _check_limits(parser: Any) -> None:

@@ -1,5 +1,7 @@
 """Stack and Compose files have one size limit, which is checked before they are parsed."""
 
+import io
+
 import pytest
 import yaml
 
@@ -59,3 +61,19 @@ def test_the_lab_refuses_a_stack_file_beyond_the_limits(tmp_path, config, cause)
 
 def test_a_very_long_scalar_is_not_converted_to_a_number():
     assert yaml.load(text := "1:" * 1000 + "1", LimitedLoader) == text
+
+
+@pytest.mark.parametrize("kind", [str, str.encode, io.StringIO], ids=["text", "bytes", "file"])
+def test_a_key_without_a_value_is_read_in_flow_style(kind):
+    assert yaml.load(kind("tags: {a:, b:}"), LimitedLoader) == {"tags": {"a": None, "b": None}}
+
+
+@pytest.mark.parametrize("start", ["", "- {a:}\n"])
+@pytest.mark.parametrize("parser", [yaml.CSafeLoader, yaml.SafeLoader], ids=["libyaml", "python"])
+def test_the_limits_are_checked_before_any_node_is_built(monkeypatch, parser, start):
+    monkeypatch.setattr(yaml_limits, "_FastParser", parser)
+    monkeypatch.setattr(yaml_limits, "MAX_VALUES", 100)
+    assert yaml.load(f"{start}- a", LimitedLoader)[-1] == "a"
+    monkeypatch.setattr(LimitedLoader, "compose_node", lambda *_: pytest.fail("built a node"))
+    with pytest.raises(TooManyValues):
+        yaml.load(start + "- a\n" * 100, LimitedLoader)
