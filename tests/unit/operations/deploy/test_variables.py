@@ -30,7 +30,7 @@ def web(*lines):
 def analyze(text, variables=None):
     documents = [ComposeDocument("a.yaml", text, compose_nodes(text, "a.yaml"))]
     findings = expression_findings("shop", documents, read_sources("shop", documents, variables))
-    assert "hunter2" not in repr(findings)
+    assert "hunter2" not in repr(findings).lower()
     return findings
 
 
@@ -61,8 +61,10 @@ def deploy(cluster, *texts, options=()):
         ("${DB_HOST:+yes} ${DB_HOST}", "variable-misread", "environment.A of shop_web"),
         ("${API_TOKEN:?set it} ${DB_HOST}", "variable-unset", "requires a value for API_TOKEN"),
         ("${API_TOKEN}", "variable-unset", "API_TOKEN is not set"),
-        ("Bearer $API_TOKEN", "variable-unset", "API_TOKEN is not set"),
+        ("Bearer $API_TOKEN", "variable-unset", "a $ in environment.A"),
         ("pa$hunter2", "variable-unset", "a $ in environment.A"),
+        ("k#$HUNTER2!x", "variable-unset", "a $ in environment.A"),
+        ("$HUNTER2", "variable-unset", "a $ in environment.A"),
         ("${COMPOSE_PROJECT_NAME}", "variable-unread", "only Docker Compose defines"),
     ],
 )
@@ -185,3 +187,23 @@ def test_a_refusal_for_a_required_variable_names_the_unread_dotenv_file(cluster)
     Path("0.yaml").write_text(web("user: ${TAG:?}"))
     result = cluster.deploy("0.yaml")
     assert result.code == 2 and "pass --env-file .env" in result.output and "hunter2" not in result.output
+
+
+@pytest.mark.parametrize(
+    "entry", ['A: hunter2$5 "hunter2"', "- A=hunter2$5" + "hunter2" * 100], ids=["map", "list"]
+)
+def test_a_value_that_the_docker_cli_cannot_interpolate_is_not_printed(cluster, entry):
+    Path("0.yaml").write_text(web("environment:", f"  {entry}"))
+    result = cluster.deploy("0.yaml", "--json")
+    assert result.code == 2 and "invalid interpolation format for services.web.environment" in result.output
+    assert "hunter2" not in result.output
+
+
+def test_a_number_that_both_programs_respell_is_not_reported(cluster):
+    text = web("environment:", "  A: 1e3", "  B: 089", "  C: 0o17", "  D: -.5")
+    assert deploy(cluster, text) == ([], {"A": "1000", "B": "89", "C": "15", "D": "-0.5"})
+
+
+def test_a_file_that_only_libyaml_refuses_is_still_edited_and_checked(cluster):
+    text = web("command: [serve, --bind, 0.0.0.0:]", "pull_policy: always", "user: ${TAG}")
+    assert deploy(cluster, text) == ([("variable-unset", "0.yaml", 6)], {})

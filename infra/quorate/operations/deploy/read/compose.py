@@ -31,6 +31,10 @@ PASSING = re.compile(
 """Retryable CLI errors, caused by a lost connection, an election or a concurrent writer."""
 ENGINE_VARIABLES = ("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
 NO_ENGINE = "unix:///dev/null"
+_QUOTED_VALUE = re.compile(
+    r'(invalid interpolation format for .*?): "(?!required variable )(?:\\.|[^"\\])*+"'
+)
+"""The CLI quotes a value with a stray $, which is often a password."""
 
 
 def check_stack_name(name: str) -> None:
@@ -167,4 +171,4 @@ def _run(
 
 
 def _one_line(text: str) -> str:
-    return " ".join(text.split())[-600:].rstrip(".") or "no error message"
+    return " ".join(_QUOTED_VALUE.sub(r"\1", text).split())[-600:].rstrip(".") or "no error message"

@@ -6,12 +6,13 @@ lets the `env_file` of a later Compose file override `environment`.
 
 from __future__ import annotations
 
+import re
 from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from yaml import Node
+from yaml import Node, ScalarNode
 
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import ComposeDocument, entries, items, scalar
@@ -26,6 +27,8 @@ _REWRITE = (
     "The Docker CLI keeps quotes, comments, blanks and $ as text. Remove them, or pass the file with "
     "--env-file and list the name under `environment`"
 )
+_NUMBER = re.compile(r"[-+]?\.?[0-9][\w.+-]*")
+"""Docker reads more plain scalars as numbers than PyYAML does, such as 1e3 and 089."""
 
 
 @dataclass(frozen=True)
@@ -118,7 +121,8 @@ def _environment(file: str, service: Node, sources: VariableSources) -> Iterator
 
     def define(name: str, value: str | None, node: Node) -> tuple[str, _Definition]:
         expected = sources.compose.get(name) if value is None else value
-        is_text = value is None or node.tag.endswith(":str")
+        is_number = isinstance(node, ScalarNode) and not node.style and _NUMBER.fullmatch(node.value)
+        is_text = value is None or (node.tag.endswith(":str") and not is_number)
         return name, _Definition(expected, file, node.start_mark.line + 1, value is None, is_text)
 
     for name, node in entries(environment).items():

@@ -82,12 +82,11 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
         return
     except InvalidValue:
         expected = None
-    # The rest of a password such as pa$sword must not be printed.
-    standalone = set(re.findall(r"(?<!\w)\$([A-Z_][A-Z0-9_]*+)(?![a-z])", text))
     for name, is_braced in dict.fromkeys(unset):
+        # A name without braces may be the rest of a password, such as pa$sword.
         cause = (
             f"variable {name:.80} is not set, so it becomes an empty string"
-            if is_braced or name in standalone
+            if is_braced
             else f"a $ in {setting} starts a variable that is not set, so the word after it is dropped"
         )
         yield expression.finding("variable-unset", cause, _SET_IT)
