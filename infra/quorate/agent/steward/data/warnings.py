@@ -13,6 +13,7 @@ from quorate.contract.inventory import MountKind
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.volume_requests import IMPORT_COMMAND
 
+LOST_WITH_TASK = ". Every update or restart of its task also deletes it"
 RECOMMEND_IMPORT = f". Run `{IMPORT_COMMAND}`"
 RECOMMEND_PIN = ". A restarted task can land on another node, without it: set `pinVolumes: true`"
 MAX_NODES = 5  # nodes listed per warning
@@ -28,7 +29,7 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
         draft.warn("invalid-label", service, f"service {service}: {message}")
     holders: dict[str, list[str]] = defaultdict(list)
     failing: dict[str, list[str]] = defaultdict(list)
-    exposed, pinnable = set(), set()
+    exposed, pinnable, of_task = set(), set(), dict[str, bool]()
     single = {
         name for name, replicas in known.replicas.items() if replicas.desired == 1 and not replicas.is_global
     }
@@ -42,6 +43,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
                 holders[str(mount)].append(checker.name(host.id) + source)
                 if mount.kind is not MountKind.ANONYMOUS and single.intersection(mount.services):
                     pinnable.add(str(mount))
+                # A standalone container, or a volume that a restore has detached, has no service.
+                of_task[str(mount)] = mount.kind is MountKind.ANONYMOUS and any(mount.services)
                 if host.pool and "AZRebalance" not in host.group.suspended:
                     exposed.add(host.pool)
     for error, names in failing.items():
@@ -53,6 +56,7 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
         draft.warn("az-rebalance", pool, message)
     for subject, names in sorted(holders.items())[:MAX_MOUNTS]:
         message = f"{subject} on {_some(names)} exists on one disk only and is lost if the instance fails"
+        message += LOST_WITH_TASK * of_task[subject]
         movable = not view.plan.pin_volumes and subject in pinnable
         importable = subject.startswith(f"{MountKind.VOLUME} ")
         draft.warn("local-data", subject, message + RECOMMEND_IMPORT * importable + RECOMMEND_PIN * movable)

@@ -14,12 +14,14 @@ from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.requests import Request
 from quorate.errors import Refused, Unknown
 from quorate.swarm.retry import Deadline
 from quorate.swarm.rules.termination import Outcome, raise_if_refused
 from quorate.swarm.state.snapshot import Requests
 
+from ..autoscale import played_pools
 from ..autoscale.played_pools import Fleet, PlayedPools
 
 VOLUME = ({"Type": "volume", "Source": "rows", "Target": "/data"},)
@@ -219,6 +221,16 @@ def test_scale_in_prefers_nodes_without_data_even_over_drained_or_down_nodes(clu
     snapshot = replace(cluster.snapshot(), occupancy=cluster.demand().occupancy)
     chosen = choose_instances(snapshot, Request("r", "scale-in", tuple(verdicts), count=2), verdicts)
     assert set(chosen) == verdicts.keys() - {node.id}
+
+
+def test_status_says_that_every_restart_deletes_a_tasks_anonymous_volume(cluster, monkeypatch):
+    owners = {"db:/data": "db", "standalone:/data": ""}
+    mounts = [LocalMount(MountKind.ANONYMOUS, name, (owner,)) for name, owner in owners.items()]
+    monkeypatch.setattr(played_pools, "write_inventory", lambda _: write_inventory(mounts))
+    cluster.swarm.deploy("db", 1)
+    cluster.run(60)
+    assert all(f"anonymous volume {name} on" in cluster.warnings for name in owners)
+    assert cluster.warnings.count("Every update or restart of its task also deletes it") == 1
 
 
 def test_status_warns_about_unreplicated_data_failed_samplers_and_bad_volume_labels(cluster, node):
