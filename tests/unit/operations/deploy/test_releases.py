@@ -1,5 +1,6 @@
 """Migrations, rollbacks and their records, through the command and against the in-memory engine."""
 
+import gc
 import gzip
 import json
 import subprocess
@@ -281,7 +282,10 @@ def test_revisions_and_events_show_who_deployed_which_commit(cluster, steward):
 @pytest.mark.parametrize(
     "text", ["", "{}", "[1]", "[" * 9999, '[{"id": "a", "at": 1e99, "stage": "started"}]']
 )
-def test_an_invalid_log_of_deployments_is_ignored(cluster, steward, text):
+def test_an_invalid_log_of_deployments_is_ignored(cluster, steward, text, request):
+    # A collection at the recursion limit would fail in the finalizers of earlier tests' garbage.
+    gc.disable()
+    request.addfinalizer(gc.enable)
     cluster.engine.create_service(
         {
             "Name": "a",
