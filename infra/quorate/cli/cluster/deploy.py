@@ -118,6 +118,11 @@ def deploy(arguments: argparse.Namespace) -> int:
         raise UsageError("--env-file and --content-names apply only to Compose files, not to revisions")
     if arguments.rerun and not arguments.files:
         raise UsageError("--rerun requires Compose files, because a rollback runs no migration")
+    for name in arguments.delete_volumes or ():
+        if ":" not in name and "*" not in name:
+            raise UsageError(
+                f"invalid --delete-volumes {name!r:.80}: expected SERVICE:/PATH. Put files before the option"
+            )
     check_files(arguments.files or ())  # before the slow imports
     source = _read_files(arguments) if arguments.files else arguments.revision
 

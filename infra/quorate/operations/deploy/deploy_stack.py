@@ -18,7 +18,7 @@ from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.follow.convergence import ServiceProgress
-from quorate.operations.deploy.follow.task_containers import new_anonymous_volumes, with_health_stops
+from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
 from quorate.operations.deploy.history import DeploymentHistory
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.plan.content_names import unused_versions
@@ -264,6 +264,7 @@ class StackDeploy:
             dependencies=self._request.dependencies,
             before=before,
             rollback=self._request.rollback,
+            explain=HealthStops(self._request).review,
             migrations=MigrationRuns(
                 self._ask, self.say, self.stack, prepared, volumes, lambda: self.leader.docker_host
             ),
@@ -320,7 +321,6 @@ class StackDeploy:
 
     def _inspect_tasks(self, prepared: Prepared, before: StackState) -> None:
         """Add what only the nodes know. The deployment's result stands even if the leader is lost now."""
-        self.outcome.services = with_health_stops(self._request, self.outcome.services)
         with suppress(QuorateError):
             found = new_anonymous_volumes(self._request, before, self._look())
             known = {finding.cause for finding in prepared.preview.findings}

@@ -113,9 +113,67 @@ def test_an_anonymous_volume_is_a_problem_only_if_a_mount_was_meant_for_it(clust
     assert codes(result, "volume-bypassed", "anonymous") == expected
 
 
+def test_the_replicated_mark_is_not_consent_to_delete_every_copy(cluster):
+    cluster.swarm.registry.push(IMAGE, volumes=("/srv/db/data",))
+    cluster.deploy(database(cluster, "1", replicas=2, labels={"quorate.volumes.replicated": "true"}))
+    result = cluster.deploy(cluster.file({"web": service()}), "--prune", "--json")
+    assert (result.code, codes(result, "volume-")) == (1, ["volume-bypassed"])
+
+
+def test_postgres_is_not_refused_if_pgdata_is_in_its_named_volume(cluster):
+    home = "/var/lib/postgresql"
+    cases = {  # The image's VOLUME, the mount point and PGDATA
+        "inside": (home, f"{home}/data", f"{home}/data"),
+        "beside": (f"{home}/data", home, f"{home}/main"),
+        "missed": (home, f"{home}/data", f"{home}/18/docker"),
+        "hidden": (f"{home}/data", home, f"{home}/data/main"),
+    }
+
+    def file(version):
+        services = {
+            name: service(
+                image=name, volumes=[f"{name}:{target}"], environment={"PGDATA": data, "V": version}
+            )
+            for name, (_, target, data) in cases.items()
+        }
+        return cluster.file(services, volumes={name: {} for name in cases})
+
+    for name, (declared, *_) in cases.items():
+        cluster.swarm.registry.push(name, volumes=(declared,))
+    cluster.deploy(file("1"))
+    problems = cluster.deploy(file("2"), "--check", "--json").document["problems"]
+    assert sorted(problem["subject"] for problem in problems) == ["shop_hidden", "shop_missed"]
+
+
+def test_a_deployment_that_resumes_a_paused_update_is_not_unchanged_and_needs_consent(cluster, bypassed):
+    db = service(
+        "2", "exit 1", volumes=["data:/srv/db/data"], deploy={"update_config": {"order": "start-first"}}
+    )
+    update = cluster.file({"db": db}, volumes={"data": {}})
+    assert (cluster.deploy(update, "--delete-volumes").code, "db 1" in cluster.running()) == (1, True)
+
+    again = cluster.deploy(update, "--check", "--json")
+
+    assert [change["action"] for change in again.document["changes"]] == ["update"]
+    assert (again.code, codes(again, "volume-")) == (1, ["volume-bypassed"])
+
+
+def test_a_file_after_delete_volumes_is_not_taken_for_a_volume(cluster):
+    base, production = (cluster.file({"web": service(version)}) for version in "12")
+    result = cluster.deploy(base, "--delete-volumes", production)
+    assert (result.code, cluster.running()) == (2, [])
+    assert "expected SERVICE:/PATH" in result.stderr
+
+
 def test_a_pools_disposable_pattern_is_consent(cluster, bypassed):
     write_table(cluster, pool_volumes=(PoolVolumes("general", ("shop_db:*",)),))
     assert cluster.deploy(database(cluster, "2"), "--check").code == 0
+
+
+def test_a_pattern_of_only_one_of_its_pools_is_not_consent(cluster, bypassed):
+    cluster.swarm.add_node("use1-az1", labels={"quorate.pool": "other"})
+    write_table(cluster, pool_volumes=(PoolVolumes("other", ("shop_db:*",)),))
+    assert codes(cluster.deploy(database(cluster, "2"), "--check", "--json"), "volume") == ["volume-bypassed"]
 
 
 def test_the_inventory_stands_in_for_an_unreachable_node(cluster, bypassed, unreachable_nodes):
@@ -169,6 +227,26 @@ def test_leaving_a_volume_behind_is_a_hazard_that_names_both_volumes(cluster):
     assert hazards("data:/srv/moved") == []
 
 
+def test_replacing_a_bind_mount_or_a_local_volume_is_a_hazard_too(cluster):
+    files = [
+        cluster.file({"db": service(volumes=mounts)}, volumes={"old": {}, "rows": {}, "new": {}})
+        for mounts in (["/srv/rows:/rows", "old:/files"], ["rows:/rows", "new:/files"])
+    ]
+    cluster.deploy(files[0])
+    document = cluster.deploy(files[1], "--check", "--json").document
+    assert sorted(found["cause"] for found in document["findings"] if found["code"] == "volume-replaced") == [
+        "shop_db will mount shop_new at /files instead of shop_old, which has its data",
+        "shop_db will mount shop_rows at /rows instead of /srv/rows, which has its data",
+    ]
+    assert sorted(new["name"] for new in document["new_volumes"]) == ["shop_new", "shop_rows"]
+
+
+def test_a_volume_is_listed_as_new_when_its_service_is_first_scaled_up(cluster):
+    stopped = cluster.deploy(database(cluster, "1", replicas=0), "--json")
+    started = cluster.deploy(database(cluster, "1"), "--check", "--json")
+    assert [len(result.document["new_volumes"]) for result in (stopped, started)] == [0, 1]
+
+
 def release(cluster, version, **others):
     mounts = {"volumes": ["data:/data"]}
     services = {
@@ -202,6 +280,15 @@ def test_a_scheduled_run_follows_its_service_to_a_new_home(cluster):
 
     moved = SwarmService("app", 1, with_pin(app, new_home := Pin("quorate.instance", "i-new")))
     assert constraints_of(at_current_home(SwarmService("job", 1, job), [moved]).spec) == [new_home.constraint]
+
+
+def test_a_job_follows_the_pinned_service_of_another_stack(cluster):
+    write_table(cluster, pin_volumes=True)
+    cluster.deploy(database(cluster, "1"))
+    job = service("1", "true", volumes=["data:/data"], deploy={"mode": "replicated-job"})
+    cluster.deploy(cluster.file({"job": job}, volumes={"data": {"name": "shop_data"}}), stack="tools")
+    job, db = (cluster.swarm.service(name).spec for name in ("tools_job", "shop_db"))
+    assert constraints_of(job) == constraints_of(db) != []
 
 
 def test_a_job_that_needs_the_data_of_two_homes_is_refused(cluster):

@@ -69,6 +69,13 @@ def test_a_hazard_is_a_warning_and_strict_refuses_it_without_a_write(cluster):
     assert (len(result.document["warnings"]), result.document["problems"]) == (4, [])
 
 
+def test_the_operation_refuses_a_problem_even_if_its_caller_approves(cluster, monkeypatch):
+    monkeypatch.setattr("quorate.cli.cluster.deploy._approve", lambda *_: None)
+    networks = cluster.names("network")
+    result = cluster.deploy(cluster.file({"web": service(ports=["22:22"])}))
+    assert (result.code, cluster.names("service"), cluster.names("network")) == (1, [], networks)
+
+
 def test_one_run_names_every_unsupported_key_with_its_line_and_replacement(cluster, tmp_path):
     file = tmp_path / "laptop.yaml"
     file.write_text(f"""\

@@ -11,7 +11,7 @@ from quorate.contract.plan import Plan
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.anonymous_volumes import has_named_volume
-from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.operations.deploy.stack_specs import container_of, mounts_of
 from quorate.placement import NodeInfo
 from quorate.placement.filters import suits
 from quorate.swarm.state.occupancy import read_service
@@ -25,10 +25,9 @@ _PREVENTION = f"Mount a named volume at exactly that path, or list the path in t
 def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
     """Refuse to stop a task whose data has bypassed its volume. Any other anonymous volume is a hazard."""
     for name, paths in context.anonymous.paths.items():
-        live = context.plan.current[name]
-        for path in data_paths(
-            [live, context.specs.services.get(name, live)], paths, context.now.nodes, context.facts.plan
-        ):
+        live = context.anonymous.specs[name]
+        specs = [context.plan.current[name], context.specs.services.get(name, live)]
+        for path in data_paths(specs, paths, context.now.nodes, context.facts.plan):
             volume = f"{name}:{path}"
             if matches(volume, context.delete_volumes):
                 yield Finding(
@@ -37,17 +36,16 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
             elif bypassed := _bypassed_mount(live, path):
                 cause = f"{_describe_bypass(name, path, bypassed)}. This deployment would delete that data"
                 remedy = (
-                    f"Copy the data out with `quorate cluster exec {name}`, mount the volume at "
-                    f"exactly {path}, "
-                    f"and pass `--delete-volumes {volume}`. If it is not data, list {path} in the label "
-                    f"{LABEL_DISPOSABLE}"
+                    f"Copy the data out with `quorate cluster exec {name}`, mount the volume at exactly "
+                    f"{path}, and pass `--delete-volumes {volume}`. If it is not data, list {path} in "
+                    f"{LABEL_DISPOSABLE} under `deploy.labels`"
                 )
                 yield Finding("volume-bypassed", name, cause, remedy)
             else:
                 yield anonymous_volume(live, path)
     for name, error in context.anonymous.errors.items():
         cause = f"the anonymous volumes of {name} are not checked: {error:.200}"
-        if has_named_volume(context.plan.current[name]):
+        if has_named_volume(context.anonymous.specs[name]):
             yield Finding("volumes-unchecked", name, cause, "Deploy again when the node responds")
         else:
             yield Finding("check-skipped", name, cause)
@@ -65,16 +63,18 @@ def anonymous_volume(spec: Raw, path: str) -> Finding:
 def data_paths(
     specs: Sequence[Raw], paths: Iterable[str], nodes: Sequence[NodeInfo], plan: Plan | None
 ) -> Iterator[str]:
-    """Leave out the paths that any of a service's `specs` marks as safe to lose, or that all its pools do."""
+    """Leave out the paths that any of a service's `specs` marks as disposable, or that all its pools do.
+
+    Replicated data is not safe to lose: a deployment stops every replica.
+    """
     service = SwarmService("", 0, specs[0])
     demands = read_service({"ID": service.name, "Spec": service.spec})
     pools = {node.labels.get(LABEL_POOL, "") for node in nodes if suits(node, demands)}
     patterns = {pool.pool: pool.disposable for pool in plan.pool_volumes} if plan else {}
-    safe = {MountClass.DISPOSABLE, *([MountClass.REPLICATED] if service.replicas != 1 else [])}
     for path in paths:
         mount = LocalMount(MountKind.ANONYMOUS, f"{service.name}:{path}")
         in_pools = pools and all(matches(mount.name, patterns.get(pool, ())) for pool in pools)
-        if not in_pools and safe.isdisjoint(marked_class(mount, spec) for spec in specs):
+        if not in_pools and all(marked_class(mount, spec) is not MountClass.DISPOSABLE for spec in specs):
             yield path
 
 
@@ -92,8 +92,16 @@ def _bypassed_mount(spec: Raw, path: str) -> Raw | None:
         # PostgreSQL 18 writes next to the usual mount point. Shared storage there holds uploads.
         missed = target.is_relative_to(anonymous) and place in {VolumePlace.NODE, VolumePlace.ATTACHED}
         if hidden or missed:
-            return mount
+            return None if _pgdata_is_in(target, anonymous, spec) else mount
     return None
+
+
+def _pgdata_is_in(target: PurePosixPath, anonymous: PurePosixPath, spec: Raw) -> bool:
+    """Return whether PostgreSQL is told to write to the mount at `target`, instead of to its `VOLUME`."""
+    variables = dict(entry.partition("=")[::2] for entry in container_of(spec).get("Env") or ())
+    directory = PurePosixPath(variables.get("PGDATA", ""))
+    innermost = next((path for path in (directory, *directory.parents) if path in {target, anonymous}), None)
+    return innermost == target
 
 
 def _describe_bypass(name: str, path: str, mount: Raw) -> str:

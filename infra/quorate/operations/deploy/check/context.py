@@ -120,7 +120,8 @@ class Context:
         """The existing services of which the deployment stops at least one task."""
         counts = {name: SwarmService("", 0, spec).replicas or 0 for name, spec in self.plan.current.items()}
         reduced = {s.name for s in self.services if (s.replicas or 0) < counts.get(s.name, 0)}
-        return {*self.plan.replaced, *self.removed, *self.displaced, *reduced} & self.plan.current.keys()
+        stopped = {*self.plan.replaced, *self.plan.resumed, *self.removed, *self.displaced, *reduced}
+        return stopped & self.plan.current.keys()
 
 
 def gather_context(request: DeployRequest, plan: StackPlan) -> Context:

@@ -55,9 +55,11 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
 def _preview(context: Context, *, prune: bool) -> DeployPreview:
     plan = context.plan
     arriving = [read_service({"ID": service.name, "Spec": service.spec}) for service in context.services]
+    reasons = dict.fromkeys(plan.resumed, "its last update has not finished")
+    reasons |= dict.fromkeys(context.displaced, "its tasks move to their data")
     changes = [
-        ServiceChange(change.service, "update", ("its tasks move to their data",))
-        if change.action == "unchanged" and change.service in context.displaced
+        ServiceChange(change.service, "update", (reasons[change.service],))
+        if change.action == "unchanged" and change.service in reasons
         else change
         for change in plan.changes
     ]

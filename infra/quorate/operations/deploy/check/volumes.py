@@ -74,8 +74,7 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
 
 
 def check_split_volumes(context: Context) -> Iterator[Finding]:
-    """Report services that share local data with a job or a pinned service, but can run on "
-    "different nodes."""
+    """Report services that share local data with a job or a pinned service, but can run on other nodes."""
     users: dict[str, list[SwarmService]] = defaultdict(list)
     for service in context.services:
         if service.replicas != 0 and context.plan.migrations.get(service.name) != "skip":

@@ -1,42 +1,42 @@
-"""After the rollout, ask the nodes what Swarm does not report about the new tasks."""
+"""Ask the nodes what Swarm does not report about the new tasks."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 
 from quorate.errors import QuorateError
 from quorate.operations.deploy.check.anonymous_volumes import anonymous_volume, data_paths
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.follow.convergence import ServiceProgress
-from quorate.operations.deploy.read.anonymous_volumes import has_named_volume, read_anonymous_volumes
+from quorate.operations.deploy.follow.convergence import FailedTask, ServiceProgress
+from quorate.operations.deploy.read.anonymous_volumes import read_anonymous_volumes
 from quorate.operations.deploy.read.request import DeployRequest
-from quorate.operations.deploy.stack_specs import container_of
+from quorate.operations.deploy.stack_specs import container_of, mounts_of
 from quorate.swarm.docker.stack_client import StackEngine
-from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
-from quorate.swarm.state.services import Raw
-from quorate.swarm.state.stacks import StackState, container_settings
+from quorate.swarm.state.health_checks import UNHEALTHY
+from quorate.swarm.state.service_state import task_error
+from quorate.swarm.state.services import Raw, ServiceTask
+from quorate.swarm.state.stacks import StackState
 
 _DEFAULT_RETRIES = 3
+_CLEAN_EXIT = task_error(ServiceTask("", "", state="complete"))
 
 
 def new_anonymous_volumes(request: DeployRequest, before: StackState, state: StackState) -> Iterator[Finding]:
     """Name the anonymous volumes of new tasks, before they have collected data.
 
-    Each node costs an SSH session, so this skips a stateless service whose image only has a new tag.
+    Each node costs an SSH session, so this skips a task with the same image and mounts as its predecessor.
     """
-    current, wanted = before.specs, state.specs
-    names = [
-        name
-        for name, spec in wanted.items()
-        if name not in current
-        or (
-            container_settings(spec["TaskTemplate"]) != container_settings(current[name]["TaskTemplate"])
-            and (has_named_volume(spec) or _repository(spec) != _repository(current[name]))
-        )
-    ]
-    found = read_anonymous_volumes(request, state, names)
+    earlier = {task.id: task for task in before.tasks if task.state == "running" and task.stays}
+    known = [origin for task in earlier.values() if (origin := _volume_origin(task))]
+    new = tuple(
+        task
+        for task in state.tasks
+        if task.id not in earlier and task.id not in state.outdated and _volume_origin(task) not in known
+    )
+    wanted = state.specs
+    found = read_anonymous_volumes(request, replace(state, tasks=new), wanted)
     if any(found.paths.values()):
         nodes, plan = request.ask(StackEngine.occupancy).nodes, request.readers.volume_facts().plan
         for name, paths in found.paths.items():
@@ -48,20 +48,34 @@ def new_anonymous_volumes(request: DeployRequest, before: StackState, state: Sta
         yield Finding("check-skipped", name, f"the anonymous volumes of {name} are not checked: {error:.200}")
 
 
-def with_health_stops(request: DeployRequest, services: Sequence[ServiceProgress]) -> list[ServiceProgress]:
-    """Correct the error of each task that its health check stopped. Swarm omits that if it exits with 0."""
-    result, inspect = list(services), request.readers.inspect_tasks
-    exited = [
-        (index, task)
-        for index, progress in enumerate(services)
-        if (task := progress.task) and task.node and "exit" in task.error and UNHEALTHY not in task.error
-    ]
-    for index, task in exited[:MAX_PROBES]:
-        with suppress(QuorateError):  # Swarm's own error remains.
-            if inspect and _failed_health_check(inspect(task.node, [task.id])[task.id]):
-                error = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
-                result[index] = replace(result[index], task=replace(task, error=error))
-    return result
+@dataclass
+class HealthStops:
+    """Finds the tasks that their health check has stopped. Swarm omits that if the process exits with 0."""
+
+    request: DeployRequest
+    _unhealthy: dict[str, bool] = field(default_factory=dict)
+    _skipped: set[str] = field(default_factory=set)
+    """The services that have no health check."""
+
+    def review(self, progress: ServiceProgress) -> ServiceProgress:
+        """Correct the error of a service's failed task. Its node is asked once."""
+        task = progress.task
+        if task is None or task.error != _CLEAN_EXIT or progress.service in self._skipped:
+            return progress
+        if task.id not in self._unhealthy:
+            container = self._inspect(task)
+            self._unhealthy[task.id] = _failed_health_check(container)
+            if container and not (container.get("State") or {}).get("Health"):
+                self._skipped.add(progress.service)
+        error = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
+        return replace(progress, task=replace(task, error=error)) if self._unhealthy[task.id] else progress
+
+    def _inspect(self, task: FailedTask) -> Raw:
+        if inspect := self.request.readers.inspect_tasks:
+            self.request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
+            with suppress(QuorateError):  # Swarm's own error remains.
+                return inspect(task.node, [task.id])[task.id]
+        return {}
 
 
 def _failed_health_check(container: Raw) -> bool:
@@ -70,6 +84,8 @@ def _failed_health_check(container: Raw) -> bool:
     return bool(((container.get("State") or {}).get("Health") or {}).get("FailingStreak", 0) >= retries)
 
 
-def _repository(spec: Raw) -> str:
-    path, _, name = container_of(spec).get("Image", "").partition("@")[0].rpartition("/")
-    return f"{path}/{name.partition(':')[0]}"
+def _volume_origin(task: ServiceTask) -> tuple[object, ...] | None:
+    """Return what determines a task's volumes, or None if its image has no digest and may have changed."""
+    spec = {"TaskTemplate": task.template}
+    image = container_of(spec).get("Image", "")
+    return (task.service, image, mounts_of(spec)) if "@" in image else None

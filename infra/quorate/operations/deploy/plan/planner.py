@@ -60,6 +60,17 @@ class StackPlan:
             name for name in updated if replaces_tasks(wanted[name], self.current[name], networks)
         )
 
+    @cached_property
+    def resumed(self) -> frozenset[str]:
+        """The services that still run tasks of an earlier spec. Any write resumes their paused update."""
+        return frozenset(
+            service.name
+            for service in self.before.services
+            if service.name in self.specs.services and self.migrations.get(service.name) != "skip"
+            for task in self.before.tasks_of(service)
+            if task.state == "running" and task.stays and task.id in self.before.outdated
+        )
+
 
 def plan_stack(request: DeployRequest, given: StackInput, before: StackState) -> StackPlan:
     """Adapt the `given` specs to the stack in the state `before`, and compare them with it."""

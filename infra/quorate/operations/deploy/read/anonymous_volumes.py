@@ -5,27 +5,36 @@ from __future__ import annotations
 import posixpath
 import time
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
 
-from quorate.contract.inventory import MountKind
+from quorate.contract.inventory import LocalMount, MountKind
 from quorate.errors import QuorateError
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
-from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.stacks import StackState, container_settings
+from quorate.swarm.state.volume_marks import MountClass, marked_class
 
 _REPORTED_SECONDS = 300.0
 """How long a task must have run before its node's stored inventory is trusted to include it."""
+_SESSIONS = 8
+"""The number of nodes that are asked at the same time."""
+_RENEWAL_SECONDS = 10.0
 
 
 @dataclass
 class AnonymousVolumes:
-    """The `paths` of the anonymous volumes by service, and the `errors` of unresponsive nodes."""
+    """The `paths` of the anonymous volumes by service, and the `errors` of unresponsive nodes.
+
+    `specs` has the spec that each service's examined task runs, which an unfinished update has outdated.
+    """
 
     paths: dict[str, list[str]] = field(default_factory=dict)
     errors: dict[str, str] = field(default_factory=dict)
+    specs: dict[str, Raw] = field(default_factory=dict)
 
 
 def read_anonymous_volumes(
@@ -33,31 +42,37 @@ def read_anonymous_volumes(
 ) -> AnonymousVolumes:
     """Examine one running task of each named service, with as few SSH sessions as possible."""
     found, inspect = AnonymousVolumes(), request.readers.inspect_tasks
-    services = {service.name: service for service in state.services}
+    services = {service.name: service for service in state.services if not _is_all_disposable(service)}
     running = {
         name: tasks
         for name in sorted(names)
-        if name in services and (tasks := _running(state, services[name]))
+        if name in services and (tasks := _oldest_running(state, services[name]))
     }
     if inspect is None or not running:
         return found
+    found.specs = {
+        name: {**services[name].spec, "TaskTemplate": next(iter(tasks.values())).template}
+        for name, tasks in running.items()
+    }
     reported = _reported_paths(request, running)
     # An inventory may be outdated, so it is only a fallback where data may be at stake.
     found.paths |= reported
-    unread = {name for name in running if name not in reported or has_named_volume(services[name].spec)}
-    while unread:
-        ((node, _),) = Counter(node for name in sorted(unread) for node in running[name]).most_common(1)
-        tasks = {name: running[name][node].id for name in sorted(unread) if node in running[name]}
-        unread -= tasks.keys()
-        request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
+    unread = [name for name in running if name not in reported or has_named_volume(found.specs[name])]
+    pool = ThreadPoolExecutor(_SESSIONS)
+    try:
+        sessions = [
+            (tasks, pool.submit(inspect, state.hostnames.get(node, node), [t.id for t in tasks.values()]))
+            for node, tasks in _on_fewest_nodes({name: running[name] for name in unread})
+        ]
+        while wait([session for _, session in sessions], _RENEWAL_SECONDS).not_done:
+            request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
+    for tasks, session in sessions:
         try:
-            containers = inspect(state.hostnames.get(node, node), list(tasks.values()))
+            found.paths |= {name: _paths(session.result()[task.id], task) for name, task in tasks.items()}
         except QuorateError as error:
             found.errors |= {name: str(error) for name in tasks if name not in reported}
-        else:
-            found.paths |= {
-                name: _paths(containers[task], running[name][node]) for name, task in tasks.items()
-            }
     return found
 
 
@@ -66,9 +81,27 @@ def has_named_volume(spec: Raw) -> bool:
     return any(mount.get("Source") and not mount.get("ReadOnly") for mount in mounts_of(spec))
 
 
-def _running(state: StackState, service: SwarmService) -> dict[str, ServiceTask]:
-    """Return a running task for each node. Swarm deletes the anonymous volumes of the others anyway."""
-    return {task.node: task for task in state.tasks_of(service) if task.state == "running" and task.stays}
+def _is_all_disposable(service: SwarmService) -> bool:
+    """Only a mark that covers every path matches the empty one."""
+    mount = LocalMount(MountKind.ANONYMOUS, f"{service.name}:")
+    return marked_class(mount, service.spec) is MountClass.DISPOSABLE
+
+
+def _oldest_running(state: StackState, service: SwarmService) -> dict[str, ServiceTask]:
+    """Return, by node, the running tasks of the oldest spec. After a paused update, those have the data."""
+    tasks = [task for task in state.tasks_of(service) if task.state == "running" and task.stays]
+    settings = [container_settings(task.template) for task in tasks]
+    return {task.node: task for task, own in zip(tasks, settings, strict=True) if own == settings[0]}
+
+
+def _on_fewest_nodes(
+    running: Mapping[str, Mapping[str, ServiceTask]],
+) -> Iterator[tuple[str, dict[str, ServiceTask]]]:
+    """Yield nodes with their tasks by service, until every service has appeared once."""
+    while running:
+        ((node, _),) = Counter(node for tasks in running.values() for node in tasks).most_common(1)
+        yield node, {name: tasks[node] for name, tasks in running.items() if node in tasks}
+        running = {name: tasks for name, tasks in running.items() if node not in tasks}
 
 
 def _reported_paths(

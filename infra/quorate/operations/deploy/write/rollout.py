@@ -27,6 +27,7 @@ class Rollout:
     """The writes of one deployment. `ask` calls the leader, and `say` takes a subject and a message.
 
     `state` is the stack's latest snapshot, and `services` the progress of the services written so far.
+    `explain` adds what only the nodes know about a failed task.
     """
 
     def __init__(
@@ -40,11 +41,12 @@ class Rollout:
         before: StackState,
         rollback: bool,
         migrations: MigrationRuns | None = None,
+        explain: Callable[[ServiceProgress], ServiceProgress] = lambda progress: progress,
     ) -> None:
         self.state = before
         self.services: Sequence[ServiceProgress] = ()
         self._ask, self._say, self._stack = ask, say, stack
-        self._prepared, self._rollback = prepared, rollback
+        self._prepared, self._rollback, self._explain = prepared, rollback, explain
         self._migrations = migrations or MigrationRuns(ask, say, stack, prepared)
         names = () if rollback else prepared.preview.migrations
         self._order = RolloutOrder(prepared, dependencies, before, names)
@@ -122,6 +124,7 @@ class Rollout:
         return batch
 
     def _review(self, progress: ServiceProgress) -> ServiceProgress:
+        progress = self._explain(progress)
         if progress.service not in self._prepared.preview.migrations:
             return progress
         return self._migrations.review(progress, self.state, partial(self._write, [progress.service]))

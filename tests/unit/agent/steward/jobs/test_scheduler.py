@@ -12,8 +12,10 @@ from quorate.agent.steward.jobs.logins import RunLogins
 from quorate.agent.steward.jobs.scheduler import JobScheduler
 from quorate.errors import Unknown
 from quorate.swarm.docker.job_store import JobStore
+from quorate.swarm.state.followed_pins import with_followed_pin
 from quorate.swarm.state.job_runs import next_run_spec
-from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.pins import Pin, with_pin
+from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 
 from ....job_swarm import HOUR, MIDNIGHT, JobSwarm, job_spec
 
@@ -71,6 +73,14 @@ def lasting(swarm):
 
 def request_run(swarm):
     swarm.create_service(next_run_spec(swarm.service("report"), swarm.services(), None))
+
+
+def test_a_run_starts_on_the_current_home_of_the_service_that_its_job_follows(swarm, lasting):
+    home = Pin("quorate.instance", "i-new")
+    swarm.deploy(with_followed_pin(job_spec(), "db", "i-old"))
+    swarm.deploy(with_pin({"Name": "db", "TaskTemplate": {"ContainerSpec": {"Image": "db"}}}, home))
+    lasting.poll(0, 3)
+    assert constraints_of(swarm.service("report-run-1").spec) == [home.constraint]
 
 
 def test_a_job_runs_once_per_due_time_with_new_credentials_and_keeps_three_runs(swarm, steward):
