@@ -27,6 +27,7 @@ def test_a_new_service_with_a_role_gets_the_token_in_a_config_of_its_stack(stack
     config = specs.objects["config"][reference["ConfigName"]]
 
     assert f"{VARIABLE}={reference['File']['Name']}" in container["Env"]
+    assert reference["ConfigID"], "the engine's check rejects a reference without an ID"
     assert base64.b64decode(config["Data"]) == b"quorate" and len(config["Name"]) <= 64
     assert config["Labels"] == {"com.docker.stack.namespace": stack}
 

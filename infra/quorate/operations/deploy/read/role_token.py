@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from quorate.contract.service_roles import AUTHORIZATION, LABEL_AWS_ROLE, TOKEN_FILE, TOKEN_FILE_VARIABLE
+from quorate.operations.deploy.read.convert import PLACEHOLDER_ID
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -48,7 +49,7 @@ def _with_token_file(spec: Raw, config: str) -> Raw:
     container = container_of(spec)
     reference = {
         "File": {"Name": TOKEN_FILE, "UID": "0", "GID": "0", "Mode": 0o444},
-        "ConfigID": "",
+        "ConfigID": PLACEHOLDER_ID,
         "ConfigName": config,
     }
     environment = sorted([*(container.get("Env") or ()), f"{TOKEN_FILE_VARIABLE}={TOKEN_FILE}"])
