@@ -9,6 +9,7 @@ import jmespath
 from botocore.exceptions import BotoCoreError, ClientError
 
 from quorate_acceptance import leftovers
+from quorate_acceptance.access import remove_roles
 from quorate_acceptance.run import Run, StepFailed, report
 from quorate_acceptance.steps import CREATE
 
@@ -26,6 +27,7 @@ def clean_up(run: Run) -> None:
         _remove_volumes,
         _remove_buckets,
         _remove_keys,
+        remove_roles,
     ):
         try:
             remove(run)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import os
+import secrets
 import shlex
 from pathlib import Path
 from typing import Any
 
+import boto3
 import yaml
 
 from quorate_acceptance.run import Run
@@ -39,6 +42,23 @@ def command(run: Run, *arguments: str) -> str:
 def outside(run: Run) -> str:
     """Return the command prefix that runs a program as a client of the lab's load balancers."""
     return shlex.join(["quorate", "lab", "outside", "--directory", str(run.directory / "lab/.lab"), "--"])
+
+
+def user_sts(run: Run) -> Any:
+    """Return STS for a new IAM user. The lab applies a role's policies only to sessions that users start."""
+    iam, user = run.client("iam"), {"UserName": f"user-{secrets.token_hex(4)}"}
+    statement = {"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "*"}
+    document = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    iam.create_user(**user)
+    iam.put_user_policy(**user, PolicyName="assume", PolicyDocument=document)
+    key = iam.create_access_key(**user)["AccessKey"]
+    return boto3.client(
+        "sts",
+        region_name=run.region,
+        endpoint_url=run.environment["AWS_ENDPOINT_URL"],
+        aws_access_key_id=key["AccessKeyId"],
+        aws_secret_access_key=key["SecretAccessKey"],
+    )
 
 
 def stack_keys(run: Run) -> dict[str, Any]:

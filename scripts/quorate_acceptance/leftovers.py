@@ -28,7 +28,7 @@ _NAMED = (
     ("load balancer", "elbv2", "describe_load_balancers", "LoadBalancers[].LoadBalancerName"),
     ("target group", "elbv2", "describe_target_groups", "TargetGroups[].TargetGroupName"),
     ("table", "dynamodb", "list_tables", "TableNames"),
-    ("role", "iam", "list_roles", "Roles[].RoleName"),
+    ("KMS alias", "kms", "list_aliases", "Aliases[].AliasName"),
     ("instance profile", "iam", "list_instance_profiles", "InstanceProfiles[].InstanceProfileName"),
     ("parameter", "ssm", "describe_parameters", "Parameters[].Name"),
     ("log group", "logs", "describe_log_groups", "logGroups[].logGroupName"),
@@ -43,6 +43,9 @@ def find_leftovers(run: Run) -> list[str]:
     kinds: list[tuple[str, Callable[[], list[str]]]] = [
         *((kind, partial(_tagged, run, "quorate:cluster", *call)) for kind, *call in _TAGGED),
         *((kind, partial(_named, run, *call)) for kind, *call in _NAMED),
+        ("role", partial(roles, run)),
+        ("managed policy", partial(managed_policies, run)),
+        ("snapshot policy", partial(_snapshot_policies, run)),
         ("image", lambda: [image["ImageId"] for image in images(run)]),
         ("instance of an image build, possibly another's", partial(_builders, run)),
         ("durable volume", partial(durable_volumes, run)),
@@ -65,6 +68,19 @@ def images(run: Run) -> list[dict[str, Any]]:
     ids = [image for manifest in manifests if (image := manifest.get("amis", {}).get(run.region))]
     filters = [{"Name": "image-id", "Values": ids}]
     return _search(run, "ec2", "describe_images", "Images", Owners=["self"], Filters=filters) if ids else []
+
+
+def roles(run: Run) -> list[str]:
+    return _named(run, "iam", "list_roles", "Roles[].RoleName")
+
+
+def managed_policies(run: Run) -> list[str]:
+    return _named(run, "iam", "list_policies", "Policies[].Arn", Scope="Local")
+
+
+def _snapshot_policies(run: Run) -> list[str]:
+    policies = _search(run, "dlm", "get_lifecycle_policies", "Policies")
+    return [policy["PolicyId"] for policy in policies if run.name in policy.get("Description", "")]
 
 
 def image_parameters(run: Run) -> list[str]:
@@ -127,8 +143,8 @@ def _tagged(run: Run, tag: str, operation: str, query: str, **arguments: Any) ->
     return _search(run, "ec2", operation, query, **arguments)
 
 
-def _named(run: Run, service: str, operation: str, query: str) -> list[str]:
-    return [name for name in _search(run, service, operation, query) if run.name in name]
+def _named(run: Run, service: str, operation: str, query: str, **arguments: Any) -> list[str]:
+    return [name for name in _search(run, service, operation, query, **arguments) if run.name in name]
 
 
 def _search(run: Run, service: str, operation: str, query: str, **arguments: Any) -> list[Any]:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import IO, Any
 
 import boto3
+from botocore.exceptions import BotoCoreError, ClientError
 
 RECORD = "run.json"
 POLL_SECONDS = 10
@@ -24,6 +25,15 @@ _TAIL_LINES = 25
 
 class StepFailed(Exception):
     """A command failed, or the run cannot start."""
+
+
+@contextmanager
+def aws_errors() -> Iterator[None]:
+    """Fail the step if an AWS call in the block fails."""
+    try:
+        yield
+    except (BotoCoreError, ClientError) as error:
+        raise StepFailed(str(error)) from None
 
 
 def report(line: str) -> None:
@@ -48,6 +58,8 @@ class Run:
 
     def __post_init__(self) -> None:
         self.environment = {name: value for name, value in os.environ.items() if name != "QUORATE_CLUSTER"}
+        self.session: dict[str, str] = {}
+        """The variables of the role session in which commands run, if any. They are never saved."""
 
     @classmethod
     def load(cls, directory: Path) -> Run:
@@ -79,6 +91,11 @@ class Run:
     def image_prefix(self) -> str:
         """The run's own image parameters, so that no other cluster in the account gets its images."""
         return f"/quorate-acceptance/{self.name}"
+
+    @property
+    def secret_parameter(self) -> str:
+        """It is below `image_prefix`, so the cleanup deletes it with the image parameters."""
+        return f"{self.image_prefix}/secret"
 
     def client(self, service: str) -> Any:
         lab = {} if self.account else self.environment
@@ -150,7 +167,7 @@ class Run:
                 process = subprocess.Popen(
                     argv,
                     cwd=cwd,
-                    env=self.environment | self._pulumi_variables(),
+                    env=self._command_variables(),
                     stdin=subprocess.DEVNULL,
                     stdout=stdout,
                     stderr=stderr,
@@ -171,6 +188,11 @@ class Run:
                     fcntl.flock(lock, fcntl.LOCK_UN)  # A daemon that it has started may keep the file open.
         texts = [path.read_text(errors="replace") for path in (output, errors)]
         return process.returncode, texts[0], texts[1].partition("\n")[2]
+
+    def _command_variables(self) -> dict[str, str]:
+        replaced = ("AWS_PROFILE", "AWS_DEFAULT_PROFILE") if self.session else ()
+        inherited = {name: value for name, value in self.environment.items() if name not in replaced}
+        return inherited | self.session | self._pulumi_variables()
 
     def _pulumi_variables(self) -> dict[str, str]:
         return {

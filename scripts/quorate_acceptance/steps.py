@@ -8,6 +8,8 @@ from typing import Any
 import yaml
 
 from quorate_acceptance import lab
+from quorate_acceptance.access import OPERATOR, acting_as, create_roles
+from quorate_acceptance.application import ROLE, check_application
 from quorate_acceptance.run import Run, StepFailed
 
 BOOT_SECONDS = 900
@@ -35,15 +37,19 @@ def run_steps(run: Run) -> None:
     with run.step(CREATE):
         run.execute("pulumi", "stack", "init", "test", "--non-interactive")
         run.execute("pulumi", "up", "--yes", "--skip-preview", "--non-interactive")
-    with run.step("quorate cluster status"):
+    with run.step("exported policies"):
+        create_roles(run)
+    with run.step("quorate cluster status"), acting_as(run, OPERATOR):
         run.execute("quorate", "cluster", "status", retry_seconds=BOOT_SECONDS)
     with run.step("pulumi preview"):
         run.execute("pulumi", "preview", "--expect-no-changes", "--non-interactive")
-    with run.step("quorate cluster deploy"):
-        _deploy(run)
+    image = _image(run)
+    with run.step("quorate cluster deploy"), acting_as(run, OPERATOR):
+        _deploy(run, image)
     via = [] if run.account else ["--via", lab.outside(run)]
-    with run.step("quorate cluster verify"):
+    with run.step("quorate cluster verify"), acting_as(run, OPERATOR):
         run.execute("quorate", "cluster", "verify", "--report", run.directory / "verify.json", *via)
+    check_application(run, image)
     if run.size == "production":
         with run.step("quorate cluster drill"):
             result = run.execute("quorate", "cluster", "drill", "--zone", zones[0], "--yes", "--json", *via)
@@ -57,6 +63,7 @@ def _configure(run: Run) -> dict[str, Any]:
         "config"
     ]
     config["quorate:protect"] = False
+    config["quorate:serviceRoles"] = {ROLE: {}}
     # As JSON, because PyYAML leaves some IDs with a leading 0 unquoted, which Pulumi reads as numbers.
     config |= {"aws:allowedAccountIds": json.dumps([run.account])} if run.account else lab.stack_keys(run)
     if run.size == "production":
@@ -65,13 +72,19 @@ def _configure(run: Run) -> dict[str, Any]:
     return config
 
 
-def _deploy(run: Run) -> None:
+def _image(run: Run) -> str:
+    """Return the sample's image, which is BusyBox."""
+    if not run.account:
+        return lab.command(run, "image", "busybox").strip()
+    return str(yaml.safe_load((run.project / "compose.yaml").read_text())["services"]["web"]["image"])
+
+
+def _deploy(run: Run, image: str) -> None:
     """Deploy the generated sample, and fetch its page in one of its tasks."""
     file = run.project / "compose.yaml"
     compose = yaml.safe_load(file.read_text())
     web = compose["services"]["web"]
-    if not run.account:
-        web["image"] = lab.command(run, "image", "busybox").strip()
+    web["image"] = image
     web.pop("ports", None)
     if run.size == "production":
         port = {"target": 8080, "published": LISTENER["target"], "mode": "host"}

@@ -12,7 +12,7 @@ import boto3
 import pytest
 from botocore.exceptions import EndpointConnectionError
 
-from quorate_acceptance import cleanup, steps
+from quorate_acceptance import access, cleanup, steps
 from quorate_acceptance.__main__ import main
 from quorate_acceptance.leftovers import find_leftovers
 from quorate_acceptance.run import Run, StepFailed
@@ -67,6 +67,35 @@ def test_acceptance_cleanup_removes_only_its_own_resources_and_lists_the_rest(tm
         f"left: role {own.cluster}-manager"
     ]
     assert find_leftovers(other) == before
+
+
+def test_acceptance_cleanup_removes_its_roles_and_lists_the_stacks_remaining_policies(tmp_path, monkeypatch):
+    run = Run(tmp_path, "accept-11111111", ACCOUNT, "us-east-1", "trial")
+    statement = {"Effect": "Allow", "Action": "ec2:DescribeVolumes", "Resource": "*"}
+    document = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    outputs = json.dumps(dict.fromkeys(("operatorPolicy", "recoveryPolicy"), document))
+    monkeypatch.setattr(run, "execute", lambda *_: outputs)
+    access.create_roles(run)
+    managed = run.client("iam").create_policy(PolicyName=f"{run.cluster}-volumes", PolicyDocument=document)
+    schedule = {"CreateRule": {"Interval": 24}, "RetainRule": {"Count": 1}}
+    lifecycle = run.client("dlm").create_lifecycle_policy(
+        ExecutionRoleArn=f"arn:aws:iam::{ACCOUNT}:role/snapshots",
+        Description=f"The daily snapshots of {run.cluster}",
+        State="ENABLED",
+        PolicyDetails={
+            "ResourceTypes": ["VOLUME"],
+            "TargetTags": [{"Key": "a", "Value": "b"}],
+            "Schedules": [schedule],
+        },
+    )
+    assert len(find_leftovers(run)) == 7
+
+    cleanup.clean_up(run)
+
+    assert find_leftovers(run) == [
+        f"managed policy {managed['Policy']['Arn']}",
+        f"snapshot policy {lifecycle['PolicyId']}",
+    ]
 
 
 def test_the_acceptance_script_refuses_another_account(tmp_path, capsys):
