@@ -153,3 +153,14 @@ def test_env_files_that_expand_beyond_the_size_of_an_environment_are_refused(tmp
     (tmp_path / "a").write_text(f"A={'x' * 90_000}\n" + "".join(f"B{n}=${{A}}\n" for n in range(20)))
     with pytest.raises(UsageError, match="in total"):
         read_env_files([str(tmp_path / "a")])
+
+
+def test_a_value_that_only_compose_refuses_gets_a_warning(tmp_path, monkeypatch):
+    # Compose reads the octal escape as a dollar sign.
+    value, (warning,) = read(tmp_path, monkeypatch, r'"\0044{"')
+    assert value == r"\0044{" and "gets another value in Docker Compose" in warning
+
+
+def test_a_carriage_return_that_ends_a_line_gets_a_warning(tmp_path, monkeypatch):
+    value, (warning,) = read(tmp_path, monkeypatch, "a\rY=b")
+    assert value == "a" and "a carriage return ends a line" in warning

@@ -6,7 +6,8 @@ import pytest
 
 from quorate.compose_yaml import compose_nodes
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.compose_document import ComposeDocument
+from quorate.operations.deploy.read.compose_document import ComposeDocument, read_document
+from quorate.operations.deploy.read.variables.environments import environment_findings
 from quorate.operations.deploy.read.variables.expressions import expression_findings
 from quorate.operations.deploy.read.variables.sources import read_sources
 from quorate.operations.deploy.stack_specs import container_of
@@ -57,6 +58,7 @@ def deploy(cluster, *texts, options=()):
         ("${DB_PASSWORD:?set it in the env-file}", "variable-misread", "Remove the hyphens"),
         ("${DB_URL:-postgres://${DB_HOST}:5432/shop}", "variable-misread", "does not nest"),
         ("$DB_HOST-replica", "variable-misread", "instead of $NAME"),
+        ("pa${hunter2", "variable-misread", "cannot interpolate"),
         ("5$ at ${DB_HOST}", "variable-misread", "Write $$"),
         ("${DB_HOST:+yes} ${DB_HOST}", "variable-misread", "environment.A of shop_web"),
         ("${API_TOKEN:?set it} ${DB_HOST}", "variable-unset", "requires a value for API_TOKEN"),
@@ -207,3 +209,33 @@ def test_a_number_that_both_programs_respell_is_not_reported(cluster):
 def test_a_file_that_only_libyaml_refuses_is_still_edited_and_checked(cluster):
     text = web("command: [serve, --bind, 0.0.0.0:]", "pull_policy: always", "user: ${TAG}")
     assert deploy(cluster, text) == ([("variable-unset", "0.yaml", 6)], {})
+
+
+def compare(text, *deployed):
+    """Return the findings for a service that the Docker CLI has given this environment."""
+    Path("a.yaml").write_text(text)
+    documents = [read_document("a.yaml")]
+    specs = {"shop_web": {"TaskTemplate": {"ContainerSpec": {"Env": deployed}}}}
+    findings = environment_findings("shop", documents, read_sources("shop", documents, None), specs)
+    assert "hunter2" not in repr(findings)
+    return findings
+
+
+@pytest.mark.parametrize(
+    ("line", "cause"),
+    [("hunter2/hunter2=", "cannot read this line"), ("B=${TAG:?}", "B in an env_file gets another value")],
+)
+def test_a_line_that_compose_refuses_or_expands_is_reported_without_its_content(line, cause):
+    Path("a.env").write_text(f"TAG=hunter2\n{line}\n")
+    (finding,) = compare(web("env_file: a.env"), "TAG=hunter2", line)
+    assert (finding.code, finding.line) == ("env-file", 2) and cause in finding.cause
+
+
+def test_a_number_that_an_env_file_overrides_is_reported():
+    Path("a.env").write_text("PORT=2\n")
+    (finding,) = compare(web("environment: {PORT: 1}", "env_file: a.env"), "PORT=2")
+    assert finding.code == "variable-misread"
+
+
+def test_a_file_that_cannot_be_parsed_is_reported_as_not_compared():
+    assert [finding.code for finding in compare(web("command: ["))] == ["check-skipped"]

@@ -17,6 +17,7 @@ import pytest
 from quorate.cli.cluster import logs as command
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster.logs import service_logs, task_logs
+from quorate.operations.cluster.logs.line_store import LineStore
 from quorate.operations.cluster.logs.lines import IncompleteStream, LogLine, parse_stream
 
 EPOCH_NS = 1_798_761_600 * 10**9  # 2027-01-01
@@ -225,3 +226,18 @@ def test_logs_does_not_hold_the_output_in_memory(run_logs, capfd, option):
     texts = out.splitlines() if option == "--raw" else [line["text"] for line in json.loads(out)["lines"]]
     assert [int(text.lstrip("0") or 0) for text in texts] == list(range(1000))
     assert peak < len(out) / 4
+
+
+def test_each_task_of_a_service_gets_its_own_last_whole_line():
+    tasks = {
+        "a": [message(1, "a", b"w" * 16384), message(1, "a", b"end\n"), message(2, "a", b"short\n")],
+        "b": [*[message(3, "b", b"x" * 16384)] * 3, message(3, "b", b"end\n")],
+    }
+
+    def stream(_path, query, _silence):
+        payloads = (payload for messages in tasks.values() for payload in messages[-int(query["tail"]) :])
+        return io.BytesIO(b"".join(frame(1, payload) for payload in payloads))
+
+    with closing(LineStore()) as store:
+        task_logs.store_lines(SimpleNamespace(stream=stream), store, "/services/s", 1, 0, silence=1)
+        assert [(line.task, len(line.text)) for line in store.last()] == [("a", 5), ("b", 3 * 16384 + 3)]

@@ -101,7 +101,11 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
                 yield replace(finding, file=expression.file, line=expression.line)
     if expected is None or with_same_variables != deployed:
         remedy = next(remedy for pattern, remedy in _REWRITES if re.search(pattern, text.replace("$$", "")))
-        cause = f"the Docker CLI gives {setting} another value than Docker Compose would"
+        cause = (
+            f"{setting} has a $ that the Docker CLI cannot interpolate"
+            if deployed is None
+            else f"the Docker CLI gives {setting} another value than Docker Compose would"
+        )
         yield expression.finding("variable-misread", cause, remedy)
 
 
