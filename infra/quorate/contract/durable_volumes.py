@@ -105,6 +105,8 @@ class DurableVolume:
     """The registry's revision when the holder's grant last changed."""
     forced: bool = False
     """Whether the holder loses it without having released it."""
+    operator_forced_at: float = 0.0
+    """The Unix time of its last `detach --force`."""
 
     held: bool = False
     """Set by an operation: no task gets the volume, and its holder is asked to release it."""

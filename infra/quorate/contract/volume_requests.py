@@ -23,6 +23,8 @@ COPY_STEP, REMOVE_STEP = "copy", "remove"
 """The steps of an import in which the operator's command streams the data, and removes the local volume."""
 OF_RETIRED = "/retired/"
 """Part of a snapshot's request tag if its volume was retired, so that its data is older than its time."""
+REPETITION_SECONDS = 24 * 3600.0
+"""How long a command that would discard writes is suspected of repeating the last one of its kind."""
 
 
 @dataclass(frozen=True)

@@ -115,10 +115,13 @@ def _existing_data(view: VolumeView, draft: VolumeDraft, name: str) -> str:
             f"this swarm was restored, and other clusters have data of this name: {owners:.200}. Run "
             f"`quorate cluster volume adopt --from CLUSTER` with the one that took the backup, or {other}"
         )
-    if has_snapshots or draft.registry.named(name):
+    start_empty = f"`quorate cluster volume delete {name}` to start empty"
+    if has_snapshots:
+        return f"only snapshots of it remain. Run `quorate cluster volume restore {name}`, or {start_empty}"
+    if draft.registry.named(name):
         return (
-            f"only {'snapshots' if has_snapshots else 'retired volumes'} of it remain. Run `quorate cluster "
-            f"volume restore {name}`, or `quorate cluster volume delete {name}` to start empty"
+            f"only retired volumes of it remain. Run `quorate cluster volume snapshot {name} --retired` and "
+            f"restore that, or {start_empty}"
         )
     return ""
 

@@ -69,6 +69,13 @@ class _Adopt(VolumeCommand):
     _adoption: Adoption
     _preview: VolumeOperation | None = None
 
+    def run(self, wanted: VolumeRequest) -> int:
+        """Let an earlier adoption end first: its request does not say which names and options it was for."""
+        self.client.require_enabled()
+        if not self.arguments.check and (earlier := self.client.interrupted(wanted)):
+            self.client.acknowledge(self.client.wait(earlier).request)
+        return super().run(wanted)
+
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
         from quorate.operations.cluster.volumes.ownership import find_adoptable
 
@@ -92,9 +99,11 @@ class _Adopt(VolumeCommand):
     def _notes(self, found: Adoption) -> Iterator[str]:
         owner, plan, registry = self.arguments.owner, self.client.table.plan(), self.client.registry()
         if (found.volumes or found.snapshots) and self.client.ebs.is_running(owner):
+            names = sorted({ebs.name for ebs in found.volumes} | {s.name for s in found.snapshots})
+            selection = " ".join(names) + " --snapshots-only" * self.arguments.snapshots_only
             yield (
                 f"cluster {owner} is still running, and loses access to this data. To give it back, run "
-                f"`{PROGRAM} adopt --from {self.client.table.cluster}` on that cluster"
+                f"`{PROGRAM} adopt --from {self.client.table.cluster} {selection}` on that cluster"
             )
         for ebs in found.volumes:
             if found.retired:

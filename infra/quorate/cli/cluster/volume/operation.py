@@ -15,7 +15,7 @@ from quorate.cli.command import Parser, on_interrupt, printable
 from quorate.cli.options import duration, invalid_value
 from quorate.contract.volume_options import VOLUME_NAME
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
-from quorate.errors import EXIT_SUCCESS, Failed
+from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.volumes.client import VolumeClient
@@ -143,10 +143,10 @@ class VolumeCommand:
         return EXIT_SUCCESS
 
     def _with_denial(self, preview: VolumeOperation) -> VolumeOperation:
-        """A check needs only operatorPolicy, so a missing permission is a note."""
+        """A check needs only operatorPolicy, so a dry run that fails is a note."""
         try:
             self.authorize(preview)
-        except Failed as denial:
+        except (Failed, Unknown) as denial:
             return replace(preview, notes=(*preview.notes, f"in a dry run, {denial}"))
         return preview
 

@@ -10,13 +10,12 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.contract.durable_volumes import DurableVolume, Phase, Role, VolumeRegistry
-from quorate.contract.volume_requests import VolumeOperation
+from quorate.contract.durable_volumes import TAG_REQUEST, DurableVolume, Phase, Role, VolumeRegistry
+from quorate.contract.volume_requests import MOVE, REPETITION_SECONDS, VolumeOperation
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.volumes.client import VolumeClient
 from quorate.timestamps import format_timestamp
 
-RECENT_SECONDS = 24 * 3600.0  # how long a restore without a snapshot ID may be a repetition of the last one
 _LISTED_SECONDS = 30.0
 
 
@@ -34,12 +33,14 @@ def without_repetition(
     last = volume.last_restore
     same = last.snapshot == request.snapshot
     # The latest snapshot may have been taken since the first run.
-    recent = bool(last.snapshot) and not chosen and time.time() - last.at < RECENT_SECONDS
+    recent = bool(last.snapshot) and not chosen and time.time() - last.at < REPETITION_SECONDS
     if not (same or recent or replaces) or _is_lost(client, volume):
         return preview
-    history = f"{volume.name} was restored from {last.snapshot} at {format_timestamp(last.at)}"
+    ambiguous = _may_be_moved(client, volume)
+    action = "moved or restored" if ambiguous else "restored"
+    history = f"{volume.name} was {action} from {last.snapshot} at {format_timestamp(last.at)}"
     again = f"To restore it again, which retires its writes since, pass --replace {volume.volume_id}"
-    if same and request.zone == volume.zone:
+    if same and request.zone == volume.zone and not ambiguous:
         return replace(
             preview, effects=(), notes=(f"{history}. {again}", *_old_writers(registry, volume.name))
         )
@@ -58,6 +59,16 @@ def _is_lost(client: VolumeClient, volume: DurableVolume) -> bool:
         settled = time.time() - volume.serial / 1000 >= _LISTED_SECONDS
         return any(not ebs.exists or ebs.state == "error" for ebs in found) or (settled and not found)
     return False
+
+
+def _may_be_moved(client: VolumeClient, volume: DurableVolume) -> bool:
+    """A move leaves the same record as a restore if its leader was older, or the registry was rebuilt."""
+    if volume.inherited_restore or not volume.snapshot:
+        return False
+    return any(
+        snapshot.id == volume.snapshot and snapshot.tags.get(TAG_REQUEST, "").startswith(f"{MOVE}/")
+        for snapshot in client.ebs.snapshots_of(client.table.cluster, [volume.name])
+    )
 
 
 def _old_writers(registry: VolumeRegistry, name: str) -> Iterator[str]:

@@ -1,18 +1,21 @@
 """A new stack gets the data of the cluster that it replaces, and of no other."""
 
+import re
 from dataclasses import replace
 
 import pytest
 
-from quorate.contract.durable_volumes import TAG_DATA_OF, Phase
+from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME, Phase
 from quorate.errors import Failed
 
 from .....outage_runbook import runbook_commands
 from .fake_aws import aws_error
-from .operator_model import Operator
+from .operator_model import Killed, Operator
 from .test_commands import deploy, disk, printed_json
 from .test_undo import await_task, scheduled_snapshot
 from .world import ZONE_A, ZONE_B, Leader
+
+ADVICE = r"`quorate cluster volume (.+?)`"
 
 
 @pytest.fixture
@@ -151,3 +154,44 @@ def test_status_points_a_service_from_a_zone_that_the_new_stack_lacks_to_the_run
     world.leader.tasks = lambda services: [replace(task, node="", state="pending")]
     world.run(65)
     assert "restore-during-a-zone-outage" in world.warnings()["volume-waiting"]
+
+
+def test_an_unfinished_adoption_does_not_stand_in_for_that_of_another_name(operator):
+    world, own = leave_detached_volume(operator)
+    queue = replace(own, id="vol-9", history=[], tags=own.tags | {TAG_VOLUME: "queue"})
+    world.aws.disks[queue.id] = queue
+
+    def kill_once_submitted(_):
+        if (request := world.snapshot().volume_request) and not request.check:
+            raise Killed
+
+    operator.on_action = kill_once_submitted
+    with pytest.raises(Killed):
+        operator.run("adopt --from old queue --yes")
+    operator.on_action = lambda _: None
+
+    assert operator.run("adopt --from old db --yes") == 0
+    assert owners(world) == {"prod"} and disk(world) is own and disk(world, "queue") is queue
+
+
+@pytest.mark.parametrize("option", ["", " --snapshots-only"])
+def test_the_command_that_gives_adopted_data_back_takes_no_other_data(operator, option, capsys):
+    leave_detached_volume(operator)
+    operator.running_clusters = {"old"}
+    operator.run(f"adopt --from old --check --json{option}")
+    assert f"adopt --from prod db{option}`" in printed_json(capsys)["notes"][0]
+
+
+def test_a_name_with_only_a_retired_volume_returns_by_the_commands_that_are_printed(operator, capsys):
+    world, own = leave_detached_volume(operator)
+    world.aws.snapshots.clear()
+    operator.run("adopt --from old --retired --yes")
+    world.deploy()
+    world.run_until(lambda: world.refusals)
+    capsys.readouterr()
+
+    operator.run(re.findall(ADVICE, world.refusals[0])[0])
+    operator.run(f"{re.findall(ADVICE, capsys.readouterr().out)[0]} --yes")
+
+    await_task(world)
+    assert disk(world).rows[: len(own.rows)] == own.rows

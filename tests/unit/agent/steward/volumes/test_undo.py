@@ -6,8 +6,12 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.agent.steward.volumes.operations import housekeeping
+from quorate.agent.steward.volumes.operations.run import Run
+from quorate.cli.cluster.volume import delete
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
 from quorate.contract.labels import LABEL_STOPPED
+from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.errors import Failed, Unknown
 
 from .fake_aws import aws_error
@@ -63,6 +67,18 @@ def test_a_denied_delete_leaves_the_database_on_its_volume(operator, capsys):
     world.deploy()
     await_task(world)
     assert disk(world) is original and not world.aws.snapshots
+
+
+def test_a_check_notes_a_dry_run_that_ec2_does_not_answer(operator, capsys):
+    deploy(operator).remove("db")
+    operator.world.run(3)
+
+    def fail_the_dry_run(call):
+        if call == "delete_volume":
+            raise aws_error("Unavailable")
+
+    operator.on_action = fail_the_dry_run
+    assert operator.run("delete db --check") == 0 and "in a dry run" in capsys.readouterr().out
 
 
 def test_a_name_stays_without_an_empty_volume_until_its_deletion_has_happened(operator):
@@ -300,6 +316,7 @@ def test_an_import_that_loses_its_record_does_not_start_the_service_beside_its_c
     world.run(65)
     assert [volume.role for volume in world.registry.volumes] == [Role.ACTIVE]
     assert world.services["db"].replicas == 0 and "cut short" in world.warnings()["volume-waiting"]
+    assert world.warnings()["volume-waiting"].endswith("remove the local volume from its node")
 
 
 def test_list_names_the_outside_instance_that_has_a_volume(operator, capsys):
@@ -327,3 +344,75 @@ def test_a_streamed_import_states_its_duration_first_and_outlasts_the_timeout(op
     operator.on_action = stream_slowly
     assert operator.run(f"{command} --timeout 30s") == 0
     check()
+
+
+@pytest.mark.parametrize("stuck_volume", ["current", "retired"])
+def test_a_repeated_forced_detach_spares_the_task_that_has_the_volume_now(operator, stuck_volume):
+    world = deploy(operator)
+    scheduled_snapshot(world, disk(world))
+    stuck, world.operator_forced = world.host_of(), True
+    stuck.reaches_table, stuck.availability = False, "drain"
+    world.run(3)
+    if stuck_volume == "retired":
+        with pytest.raises(Failed, match="has not released"):
+            operator.run("restore db --yes")
+    kill_at_step(operator, "detach", command := "detach db --force --yes")
+    await_task(world)
+    world.operator_forced = False  # From now on, the model fails if a task loses its volume.
+    operator.run("snapshot db")
+
+    with pytest.raises(Failed, match="may be a repetition"):
+        operator.run(command)
+
+    # The way out: stop the service, and force the detach if its node keeps the volume.
+    world.host_of().reaches_table = False
+    world.deploy(replicas=0)
+    world.run(3)
+    assert operator.run(command) == 0 and not disk(world).instance
+
+
+def test_an_older_leader_cannot_have_a_retired_volume_deleted_without_a_snapshot(operator, monkeypatch):
+    world, retired = restore_once(operator)
+    effect = Run.effect
+
+    def describe_as_an_older_leader(run, text):
+        effect(run, re.sub("(retired .*)after a final snapshot", r"\1without a snapshot", text))
+
+    monkeypatch.setattr(Run, "effect", describe_as_an_older_leader)
+    monkeypatch.setattr(housekeeping, "complete_snapshot", lambda run, volume: True)
+    world.remove("db")
+    world.run(3)
+
+    with pytest.raises(Failed, match="quorate cluster upgrade"):
+        operator.run("delete db --yes")
+    assert world.volume() and retired.state == "available"
+
+    # The request was accepted by an older leader, although a newer one had answered the preview.
+    monkeypatch.setattr(delete._Delete, "refine", lambda command, preview: preview)
+    with pytest.raises(Failed, match="quorate cluster upgrade"):
+        operator.run("delete db --retired --yes")
+    assert retired.state == "available" and VOLUME_REQUEST_ITEM not in world.aws.items
+
+
+def test_deleting_a_lost_volume_needs_no_permission_for_it(operator):
+    """A policy with a tag condition cannot match a volume that no longer exists."""
+    world = deploy(operator)
+    world.remove("db")
+    world.run_until(lambda: world.volume().phase is Phase.FREE)
+    disk(world).state, operator.has_recovery_policy = "deleted", False
+    world.run_until(lambda: "volume-lost" in world.warnings(), 120)
+    assert operator.run("delete db --yes") == 0 and world.registry.deleted == ("db",)
+
+
+def test_a_move_without_a_record_is_not_reported_as_the_requested_restore(operator):
+    world = deploy(operator)
+    operator.run(f"move db --zone {ZONE_B} --yes")
+    await_task(world)
+    world.edit(replace(world.volume(), inherited_restore=None))  # as 0.3.0 stores it
+    moved = disk(world)
+
+    with pytest.raises(Failed, match=f"moved or restored .* --replace {moved.id}"):
+        operator.run("restore db --yes")
+
+    operator.run(f"restore db --replace {moved.id} --yes")
+    assert disk(world) is not moved

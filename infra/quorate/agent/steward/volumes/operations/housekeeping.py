@@ -20,6 +20,8 @@ from quorate.agent.steward.volumes.operations.run import (
 from quorate.agent.steward.volumes.operations.services import durable_users
 from quorate.agent.steward.volumes.upkeep import is_tagged
 from quorate.contract.durable_volumes import DurableVolume, Phase, Role
+from quorate.contract.volume_requests import REPETITION_SECONDS
+from quorate.timestamps import format_timestamp
 
 
 def _selected(run: Run) -> list[DurableVolume]:
@@ -65,7 +67,10 @@ def _plan_detach(run: Run) -> None:
         raise Abort(f"there is no durable volume {run.name}. Check `quorate cluster volume list`")
     attached = [volume for volume in volumes if volume.holder]
     # A retired volume that is stuck must not cost the current one its task.
-    chosen = [volume for volume in attached if volume.phase in {Phase.RELEASE, Phase.DETACH}] or attached
+    stuck = [volume for volume in attached if volume.phase in {Phase.RELEASE, Phase.DETACH}]
+    chosen = stuck or attached
+    if request.force and attached and not stuck:
+        _refuse_repeated_force(run, volumes)
     if chosen and request.node not in {"", chosen[0].holder}:
         raise Abort(f"{run.name} has left {request.node}. Check `quorate cluster volume list`")
     for volume in chosen:
@@ -80,7 +85,18 @@ def _plan_detach(run: Run) -> None:
     run.resolve(node=chosen[0].holder if chosen else "")
     if request.force:
         for volume in chosen:
+            run.draft.put(replace(volume, operator_forced_at=run.view.utc))
             run.draft.force(volume.key)
+
+
+def _refuse_repeated_force(run: Run, volumes: Iterable[DurableVolume]) -> None:
+    """A repetition would cut the power of the task that the first run has given the volume to."""
+    forced_at, claims = max(v.operator_forced_at for v in volumes), run.view.claims.get(run.name)
+    if claims and run.view.utc - forced_at < REPETITION_SECONDS:
+        raise Abort(
+            f"{run.name} was detached by force at {format_timestamp(forced_at)}, and {claims[0].service} has "
+            "it again, so this may be a repetition. To force another detach, first scale the service to 0"
+        )
 
 
 def _detach(run: Run) -> bool:

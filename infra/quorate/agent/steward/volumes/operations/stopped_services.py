@@ -58,7 +58,8 @@ def _start(draft: VolumeDraft, service: SwarmService, replicas: int, name: str) 
             draft.do(UpdateService(service, _without_label(service.spec)))
     elif draft.registry.active(name) and name in volume_names(service, other_volume_mounts(service.template)):
         # Starting it on the local volume would make the imported copy outdated.
-        _wait(draft, service, name, f"its import was cut short. Deploy the service with `driver: {DRIVER}`")
+        remedy = f"Deploy the service with `driver: {DRIVER}`, and remove the local volume from its node"
+        _wait(draft, service, name, f"its import was cut short after the copy. {remedy}")
     else:
         draft.do(action := UpdateService(service, started_spec(draft, service, replicas, name)))
         error = draft.view.failure(action)
