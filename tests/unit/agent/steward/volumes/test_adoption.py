@@ -114,6 +114,22 @@ def test_an_adoption_that_is_denied_for_the_volume_leaves_its_snapshots_too(oper
     assert owners(world) == {"old"}
 
 
+def test_an_adoption_that_is_denied_for_one_names_snapshots_takes_no_others(operator):
+    world, own = leave_detached_volume(operator)
+    denied = scheduled_snapshot(world, replace(own, tags=own.tags | {TAG_VOLUME: "queue"}))
+    create_tags = world.aws.create_tags
+
+    def deny_snapshot(Resources, **request):
+        if Resources == [denied]:
+            raise aws_error("UnauthorizedOperation")
+        return create_tags(Resources, **request)
+
+    world.aws.create_tags = deny_snapshot
+    with pytest.raises(Failed, match="recoveryPolicy"):
+        operator.run("adopt --from old --snapshots-only --yes")
+    assert owners(world) == {"old"}
+
+
 @pytest.mark.parametrize("running", [{"old"}, {"staging"}])
 def test_adopt_warns_only_if_the_other_cluster_is_running(operator, running, capsys):
     world, _ = leave_detached_volume(operator)

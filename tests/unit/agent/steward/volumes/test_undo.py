@@ -8,11 +8,13 @@ import pytest
 
 from quorate.agent.steward.volumes.operations import housekeeping
 from quorate.agent.steward.volumes.operations.run import Run
+from quorate.agent.steward.volumes.operations.stopped_services import stopped_spec
 from quorate.cli.cluster.volume import delete
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
 from quorate.contract.labels import LABEL_STOPPED
 from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 
 from .fake_aws import aws_error
 from .operator_model import Operator
@@ -416,3 +418,82 @@ def test_a_move_without_a_record_is_not_reported_as_the_requested_restore(operat
 
     operator.run(f"restore db --replace {moved.id} --yes")
     assert disk(world) is not moved
+
+
+def test_a_delete_that_is_denied_for_a_retired_volume_keeps_the_current_one(operator):
+    world, retired = restore_once(operator)
+    current, delete_volume = disk(world), world.aws.delete_volume
+    world.remove("db")
+    world.run(3)
+
+    def deny_retired(VolumeId, **request):
+        if VolumeId == retired.id:
+            raise aws_error("UnauthorizedOperation")
+        return delete_volume(VolumeId, **request)
+
+    world.aws.delete_volume = deny_retired
+    with pytest.raises(Failed, match="recoveryPolicy"):
+        operator.run("delete db --yes")
+    assert world.volume() and disk(world) is current
+
+
+def test_a_deleted_name_starts_empty_beside_the_volumes_of_other_names(operator):
+    world = deploy(operator)
+    deleted = disk(world)
+    world.deploy("queue")
+    world.remove("db")
+    world.run(3)
+    operator.run("delete db --yes")
+    del world.committed["db"]
+    world.deploy()
+    await_task(world)
+    assert disk(world) is not deleted
+
+
+def test_no_volume_is_deleted_while_one_final_snapshot_is_pending(operator):
+    world, retired = restore_once(operator)
+    world.remove("db")
+    world.run(3)
+    create_snapshot = world.aws.create_snapshot
+
+    def stall_retired(VolumeId, **request):
+        taken = create_snapshot(VolumeId, **request)
+        if VolumeId == retired.id:
+            world.aws.snapshots[taken["SnapshotId"]]["due"] = float("inf")
+        return taken
+
+    world.aws.create_snapshot = stall_retired
+    with pytest.raises(Unknown, match="timed out"):
+        operator.run("delete db --yes --timeout 20s")
+    assert world.volume() and retired.state == "available"
+
+
+def test_a_restore_from_the_same_snapshot_into_another_zone_is_not_reported_as_done(operator):
+    restore_once(operator)
+    with pytest.raises(Failed, match="may be a repetition"):
+        operator.run(f"restore db --zone {ZONE_B} --yes")
+
+
+def test_a_new_volume_that_ec2_still_omits_is_not_restored_again(operator, monkeypatch):
+    world, _ = restore_once(operator)
+    current = disk(world)
+    monkeypatch.setattr(OperatorEbs, "volumes", lambda ebs, ids: [])
+    assert operator.run("restore db --yes") == 0 and disk(world) is current
+
+
+def test_a_stopped_service_waits_until_its_whole_count_is_back_without_the_registry(operator):
+    world = operator.world
+    world.deploy(replicas=2, source="db-{{.Task.Slot}}")
+    world.run_until(lambda: len(world.committed) == 2)
+    service = world.services["db"]
+    world.update("db", stopped_spec(service, 2, "db-1"))
+
+    def refuse(service, spec, login=None):
+        raise Failed("the swarm cannot commit a write")
+
+    world.leader.update_service = refuse
+    world.run(65)
+    assert "cannot start the service" in world.warnings()["volume-waiting"]
+
+    lose_registry(world)
+    assert world.services["db"].replicas == 2
