@@ -28,7 +28,7 @@ test-unit: venv  ## the same without the end-to-end test; needs no root
 	@$(pytest) $(unit) -m 'not slow' -n 2 --dist worksteal
 
 test-lab: venv engines  ## tests on real engines, and the slow unit tests
-	@scripts/setup tests && $(pytest) tests/lab $(unit) -m slow -n 3 --dist loadfile --no-loadscope-reorder
+	@scripts/setup tests && $(pytest) tests/lab $(unit) -m 'slow and not simulator' -n 3 --dist loadfile --no-loadscope-reorder
 
 test-package: venv engines  ## install from a wheel and from a git URL, and use the result as a new user
 	@scripts/setup package && $(pytest) tests/package

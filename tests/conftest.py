@@ -19,6 +19,21 @@ from .shared_methods import shared
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
 
+SIMULATOR = "simulator"
+"""The marker and the part of the tests of the lab's own machinery, which CI leaves out."""
+SIMULATOR_PATHS = (
+    *(f"tests/unit/lab/{name}/" for name in ("cloud", "packet_filter", "provider", "pulumi_engine", "vms")),
+    *(
+        f"tests/lab/hosts/test_{name}.py"
+        for name in ("disks", "engines", "fork_server", "guard", "hosts", "lab")
+    ),
+    "tests/lab/ingress/test_forwarding.py",
+)
+PRODUCT_PATHS = tuple(
+    f"tests/unit/lab/cloud/test_{name}.py" for name in ("destroy_commands", "quorate_clients")
+)
+"""Tests of the product among SIMULATOR_PATHS."""
+
 # moto, botocore and pulumi_aws leave 800,000 objects for the life of the process. By Python's own thresholds,
 # looking through them for garbage takes a fifth of the time of a test on the lab's cloud.
 gc.set_threshold(10_000, 10, 10)
@@ -40,6 +55,7 @@ settings.load_profile("default")
 def pytest_configure(config: pytest.Config) -> None:
     """Searches longer in the part that repeats every property test; a --hypothesis-profile wins over this."""
     config.addinivalue_line("markers", "slow: runs in `make test-lab` instead of `make test`")
+    config.addinivalue_line("markers", f"{SIMULATOR}: runs in that part instead of `make test-lab`")
     if config.getoption("part") == PROPERTIES:
         settings.load_profile("thorough")
 
@@ -71,6 +87,8 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark the tests that run in a lab, or test it, as slow. That marker selects `make test-lab`."""
     if item.nodeid.startswith(("tests/lab/", "tests/unit/lab/", "tests/unit/components/provisioned/")):
         item.add_marker("slow")
+    if item.nodeid.startswith(SIMULATOR_PATHS) and not item.nodeid.startswith(PRODUCT_PATHS):
+        item.add_marker(SIMULATOR)
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -83,6 +101,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             return part is not None
         if wanted in ENGINE_PARTS and item.get_closest_marker("every_engine"):
             return True
+        if wanted == SIMULATOR:
+            return part is None and item.get_closest_marker(SIMULATOR) is not None
         return part == wanted or (part is None and wanted == PROPERTIES and tests_a_property(item))
 
     # A test that is named by its node id runs, whatever part it belongs to.

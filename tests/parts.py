@@ -1,7 +1,7 @@
 """Runs the parts of `make test-all`.
 
-python tests/parts.py [PART ...]    run these parts, or all of them
-python tests/parts.py --json        print their names, for the scheduled workflow
+python tests/parts.py [PART ...]    run these parts, or the default ones
+python tests/parts.py --json        print the default names, for the scheduled workflow
 """
 
 import json
@@ -49,6 +49,7 @@ PARTS = {
     "runbooks": "the documented runbooks, executed as written",
     "safety": "data protection, isolated membership repair and the replacement limit",
     "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
+    "simulator": "the lab's own cloud, provider, Pulumi engine, hosts and load balancers",
     "upgrade": "manager replacement, engine upgrades of aged swarms, and mixed releases",
     "verify": "`cluster verify` on a healthy cluster and under faults",
     "volumes": "durable volumes: PostgreSQL through faults, snapshots, restores and imports",
@@ -68,6 +69,8 @@ PARTS = {
 }
 ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
 """These parts also run the tests marked `every_engine`, on the given Docker Engine."""
+WEEKLY = [name for name in PARTS if name != "debian-13"]
+"""The parts that run by default. The others already run the cases of `debian-13` on its engine."""
 
 
 def command(name):
@@ -101,7 +104,7 @@ def run(command, cwd=None):
 def main(arguments):
     """Run every requested part, even after a failure, and return the exit code."""
     if arguments == ["--json"]:
-        print(json.dumps(list(PARTS)))
+        print(json.dumps(WEEKLY))
         return 0
     if unknown := [name for name in arguments if name not in PARTS]:
         print(f"unknown part {unknown[0]!r}; choose one of:", file=sys.stderr)
@@ -109,7 +112,7 @@ def main(arguments):
             print(f"  {name:<21}{description}", file=sys.stderr)
         return 2
     failed = []
-    for name in arguments or PARTS:
+    for name in arguments or WEEKLY:
         print(f"part {name}: {PARTS[name]}", flush=True)
         try:
             if run(command(name)):

@@ -18,7 +18,7 @@ from .engine_version import check_healthy_labs
 from .folder_labs import end_labs_of_folder
 from .guard import watch
 
-LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss"}
+LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss", "test_application_story"}
 ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 
 
