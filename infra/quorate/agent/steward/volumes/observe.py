@@ -170,14 +170,15 @@ class VolumeObserver:
         is_new = search != self._search[0]
         self._search = (search, view.now) if is_new else self._search
         seconds = min(MAX_TAGS_SECONDS, max(MIN_TAGS_SECONDS, (view.now - self._search[1]) * TAGS_SHARE))
-        searching = search is not None and (is_new or self._is_due(listing, seconds))
+        found = self.snapshots.search(view, 0.0 if is_new else seconds, restored=restored)
+        # A volume that was adopted since the last read is no longer another cluster's, so it must be listed.
+        is_outdated = restored and bool(unknown) and found is not None and found[1] is not self._elsewhere
+        self._snapshots, self._elsewhere = found or (None, None)
         if search is None:
             self._tagged = None
             self.problems.pop(listing, None)
-        elif searching:
+        elif is_new or is_outdated or self._is_due(listing, seconds):
             self._tagged = self._try(listing, lambda: tuple(self.ebs.tagged_volumes(view.cluster)))
-        found = self.snapshots.search(view, 0.0 if is_new else seconds, restored=restored)
-        self._snapshots, self._elsewhere = found or (None, None)
 
     def _read_stopped(self, view: VolumeView, own_instance: str) -> frozenset[str]:
         """Return only what EC2 reports in this step, because a stopped instance can start again."""

@@ -61,8 +61,9 @@ class SnapshotReader:
 
         def read() -> _Found:
             ebs, cluster = self._search_ebs, view.cluster
-            snapshots = ebs.snapshots(cluster) if every_name else ebs.snapshots_of(cluster, sorted(names))
+            # In this order, data that is adopted between the two calls appears in at least one.
             elsewhere = ebs.other_owners(cluster, unknown) if restored and unknown else {}
+            snapshots = ebs.snapshots(cluster) if every_name else ebs.snapshots_of(cluster, sorted(names))
             return tuple(snapshots), elsewhere
 
         query = (tuple(unknown), frozenset(request.id for request in requests))

@@ -1,5 +1,6 @@
 """Early warnings, the last good snapshot, the stack's tags, attachment limits and slow listings."""
 
+import copy
 import threading
 from dataclasses import replace
 from types import SimpleNamespace
@@ -11,12 +12,13 @@ from quorate.agent.steward.volumes.background import BackgroundMover
 from quorate.agent.steward.volumes.listing import Listing
 from quorate.agent.steward.volumes.snapshot_reader import SnapshotReader
 from quorate.agent.steward.volumes.view import VolumeView
-from quorate.contract.durable_volumes import TAG_REQUEST, TAG_SNAPSHOTS
+from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_REQUEST, TAG_SNAPSHOTS
 from quorate.contract.metrics import Metric
 from quorate.swarm.cloud.ebs import Ebs
 
 from ...scenes import snapshot_of, whole
 from .fake_aws import aws_error
+from .test_adoption import start_new_stack
 from .world import World
 
 HOUR = 3600
@@ -200,6 +202,49 @@ def test_a_failover_does_not_wait_for_a_listing_of_snapshots_but_a_new_volume_do
     for job in jobs:
         job()
     world.run_until(lambda: world.host_of("queue"))
+
+
+def restored_swarm(*, with_snapshot):
+    """Return a new stack whose search for `db` is under way, and the jobs that complete it."""
+    world, jobs = running(), []
+    if with_snapshot:
+        take_scheduled_snapshot(world)
+    world.remove("db")
+    advance(world, 60, tick=5)
+    start_new_stack(world)
+    observer = world.leader.mover.observer
+    observer.snapshots = SnapshotReader(lambda: observer.ebs, jobs.append, observer.clock)
+    world.deploy()
+    advance(world, 40, tick=1)
+    return world, jobs
+
+
+def test_a_volume_that_is_adopted_during_a_search_is_not_hidden_by_an_empty_one():
+    world, (search,) = restored_swarm(with_snapshot=False)
+    (adopted,) = world.aws.disks.values()
+    world.calls.clear()
+    world.run_until(lambda: "describe_volumes" in world.calls)
+
+    adopted.tags[TAG_DATA_OF] = "prod"
+    search()
+    world.run(5)
+    assert list(world.aws.disks.values()) == [adopted] and disk(world) is adopted
+
+
+def test_snapshots_that_are_adopted_during_a_search_are_not_hidden_by_an_empty_volume():
+    world, (search,) = restored_swarm(with_snapshot=True)
+    describe = world.aws.describe_snapshots
+    world.aws.disks.clear()
+
+    def describe_and_adopt(**call):
+        found = copy.deepcopy(describe(**call))
+        world.aws.create_tags(list(world.aws.snapshots), [{"Key": TAG_DATA_OF, "Value": "prod"}])
+        return found
+
+    world.aws.describe_snapshots = describe_and_adopt
+    search()
+    world.run(5)
+    assert not world.aws.disks and world.refusals
 
 
 def test_a_search_lists_only_the_snapshots_of_the_names_that_it_needs():
