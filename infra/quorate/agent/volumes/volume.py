@@ -58,6 +58,7 @@ class Volume:
         # An earlier process may have just answered a Mount.
         self._starting_until = node.clock() + START_SECONDS
         self._retry_at = self._grow_at = -math.inf
+        self._was_empty = False
 
     def advance(self) -> None:
         """Take the next step that the grant requires, and record any failure in `status`."""
@@ -170,9 +171,30 @@ class Volume:
             self._disks.unmount(self._directory)
             raise Damaged(f"its file system has no {DATA} directory")
         if grant.owner:
-            _set_owner(point / DATA, grant.owner)
+            self._set_owner(point / DATA, grant.owner)
         self._starting_until = self._node.clock() + START_SECONDS
         return point / DATA
+
+    def _set_owner(self, directory: Path, owner: str) -> None:
+        """Change the directory's owner, unless it holds the data of a user other than root.
+
+        Between two mounts, Docker gives an empty volume the content and the owner of the image's directory.
+        """
+        try:
+            ids = parse_owner(owner)
+        except ValueError as error:
+            raise Failed(str(error)) from error
+        with os.scandir(directory) as entries:
+            is_empty = next(entries, None) is None
+        is_new, self._was_empty = is_empty or self._was_empty, is_empty
+        found = directory.lstat()
+        if (found.st_uid, found.st_gid) == ids:
+            return
+        if is_new or found.st_uid == 0:
+            os.chown(directory, *ids, follow_symlinks=False)
+        else:
+            message = f"ignored owner {owner}: the volume has data of {found.st_uid}:{found.st_gid}"
+            self._node.journal.warning(message, volume=self.id)
 
     def _maintain(self, device: Device) -> None:
         """Measure a mounted file system, and grow it to the size of its device."""
@@ -239,14 +261,3 @@ class Volume:
         self.status = replace(self.status, error=str(error)[:500])
         self._retry_at = max(self._retry_at, self._node.clock() + pause)
         self._node.journal.warning(str(error), volume=self.id, once=self.id)
-
-
-def _set_owner(directory: Path, owner: str) -> None:
-    """Needed at each mount, because Docker gives an empty volume the owner of the image's directory."""
-    try:
-        ids = parse_owner(owner)
-    except ValueError as error:
-        raise Failed(str(error)) from error
-    found = directory.lstat()
-    if (found.st_uid, found.st_gid) != ids:
-        os.chown(directory, *ids, follow_symlinks=False)
