@@ -39,8 +39,19 @@ def test_a_running_service_gets_the_token_file_only_with_a_new_release_and_then_
     assert updated == planned(WANTED) == planned(WANTED, live=updated.services["shop_api"])
 
 
-@pytest.mark.parametrize("given", [spec(None), expanded(spec(env=[f"{VARIABLE}=/own"]))])
-def test_a_service_without_a_role_or_with_its_own_token_file_gets_none(given):
+def test_a_change_of_environment_also_brings_the_token_file():
+    assert planned(WANTED, live=with_container(WANTED, {"Env": ["MODE=old"]})) == planned(WANTED)
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        spec(None),
+        expanded(spec(env=[f"{VARIABLE}=/own"])),
+        expanded(spec(env=["AWS_CONTAINER_AUTHORIZATION_TOKEN=own"])),
+    ],
+)
+def test_a_service_without_a_role_or_with_its_own_token_gets_none(given):
     assert planned(given) == StackSpecs({"shop_api": given})
 
 
@@ -57,4 +68,8 @@ def test_deploy_leaves_a_service_of_0_3_0_running_and_mounts_the_token_with_its_
         older.setattr(read_specs, "with_token_files", lambda _stack, specs, _current: specs)
         deploy("1")
 
+    cluster.swarm.registry.error = (429, "toomanyrequests")
+    assert deploy("1") == (1, False), "a failed lookup of the image's digest is no new release"
+
+    cluster.swarm.registry.error = None
     assert [deploy("1"), deploy("2"), deploy("2")] == [(1, False), (2, True), (2, True)]

@@ -7,7 +7,13 @@ import hashlib
 from collections.abc import Mapping
 from dataclasses import replace
 
-from quorate.contract.service_roles import AUTHORIZATION, LABEL_AWS_ROLE, TOKEN_FILE, TOKEN_FILE_VARIABLE
+from quorate.contract.service_roles import (
+    AUTHORIZATION,
+    AUTHORIZATION_VARIABLE,
+    LABEL_AWS_ROLE,
+    TOKEN_FILE,
+    TOKEN_FILE_VARIABLE,
+)
 from quorate.operations.deploy.read.convert import PLACEHOLDER_ID
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 from quorate.swarm.state.services import Raw
@@ -22,7 +28,7 @@ def with_token_files(stack: str, specs: StackSpecs, current: Mapping[str, Raw]) 
     changed = {
         service: _with_token_file(spec, name)
         for service, spec in specs.services.items()
-        if _needs_token_file(spec, current.get(service))
+        if _can_use_token_file(spec) and _is_new_release(spec, current.get(service), specs.lookup_errors)
     }
     if not changed:
         return specs
@@ -33,16 +39,27 @@ def with_token_files(stack: str, specs: StackSpecs, current: Mapping[str, Raw]) 
     )
 
 
-def _needs_token_file(spec: Raw, live: Raw | None) -> bool:
-    defined = {entry.partition("=")[0] for entry in container_of(spec).get("Env") or ()}
-    if LABEL_AWS_ROLE not in (spec.get("Labels") or {}) or TOKEN_FILE_VARIABLE in defined:
-        return False
-    # Such a change replaces the tasks anyway. A live service that has the file differs by its variable.
-    return live is None or _release(spec) != _release(live)
+def _can_use_token_file(spec: Raw) -> bool:
+    """SDKs prefer the file to the variable, so it would override a token of the service's own."""
+    variables = {name: value for name, _, value in (entry.partition("=") for entry in _environment(spec))}
+    return (
+        LABEL_AWS_ROLE in (spec.get("Labels") or {})
+        and variables.get(AUTHORIZATION_VARIABLE) == AUTHORIZATION
+        and TOKEN_FILE_VARIABLE not in variables
+    )
 
 
-def _release(spec: Raw) -> tuple[str, set[str]]:
-    return container_of(spec).get("Image", ""), set(container_of(spec).get("Env") or ())
+def _is_new_release(spec: Raw, live: Raw | None, lookup_errors: Mapping[str, str]) -> bool:
+    """Return whether the tasks are replaced anyway. A live service with the file differs by its variable."""
+    if live is None or _environment(spec) != _environment(live):
+        return True
+    image, running = container_of(spec).get("Image", ""), container_of(live).get("Image", "")
+    # A service keeps its digest if its tag cannot be looked up.
+    return image != running and not (image in lookup_errors and image == running.partition("@")[0])
+
+
+def _environment(spec: Raw) -> set[str]:
+    return set(container_of(spec).get("Env") or ())
 
 
 def _with_token_file(spec: Raw, config: str) -> Raw:
