@@ -25,7 +25,10 @@ _ZONE_REMOVED = "no longer launches there. Run `quorate cluster volume move` fir
 def check_room_for_volumes(
     table: RequestTable, pool: PoolGroup, request: Request, plan: DrainForecast
 ) -> DrainForecast:
-    """Return the roll's plan, refused if the pool may not be able to launch a node that a volume needs."""
+    """Return the roll's plan, with a warning if `max` may be too low for a node that a volume needs.
+
+    It is refused instead if Auto Scaling would first fill an emptier zone.
+    """
     if not plan.durable or plan.refused or request.force:
         return plan
     instances, nodes, largest = pool.instances(), _nodes_by_zone(pool), pool.size().largest
@@ -41,8 +44,12 @@ def check_room_for_volumes(
             )
         else:
             continue
-        if stuck := _stuck_services(table, leaving, request, plan):
+        if not (stuck := _stuck_services(table, leaving, request, plan)):
+            continue
+        if zone not in nodes or min(nodes.values()) < nodes[zone]:
             return replace(plan, refused=_cannot_move(stuck, pool, reason), code=ReasonCode.NO_CAPACITY)
+        warning = f"warning: {_names(stuck)} needs a new node in {zone}, and pool {pool.pool} {reason}"
+        plan = replace(plan, notes=(*plan.notes, warning))
     return plan
 
 

@@ -69,12 +69,29 @@ def test_a_roll_launches_nodes_until_one_is_in_a_durable_volumes_zone_then_shrin
 
 
 @pytest.mark.parametrize("largest", [4, 5])
-def test_a_roll_is_refused_before_any_launch_if_max_may_leave_no_room_for_a_durable_task(world, largest):
+def test_a_roll_that_max_may_suffice_for_runs_with_a_warning(world, largest):
+    world.pool.largest, world.pool.with_capacity = largest, "cab"
+    plan = world.check_roll(interrupt=True)
+    assert not plan.refused and any("Raise `max` to 6" in note for note in plan.notes)
+    world.roll(interrupt=True)
+    assert list(world.pool.members.values()) == [NEW] * 3 and world.db.running()
+
+
+@pytest.mark.parametrize("largest", [3, 4])
+def test_a_roll_is_refused_before_any_launch_if_an_emptier_zone_would_use_up_max(world, largest):
+    world.pool.end(next(key for key in world.pool.members if world.pool.zone_of[key] == "a"))
     world.pool.largest, world.pool.writes = largest, []
     assert "Raise `max` to 6" in world.check_roll(interrupt=True).refused
     with pytest.raises(Failed, match=rf"db cannot move.*max of {largest}"):
         world.roll(interrupt=True)
     assert world.pool.writes == []
+
+
+def test_a_roll_fails_at_max_before_the_task_stops_if_no_node_has_landed_in_its_zone(world):
+    world.pool.largest, (task,) = 4, world.db.tasks
+    with pytest.raises(Failed, match=r"db cannot move.*is at its max of 4"):
+        world.roll(interrupt=True)
+    assert world.db.tasks == [task] and world.pool.desired == 3
 
 
 def test_a_roll_succeeds_with_the_max_that_its_refusal_names(world):
