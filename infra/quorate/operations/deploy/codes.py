@@ -15,6 +15,7 @@ NOTES = frozenset(
         "other",
         "volume-deleted",
         "volume-keeps-settings",
+        "volume-keeps-snapshots",
     }
 )
 """These change nothing."""

@@ -177,6 +177,16 @@ def test_a_volume_grows_but_never_shrinks():
     assert not rolled_back.problems and "keeps its size of 20 GiB" in rolled_back.warnings[0]
 
 
+def test_changing_the_snapshot_schedule_says_that_the_old_snapshots_remain_billed():
+    hourly = spec_of(options={"size": "20", "snapshots": "hourly"})
+    (warning,) = plan(hourly, facts=facts_of(volume())).warnings
+    assert "daily snapshots of data stop expiring, and remain billed" in warning
+
+    without = replace(volume(), options=VolumeOptions(20, snapshots="none"))
+    assert not plan(hourly, facts=facts_of(without)).warnings
+    assert not plan(spec_of(), facts=facts_of(volume())).warnings
+
+
 def test_an_existing_volume_decides_the_zone():
     found = plan(spec_of(options={"size": "20", "zone": ZONE_B}), facts=facts_of(volume()))
     assert constraints_of(found.constrain({"db": spec_of()})["db"]) == [IN_A]

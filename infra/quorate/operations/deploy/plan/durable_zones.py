@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from quorate.compat.merged_fields import merged_fields
 from quorate.contract.labels import LABEL_ZONE_PIN
 from quorate.contract.plan import Plan
-from quorate.contract.volume_options import VolumeOptions, parse_options
+from quorate.contract.volume_options import NO_SNAPSHOTS, VolumeOptions, parse_options
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.durable_checks import (
     KnownData,
@@ -147,6 +147,13 @@ class _Planner:
                 "volume-keeps-settings",
                 f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume",
                 f"To move it, run `quorate cluster volume move {name} --zone {options.zone}`",
+            )
+        if volume.options.snapshots not in {NO_SNAPSHOTS, options.snapshots}:
+            report(
+                "volume-keeps-snapshots",
+                f"the {volume.options.snapshots} snapshots of {name} stop expiring, and remain billed",
+                f"List them with `quorate cluster volume snapshots {name}`, and delete them with "
+                "`aws ec2 delete-snapshot`",
             )
         if holders := self.known.local_holders(name):
             report(
