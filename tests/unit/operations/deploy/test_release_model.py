@@ -17,10 +17,21 @@ import pytest
 from ....memory_swarm.cluster import service
 from ....memory_swarm.steward import ECR, Steward
 
-STEPS = 14
+STEPS = 8
 FINISHING_SECONDS = 150
 """How long a migration may still start after its deployment was interrupted or timed out."""
 SCRIPTS = {"quick": "true", "slow": "sleep 25", "broken": "sleep 1; exit 3"}
+FAULTS = ["none", "none", "ctrl-c", "cancel", "kill", "lost response", "election", "timeout", "registry"]
+"""`cancel` is a Ctrl-C while a migration is running. The others strike at a random request."""
+OPENINGS = [
+    "edit/slow/cancel, deploy, roll_back",
+    "edit/slow/cancel, edit/renamed",
+    "edit/renamed and slow/cancel, roll_back",
+    "edit/image not pushed, repair",
+    "edit/new volume, edit/not awaited",
+    "edit/second migration, edit/broken with retries, change_leader",
+]
+"""Chance rarely finds these sequences, so each seed starts with one. A step is ACTION[/EDIT[/FAULT]]."""
 
 
 class Killed(BaseException):
@@ -70,11 +81,12 @@ class Model:
         self.steward, self.names, self.story = Steward(cluster, patch), count(2), []
         self.release, self.deployed, self.way_back, self.finished = Release(), None, None, True
         self.releases, self.whole, self.windows = set(), set(), []
+        self.fault = self.next_fault = "none"
         self.swarm.registry.push(self.release.image, private=True)
 
     # Steps
 
-    def edit(self):
+    def edit(self, name=None):
         release, number = self.release, next(self.names)
         fixed = replace(release, image=Release.image, rack="", script="quick")
         changed = replace(fixed, schema=number)
@@ -89,6 +101,9 @@ class Model:
             "no node": replace(changed, rack=f"rack{number}"),
             "new volume": replace(fixed, volume=f"volume{number}"),
             "renamed": replace(changed, migrations=(f"migrate{number}", *others), awaited=True),
+            "renamed and slow": replace(
+                changed, migrations=(f"migrate{number}",), awaited=True, script="slow"
+            ),
             "as a job": replace(changed, migrations=(f"migrate{number}",), awaited=True, job=True),
             "second migration": replace(changed, migrations=(first, f"migrate{number}"), awaited=True),
             "not awaited": replace(release, awaited=False),
@@ -96,7 +111,7 @@ class Model:
         # A service is a migration only once a deployment has written it as one.
         if not all(self.swarm.service(f"shop_{name}") for name in release.migrations):
             del edits["not awaited"]
-        name = self.random.choice([*edits, "slow", "slow"])
+        name = name or self.random.choice([*edits, "slow", "slow"])
         self.release = replace(edits[name], version=number)
         if name == "image not pushed":
             self.swarm.registry.missing.add(self.release.image)
@@ -143,6 +158,7 @@ class Model:
             if all(node["Spec"]["Labels"].get("rack") != rack for node in self.swarm.nodes.values()):
                 self.swarm.add_node("use1-az1", labels={"rack": rack})
         self.steward.pass_time(7 * 3600)
+        self.steward.pass_time(30)
 
     def change_leader(self):
         self.story.append("leader change")
@@ -151,23 +167,12 @@ class Model:
 
     def run(self, *arguments):
         """Run the command, usually with a fault. Return None if it was killed."""
-        faults = [
-            "none",
-            "none",
-            "ctrl-c",
-            "ctrl-c",
-            "kill",
-            "lost response",
-            "election",
-            "timeout",
-            "registry",
-        ]
-        fault = self.fault = self.random.choice(faults)
+        fault = self.fault = self.next_fault or self.random.choice(FAULTS)
         # Most requests are polls, so count only the writes half of the time.
         only_writes = self.random.random() < 0.5
         due, calls = self.random.randint(1, 12 if only_writes else 150), count(1)
         hooks = self.random.choice([self.cluster.before_call, self.cluster.after_call])
-        killed, result = [], None
+        killed, result, began = [], None, self.swarm.now
 
         def is_the_commands():
             return not self.steward.is_acting and threading.current_thread() is threading.main_thread()
@@ -187,7 +192,13 @@ class Model:
             if fault in {"lost response", "election"}:
                 raise ConnectionError
 
-        hooks.append(inject)
+        def cancel(*_request):
+            running = any(task.state == "running" and task.created > began for task in self.runs())
+            if fault == "cancel" and running and is_the_commands() and cancel in hooks:
+                hooks.remove(cancel)
+                raise KeyboardInterrupt
+
+        hooks += [inject, cancel]
         self.cluster.before_call.append(stay_dead)
         self.swarm.registry.error = (429, "toomanyrequests") if fault == "registry" else None
         with suppress(Killed):
@@ -225,7 +236,7 @@ class Model:
                 assert re.search(rf"shop_{name} +(will run|running it again).*because", result.output)
         first = [task for task in new if task.name == f"shop_{release.migrations[0]}"]
         assert first or not rerun, "--rerun has run nothing"
-        if release == self.deployed and self.fault != "registry":
+        if release == self.deployed:
             assert new == (first if rerun or release.job else []), "an unchanged deployment has started tasks"
 
     def check(self):
@@ -256,6 +267,12 @@ def play(cluster, patch, seed):
     steps = [model.edit] * 5 + [model.roll_back] * 2 + [model.repair, model.change_leader, model.rerun]
     try:
         model.deploy()
+        for step in OPENINGS[seed % len(OPENINGS)].split(", "):
+            action, *details = step.split("/")
+            model.next_fault = details.pop() if len(details) > 1 else "none"
+            getattr(model, action)(*details)
+            model.check()
+        model.next_fault = None
         for _ in range(STEPS):
             # An operator usually repeats a deployment that did not finish.
             model.random.choice([*steps, *[model.deploy] * (2 if model.finished else 7)])()
@@ -269,7 +286,7 @@ def play(cluster, patch, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(len(OPENINGS)))
 def test_migrations_and_rollbacks_are_right_after_any_interruption(cluster, monkeypatch, seed):
     play(cluster, monkeypatch, seed)
 
