@@ -12,8 +12,9 @@ from quorate.agent.steward.volumes.background import BackgroundMover
 from quorate.agent.steward.volumes.listing import Listing
 from quorate.agent.steward.volumes.snapshot_reader import SnapshotReader
 from quorate.agent.steward.volumes.view import VolumeView
-from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_REQUEST, TAG_SNAPSHOTS
+from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_REQUEST, TAG_SNAPSHOTS, VolumeRegistry
 from quorate.contract.metrics import Metric
+from quorate.contract.volume_requests import VolumeRequest
 from quorate.swarm.cloud.ebs import Ebs
 
 from ...scenes import snapshot_of, whole
@@ -144,6 +145,14 @@ def test_the_last_snapshot_does_not_expire_until_the_leader_has_replaced_it():
     assert disk(world).tags[TAG_SNAPSHOTS] == "prod/daily"
 
 
+def test_the_last_snapshot_of_a_damaged_volume_is_not_replaced_when_it_would_expire():
+    world = running({"retention_days": 1}, snapshots="hourly")
+    take_scheduled_snapshot(world)
+    respond(world, size_bytes=GIB, damaged=True)
+    advance(world, 30 * HOUR, tick=3 * HOUR)
+    assert len(world.aws.snapshots) == 1 and disk(world).tags[TAG_SNAPSHOTS] == "prod/none"
+
+
 def test_new_volumes_and_snapshots_are_created_with_the_stacks_tags():
     world = running({"tags": (("Cost Center", "7"),), "retention_days": 1}, snapshots="hourly")
     take_scheduled_snapshot(world)
@@ -268,8 +277,23 @@ def test_a_listing_that_began_before_its_query_was_last_asked_is_discarded():
     assert listing.has_news and listing.poll("db", 10, lambda: "newer") == "new"
 
 
+def test_a_request_never_uses_the_listing_of_an_earlier_one():
+    jobs, ebs = [], SimpleNamespace(snapshots_of=lambda _cluster, names: names)
+    reader = SnapshotReader(lambda: ebs, jobs.append, lambda: 0.0)
+
+    def search(request):
+        view = VolumeView(0, 0, "prod", VolumeRegistry(1), VolumeRequest(request, "restore", "db"))
+        return reader.search(view, 10, restored=False)
+
+    search("first")
+    jobs.pop()()
+    assert search("first") == (("db",), {}) and search("second") is None
+    jobs.pop()()
+    assert search("third") is None
+
+
 def test_a_steward_lists_snapshots_in_another_thread(monkeypatch):
-    threads, listed = [], threading.Event()
+    registry, threads, listed = running().registry, [], threading.Event()
     monkeypatch.setattr(Ebs, "snapshots", lambda *_: threads.append(threading.get_ident()) or listed.set())
     user_data, metadata = (
         SimpleNamespace(region="r", table="t"),
@@ -277,6 +301,6 @@ def test_a_steward_lists_snapshots_in_another_thread(monkeypatch):
     )
     mover = BackgroundMover(user_data, "unused", metadata, None, None, None)._mover
 
-    mover.observer.snapshots.history(VolumeView(0, 0, "prod", running().registry))
+    mover.observer.snapshots.history(VolumeView(0, 0, "prod", registry))
 
-    assert listed.wait(30) and threads != [threading.get_ident()]
+    assert listed.wait(30) and threading.get_ident() not in threads
