@@ -218,7 +218,9 @@ class _Launcher:
             return retry.reason
         registry = self.view.snapshot.volumes
         volumes = sum(volume.zone == need.zone for volume in (registry.volumes if registry else ()))
-        nodes = {zone: sum(i.zone == zone and i.stays for i in group.instances) for zone in group.zones}
+        nodes: dict[str, int] = {
+            zone: sum(i.zone == zone and i.stays for i in group.instances) for zone in group.zones
+        }
         size = surge.size if surge else group.desired
         reason = surge_obstacle(
             need.zone, nodes, size=size, desired=group.desired, largest=group.largest, useful=size + volumes

@@ -11,8 +11,7 @@ from yaml import Node
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import entries, items, scalar
-from quorate.operations.deploy.read.env_values import InvalidValue
-from quorate.operations.deploy.read.variables.interpolation import docker_value
+from quorate.operations.deploy.read.variables.interpolation import InvalidValue, docker_value
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.docker_cli import parse_api_version
 from quorate.swarm.state.job_runs import schedule_of
