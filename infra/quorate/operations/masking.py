@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import math
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -11,7 +12,10 @@ from urllib.parse import unquote
 
 MASK = "***"
 _SHORTEST = 4
+_SHORTEST_DISTINCTIVE = 6
+"""A shorter number is usually a port, and a shorter piece of Base64 occurs by chance."""
 _LONGEST_ENCODED = 1000
+_ASSIGNMENT = re.compile(r"^(?:export )?[A-Z_][A-Z0-9_]*=(.+)", re.MULTILINE)
 _WORD = re.compile(r"[A-Za-z0-9]+")
 _URL_PASSWORD = r"://[^\s/:@]{0,200}:(?P<url>[^\s/]{1,500})(?=@)"  # noqa: S105
 _NAME = r"(?:passw(?:or)?d|secret|token|(?:api|access|secret|private)[_-]?key)"
@@ -32,7 +36,8 @@ class SecretMask:
 
     def __call__(self, text: str) -> str:
         for part in self._parts:
-            text = text.replace(part, MASK).replace(base64.b64encode(_bytes(part)).decode(), MASK)
+            for form in (part, *_in_base64(_bytes(part))):
+                text = text.replace(form, MASK)
             # No encoding changes letters and digits, so most parts need no pattern.
             if len(part) <= _LONGEST_ENCODED and all(word in text for word in _WORD.findall(part)):
                 text = re.sub("".join(map(_spellings, part)), MASK, text)
@@ -40,14 +45,25 @@ class SecretMask:
 
 
 def _parts(value: str) -> Iterator[str]:
-    """Yield the lines of a value and of its JSON strings, and the passwords within them."""
+    """Yield the lines of a value and of its JSON fields, and the variables and passwords within them."""
     texts = [value]
     with suppress(ValueError, RecursionError):
-        texts += _strings(json.loads(value))
+        texts += _strings(
+            json.loads(value, parse_int=lambda n: n if len(n) >= _SHORTEST_DISTINCTIVE else None)
+        )
     for text in texts:
         yield from text.splitlines()
+        yield from (found.strip().strip("\"'") for found in _ASSIGNMENT.findall(text))
         for match in _CREDENTIAL.finditer(text):
             yield from (_value(match), unquote(_value(match)))
+
+
+def _in_base64(data: bytes) -> Iterator[str]:
+    """Yield the encoding of `data`, and what it determines at each offset of a longer text."""
+    yield base64.b64encode(data).decode()
+    for offset in range(3 if len(data) >= _SHORTEST_DISTINCTIVE else 0):
+        encoded = base64.b64encode(bytes(offset) + data).decode()
+        yield encoded[math.ceil(offset * 4 / 3) : (offset + len(data)) * 4 // 3]
 
 
 def _strings(document: object) -> Iterator[str]:

@@ -53,6 +53,19 @@ def test_an_unknown_secret_is_masked_if_it_is_written_like_a_password(line, mask
     assert SecretMask()(line) == (masked or line)
 
 
+@pytest.mark.parametrize("text", ["{}\n", "a:{}", "ab:{}", "abc:{}@db"])
+def test_a_secret_is_masked_within_a_longer_base64_text(text):
+    masked = SecretMask([b"hunter2-secret\n"])(
+        base64.b64encode(text.format("hunter2-secret").encode()).decode()
+    )
+    assert "***" in masked and len(masked) <= 14
+
+
+@pytest.mark.parametrize("secret", [b'{"pin": 83629174, "port": 5432}', b'A=1\nexport DB_PIN="83629174"\r\n'])
+def test_a_numeric_field_and_a_variable_of_a_secret_are_masked(secret):
+    assert SecretMask([secret])("db:5432 refused 83629174") == "db:5432 refused ***"
+
+
 def test_a_short_or_binary_secret_leaves_other_text_readable():
     assert SecretMask([b"on", b"\xff\xfe\x00\x01", b'"\\ud800abc"', b"[" * 9999])("on time") == "on time"
 
