@@ -291,7 +291,7 @@ def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str 
     if outcome.former is not None:
         revision = ["--revision", str(outcome.former.number), *(["--prune"] if outcome.added else [])]
         return common.suggest(arguments, "deploy", arguments.stack, *revision)
-    if outcome.new_stack:
+    if outcome.new_stack and not outcome.is_migrating:  # Unlike a rollback, this would not wait for it.
         return common.suggest(arguments, "docker", passed_on=["stack", "rm", arguments.stack])
     return None
 

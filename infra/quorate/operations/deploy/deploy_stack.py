@@ -83,6 +83,12 @@ class DeployOutcome:
     mask: SecretMask = field(default_factory=SecretMask, repr=False)
     findings: Sequence[Finding] = ()
 
+    @property
+    def is_migrating(self) -> bool:
+        """Whether a migration may still be running."""
+        ended = {progress.service for progress in self.services if progress.state != "converging"}
+        return bool(self.preview and self.preview.migrations.keys() - ended - set(self.not_updated))
+
 
 @merged_fields(
     "readers",
@@ -362,4 +368,6 @@ def _recorder(
         name: known for name, known in fingerprints_of(source).items() if name in written - taken_back
     }
     migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
-    return partial(history.record, rollout.state.specs, fingerprints, migrations)
+    return partial(
+        history.record, rollout.state.specs, fingerprints, migrations, all_written=not rollout.waiting
+    )

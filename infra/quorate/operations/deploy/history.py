@@ -70,12 +70,15 @@ class DeploymentHistory:
         migrations: Mapping[str, bool],
         *,
         converged: bool,
+        all_written: bool,
     ) -> None:
         """Store the specs that the deployment has written."""
         record = partial(record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints)
         revision = self.ask(partial(record, converged=converged, migrations=migrations, origin=self.origin))
         self.revision = revision.number
-        former = former_revision(self.ask(partial(read_revisions, stack=self.stack)), specs)
+        # A deployment that has stopped early may have left the last release as it was. Never skip that one.
+        revisions = self.ask(partial(read_revisions, stack=self.stack))
+        former = former_revision(revisions, specs if all_written else {})
         # A rollback skips migrations, so it would change nothing if only they differ.
         self.former = None if former and former.has(specs, ignoring=revision.migrations) else former
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.swarm.state.reruns import was_rejected
+from quorate.swarm.state.reruns import may_finish, was_rejected
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, Slot, service_state
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
@@ -35,6 +35,8 @@ def is_under_way(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
 
 def is_stalled(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
     """Return whether a migration is not under way, but Swarm could start it later."""
+    if not may_finish(service):
+        return False  # It is a server, whatever a Compose file expects of it.
     # A global service has no count that could be zero.
     if service.is_global or is_withdrawn(service) or is_under_way(service, tasks):
         return False

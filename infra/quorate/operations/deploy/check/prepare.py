@@ -10,6 +10,7 @@ from quorate.operations.deploy.check.context import Context, gather_context
 from quorate.operations.deploy.check.ports import port_holders, write_order
 from quorate.operations.deploy.check.volumes import new_volumes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
+from quorate.operations.deploy.plan.migration_volumes import database_services
 from quorate.operations.deploy.plan.planner import StackPlan
 from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview
 from quorate.operations.deploy.read.request import DeployRequest
@@ -42,6 +43,8 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
     """Run all checks. The result has no `order` if it has `blockers`."""
     context = gather_context(request, plan)
     found = replace(_preview(context, prune=request.prune), findings=run_checks(context))
+    if not request.rollback:
+        found = _migrate_emptied_databases(found, context)
     wanted, removed = plan.specs.services, [*context.removed.values(), *plan.recreated]
     prepared = Prepared(plan.specs, found, (), removed, plan.replaced, port_holders(wanted, context.live))
     if prepared.blockers:
@@ -49,6 +52,26 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
     return replace(
         prepared, order=write_order(wanted, context.live, first={*found.pins, *found.volume_zones})
+    )
+
+
+def _migrate_emptied_databases(found: DeployPreview, context: Context) -> DeployPreview:
+    """Run a completed migration if a dependency loses an anonymous volume, which only the checks find out."""
+    losses = (finding for finding in found.findings if finding.code in {"anonymous-volume", "volume-deleted"})
+    emptied = {finding.subject for finding in losses} & context.plan.replaced
+    reasons = {
+        name: f"an anonymous volume of {min(databases)} is deleted"
+        for name, action in found.migrations.items()
+        if action == "skip" and (databases := emptied & database_services(name, context.dependencies))
+    }
+    return replace(
+        found,
+        changes=tuple(
+            ServiceChange(change.service, "update") if change.service in reasons else change
+            for change in found.changes
+        ),
+        migrations={name: "run" if name in reasons else action for name, action in found.migrations.items()},
+        migration_reasons={**found.migration_reasons, **reasons},
     )
 
 

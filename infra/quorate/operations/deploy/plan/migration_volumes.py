@@ -7,6 +7,7 @@ volume behind a durable volume, or the node of a local one.
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 
@@ -22,11 +23,15 @@ from quorate.swarm.state.volumes import VolumePlace, volume_place
 
 @dataclass(frozen=True)
 class VolumeCopy:
-    """`id` is an EBS volume ID or a node ID, or empty if it is unknown."""
+    """`id` is an EBS volume ID or a node ID, or empty if it is unknown.
+
+    A durable volume has been in use since the Unix time `active_since`, unless it is `deleted`.
+    """
 
     id: str = ""
     durable: bool = False
-    from_snapshot: bool = False
+    active_since: float = 0.0
+    deleted: bool = False
 
 
 def database_services(name: str, dependencies: Dependencies) -> set[str]:
@@ -54,10 +59,12 @@ def database_volumes(
         for source in _writable(service.spec).keys() - {mount.source for mount in durable}:
             found[source] = VolumeCopy(_node_of(source, state))
         for source in volume_names(service, durable):
-            volume = registry.active(source) if registry else None
-            found[source] = VolumeCopy(
-                volume.volume_id if volume else "", True, bool(volume and volume.snapshot)
-            )
+            if registry and (volume := registry.active(source)):
+                found[source] = VolumeCopy(volume.volume_id, True, volume.serial / 1000)
+            else:
+                # A service that is about to start gets a blank volume.
+                starts = service.replicas != 0 and not _times(other, "running", state)
+                found[source] = VolumeCopy(durable=True, deleted=registry is not None and starts)
     return found
 
 
@@ -75,15 +82,26 @@ def volume_record(service: SwarmService) -> dict[str, str] | None:
         return None
 
 
-def volume_change(record: Mapping[str, str], volumes: Mapping[str, VolumeCopy]) -> str:
-    """Return how a volume differs from the record, or an empty string."""
+def volume_change(
+    migration: str, record: Mapping[str, str], volumes: Mapping[str, VolumeCopy], state: StackState
+) -> str:
+    """Return how a volume differs from a completed migration's record, or an empty string."""
+    completed = max(_times(migration, "complete", state), default=math.inf)
     for name, copy in sorted(volumes.items()):
         if name not in record:
             return f"it has not run on volume {name}"
-        # Without an ID to compare, a volume from a snapshot may be older than the migration.
-        if copy.id and copy.id != record[name] and (record[name] or copy.from_snapshot):
+        if copy.deleted:
+            return f"volume {name} was deleted"
+        # The record has no ID if the same deployment created the volume, or could not read the registry.
+        if copy.id and (copy.id != record[name] if record[name] else copy.active_since > completed):
             return f"volume {name} {'was replaced or restored' if copy.durable else 'is on another node'}"
     return ""
+
+
+def _times(name: str, task_state: str, state: StackState) -> list[float]:
+    """Return when each task of a service that is in `task_state` has reached it."""
+    tasks = (task for service in state.services if service.name == name for task in state.tasks_of(service))
+    return [task.changed for task in tasks if task.state == task_state]
 
 
 def _writable(spec: Raw) -> dict[str, Raw]:

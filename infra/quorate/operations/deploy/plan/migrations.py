@@ -102,7 +102,7 @@ def plan_stack_migrations(
         name, found = live.name, volumes(live.name, before)
         if (record := volume_record(live)) is None:  # An earlier release has written it.
             record = dict.fromkeys(database_volumes(name, released, request.dependencies, before, None), "")
-        due[name] = volume_change(record, found)
+        due[name] = volume_change(name, record, found, before)
         if not due[name] and any(copy.durable and not copy.id for copy in found.values()):
             cause = f"cannot check whether a durable volume was restored since {name} last ran"
             findings.append(Finding("check-skipped", name, cause, "After a restore, pass --rerun"))

@@ -69,7 +69,7 @@ class MigrationRuns:
         if self.prepared.preview.migrations[name] == "skip" and name not in self._started:
             # The preview cannot know where Swarm places a database that the deployment replaces.
             record = volume_record(live) if live else None
-            if not (reason := record is not None and volume_change(record, volumes)):
+            if not (reason := record is not None and volume_change(name, record, volumes, state)):
                 return None
             self.say(name, f"running it again, because {reason}")
         if live and (self._retries[name] or not live.is_job):
