@@ -133,14 +133,46 @@ def test_the_next_deployment_withdraws_a_migration_that_has_stalled_since(cluste
     assert cluster.engine.service("shop_migrate").replicas == 0
 
 
+def set_version(cluster, name, version):
+    """Update a service as another tool does, without a revision or an entry in the log."""
+    live = cluster.engine.service(name)
+    live.template["ContainerSpec"] |= {"Env": [f"VERSION={version}"]}
+    cluster.engine.write_service(live, live.spec, "")
+    cluster.sleep(30)
+
+
 def test_a_release_that_swarm_has_partly_rolled_back_is_no_rollback_target(cluster):
     def file(version, script="exec sleep 100000"):
         web = service(version, script, deploy={"update_config": {"failure_action": "rollback"}})
-        return cluster.file({"web": web, "worker": service(version)})
+        optional = {"web": {"condition": "service_healthy", "required": False}}
+        return cluster.file({"web": web, "worker": service(version, depends_on=optional)})
 
     deploy(cluster, file("1"))
     deploy(cluster, file("2", "exit 3"), code=1)
     cluster.sleep(60)
+    # Swarm keeps only the last few tasks.
+    cluster.swarm.tasks[:] = [task for task in cluster.swarm.tasks if task.state == "running"]
     assert cluster.running() == ["web 1", "worker 2"]
 
     assert deploy(cluster, file("3"))["former_revision"] == 1
+
+
+def test_an_unfinished_release_that_was_partly_reverted_by_hand_is_no_rollback_target(cluster):
+    def file(version):
+        return cluster.file({"web": service(version), "worker": service(version)})
+
+    deploy(cluster, file("1"))
+    deploy(cluster, file("2"), "--timeout", "2s", code=1)
+    set_version(cluster, "shop_web", "1")
+    assert cluster.running() == ["web 1", "worker 2"]
+
+    assert deploy(cluster, file("3"))["former_revision"] == 1
+
+
+def test_what_an_interrupted_older_client_has_left_is_no_rollback_target(cluster):
+    deploy(cluster, release(cluster, "1", worker=service("1")))
+    for name in ("shop_migrate", "shop_worker"):
+        set_version(cluster, name, "2")
+    assert cluster.running() == ["web 1", "worker 2"]
+
+    assert deploy(cluster, release(cluster, "2", worker=service("2")))["former_revision"] == 1
