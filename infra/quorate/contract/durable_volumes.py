@@ -105,8 +105,6 @@ class DurableVolume:
     """The registry's revision when the holder's grant last changed."""
     forced: bool = False
     """Whether the holder loses it without having released it."""
-    operator_forced_at: float = 0.0
-    """The Unix time of its last `detach --force`."""
 
     held: bool = False
     """Set by an operation: no task gets the volume, and its holder is asked to release it."""
@@ -116,10 +114,8 @@ class DurableVolume:
     """Set by an import: the instance that fills the staged volume."""
     inherited_restore: PastRestore | None = None
     """Set by a move: the `last_restore` of the volume that it has copied."""
-
-    @property
-    def last_restore(self) -> PastRestore:
-        return self.inherited_restore or PastRestore(self.snapshot, self.serial / 1000)
+    operator_forced_at: float = 0.0
+    """The Unix time of its last `detach --force`."""
 
     damaged: bool = False
     """Whether a node has reported errors in the file system, and none has mounted it cleanly since."""
@@ -127,6 +123,10 @@ class DurableVolume:
     """Whether its last snapshot is about to expire."""
     replaced_at: float = 0.0
     """The Unix time at which the leader last took a snapshot for that reason."""
+
+    @property
+    def last_restore(self) -> PastRestore:
+        return self.inherited_restore or PastRestore(self.snapshot, self.serial / 1000)
 
     @property
     def state_tag(self) -> str:
