@@ -11,7 +11,7 @@ def test_the_cli_reference_page_is_up_to_date():
 
 def test_the_cli_reference_lists_shared_options_once_with_their_commands():
     text = reference.page("")
-    assert text.count("- `--delete-volumes") == 1
+    assert text.count("Permanently delete local data on the terminated nodes") == 1
     assert "**scale, roll, replace, upgrade, recover**\n\n- `--delete-volumes" in text
     assert "--surge" in text.partition("### cluster roll\n")[2].partition("###")[0]
     assert "Alias: `level`" in text
