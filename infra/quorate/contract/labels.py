@@ -46,6 +46,17 @@ LABEL_DRAIN_ORDER = "quorate.drain.order"
 LABEL_DRAIN_PARALLEL = "quorate.drain.parallel"
 """Set by users on a service: the number of tasks that may move concurrently."""
 
+LABEL_MAINTENANCE = "quorate.maintenance"
+"""Set by users on a service: MAINTENANCE_INTERRUPT lets an unattended upgrade stop it briefly."""
+MAINTENANCE_INTERRUPT = "interrupt"
+
+LABEL_HOST = "quorate.host"
+"""Set by users on a service: the hostname that `quorate deploy` routes to it."""
+LABEL_PORT = "quorate.port"
+"""Set by users on a service: the container port that receives those requests."""
+LABEL_APP_PREFIX = "quorate.app."
+"""The prefix of the labels in which `quorate deploy` keeps its own records."""
+
 LABEL_SCALE = "quorate.scale."
 """The prefix of a service's autoscaling labels, such as `min`, `max` and `cpu`."""
 

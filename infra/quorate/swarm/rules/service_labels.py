@@ -5,20 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.contract.labels import (
+    LABEL_APP_PREFIX,
     LABEL_DRAIN_RULE,
+    LABEL_HOST,
     LABEL_JOB_DUE,
     LABEL_JOB_NAME,
     LABEL_JOB_RUN,
     LABEL_JOB_SCHEDULE,
     LABEL_JOB_STOPPED,
     LABEL_JOB_TIMEOUT,
+    LABEL_MAINTENANCE,
     LABEL_MOVING,
     LABEL_PIN,
+    LABEL_PORT,
     LABEL_PREFIX,
     LABEL_REDUCED,
     LABEL_SCALE,
     LABEL_STOPPED,
     LABEL_ZONE_PIN,
+    MAINTENANCE_INTERRUPT,
 )
 from quorate.contract.service_roles import LABEL_AWS_ROLE
 from quorate.scaling.scale_labels import InvalidLabel
@@ -32,10 +37,11 @@ VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
 _JOB_LABELS = frozenset(
     {LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL_JOB_NAME, LABEL_JOB_RUN, LABEL_JOB_DUE, LABEL_JOB_STOPPED}
 )
-_KNOWN = _JOB_LABELS | {LABEL_AWS_ROLE, LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_STOPPED, LABEL_ZONE_PIN}
+_STEWARD_LABELS = frozenset({LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_STOPPED, LABEL_ZONE_PIN})
+_KNOWN = _JOB_LABELS | _STEWARD_LABELS | {LABEL_AWS_ROLE, LABEL_HOST, LABEL_MAINTENANCE, LABEL_PORT}
 _EXPECTED = (
-    "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.job.schedule, quorate.job.timeout, "
-    "quorate.scale.* or quorate.volumes.*"
+    "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.host, quorate.job.schedule, "
+    "quorate.job.timeout, quorate.maintenance, quorate.port, quorate.scale.* or quorate.volumes.*"
 )
 
 
@@ -43,10 +49,12 @@ def label_errors(service: SwarmService) -> Iterator[str]:
     """Describe the service's invalid `quorate.*` labels, except for volume labels."""
     yield from invalid_labels(service.labels)
     yield from filter(None, [schedule_error(service), timeout_error(service)])
+    if (value := service.labels.get(LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT)) != MAINTENANCE_INTERRUPT:
+        yield f"invalid label {LABEL_MAINTENANCE}={value!r:.40}: expected {MAINTENANCE_INTERRUPT}"
     try:
         rule_of(service)
     except InvalidLabel as error:
         yield f"invalid {error}"
     for key in sorted(service.labels.keys() - _KNOWN):
-        if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
+        if key.startswith(LABEL_PREFIX) and not key.startswith((*VALIDATED_PREFIXES, LABEL_APP_PREFIX)):
             yield f"invalid label {key!r:.60}: expected {_EXPECTED}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from quorate.contract.labels import LABEL_PREFIX
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_PREFIX
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import LABEL_VERSION_OF
@@ -34,7 +34,8 @@ def check_secret_labels(context: Context) -> Iterator[Finding]:
         for name, spec in sorted(context.specs.objects[kind].items()):
             labels = spec.get("Labels") or {}
             written = labels.get(LABEL_VERSION_OF, name)
-            for key in sorted(filter(_LIKE_QUORATE.match, labels.keys() - {LABEL_SOURCE, LABEL_VERSION_OF})):
+            keys = {key for key in labels if not key.startswith(LABEL_APP_PREFIX)}
+            for key in sorted(filter(_LIKE_QUORATE.match, keys - {LABEL_SOURCE, LABEL_VERSION_OF})):
                 cause = (
                     f"{kind} {written} has the unknown label {key!r:.80}, which has no effect on its content"
                 )
@@ -60,4 +61,5 @@ def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:
 
 
 def _is_quorate(key: str) -> bool:
-    return key.lower().startswith(LABEL_PREFIX)
+    """Return whether a key is meant as a service label. `quorate deploy` keeps its records on any object."""
+    return key.lower().startswith(LABEL_PREFIX) and not key.startswith(LABEL_APP_PREFIX)
