@@ -1,0 +1,1 @@
+"""The commands that developers run in the repository of an application."""

@@ -1,0 +1,12 @@
+"""Deploy an application from its repository. This is a thin layer over `operations.deploy`.
+
+Start with release.py, which runs these steps in order:
+
+application.py  find the repository's Compose files, its cluster and its stack
+variables/      choose between the stored variables and `.env`
+compose_cli.py  let Docker Compose read the files
+steps.py        turn Compose's model into a stack file, the `Draft`, with safe defaults
+build/          build and push the images
+routes/         route host names to services, and request their URLs
+rollback.py     choose the release to restore, and decide whether that is safe
+"""

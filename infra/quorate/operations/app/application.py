@@ -1,0 +1,106 @@
+"""Find the application around the working directory, and read where it is deployed."""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.errors import UsageError
+from quorate.operations.deploy.read.compose import LONGEST_NAME, STACK_NAME
+from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
+
+COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
+"""In Docker Compose's order of preference."""
+OVERLAY_FILE = "compose.quorate.yaml"
+EXTENSION = "x-quorate"
+_KEYS = ("cluster", "region", "stack", "project")
+_ENV_NAME = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
+
+
+@dataclass(frozen=True)
+class Application:
+    """One environment of an application. `env` is empty for the default one, whose stack is `name`.
+
+    `files` are the Compose files in the order of merging. `project` identifies the owner of the stack.
+    """
+
+    root: Path
+    files: tuple[Path, ...]
+    name: str
+    project: str
+    cluster: str = ""
+    region: str = ""
+    env: str = ""
+
+    @property
+    def stack(self) -> str:
+        return f"{self.name}-{self.env}" if self.env else self.name
+
+    def service(self, name: str) -> str:
+        """Return the swarm's name for a service of the Compose file."""
+        return f"{self.stack}_{name}"
+
+    def short_name(self, service: str) -> str:
+        """Return the Compose file's name for a service of the swarm."""
+        return service.removeprefix(f"{self.stack}_")
+
+
+def find_compose_file(root: Path) -> Path | None:
+    """Return the file that Docker Compose would read in a directory."""
+    return next((root / name for name in COMPOSE_FILES if os.path.isfile(root / name)), None)  # noqa: PTH113
+
+
+def find_root(start: Path | None = None) -> Path | None:
+    """Return the nearest directory with compose.quorate.yaml, from `start` or the working directory."""
+    try:
+        start = (start or Path.cwd()).resolve()
+        return next((folder for folder in (start, *start.parents) if (folder / OVERLAY_FILE).is_file()), None)
+    except OSError:  # The working directory was deleted or is not accessible.
+        return None
+
+
+def find_application(env: str | None = None, start: Path | None = None) -> Application:
+    """Raises UsageError if there is no application, or its settings are invalid."""
+    if env is not None and not (len(env) < LONGEST_NAME and _ENV_NAME.fullmatch(env)):
+        raise UsageError(
+            f"invalid --env {env!r:.80}: expected a short name of lowercase letters, digits and hyphens, "
+            "such as staging. Omit the option for the default environment"
+        )
+    if (root := find_root(start)) is None:
+        raise UsageError(
+            f"no {OVERLAY_FILE} was found in this directory or above it. In the application's repository, "
+            "run `quorate init .`, with --cluster NAME if the cluster already exists"
+        )
+    if (compose_file := find_compose_file(root)) is None:
+        raise UsageError(f"{root} has {OVERLAY_FILE} but no compose.yaml. Keep both in one directory")
+    files, settings = [compose_file, root / OVERLAY_FILE], _settings(root / OVERLAY_FILE, _KEYS)
+    if env and (own := root / f"compose.quorate.{env}.yaml").is_file():
+        files.append(own)
+        settings |= _settings(own, ("cluster", "region"))
+    if missing := [key for key in ("stack", "project") if key not in settings]:
+        raise UsageError(
+            f"{root / OVERLAY_FILE} does not set {EXTENSION}.{missing[0]}. Restore the key, or delete the "
+            "file and run `quorate init .` again"
+        )
+    application = Application(root, tuple(files), settings.pop("stack"), env=env or "", **settings)
+    if len(application.stack) > LONGEST_NAME or not STACK_NAME.fullmatch(application.stack):
+        raise UsageError(
+            f"invalid stack name {application.stack!r:.80}: expected at most {LONGEST_NAME} letters and "
+            f"digits, optionally separated by - or _. Change {EXTENSION}.stack in {OVERLAY_FILE}"
+        )
+    return application
+
+
+def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, str]:
+    document = read_document(str(file))
+    if document.error:
+        raise UsageError(f"{file} is not valid YAML: {document.error}")
+    section = document.section(EXTENSION)
+    for key, node in section.items():
+        if key not in keys:
+            raise document.error_at(node, f"unknown key {key!r:.80} in {EXTENSION}: use {', '.join(keys)}")
+        if not scalar(node) or "$" in scalar(node):
+            raise document.error_at(node, f"{EXTENSION}.{key} must be a name without variables")
+    return {key: scalar(node) for key, node in section.items()}

@@ -1,0 +1,78 @@
+"""Let Docker Compose read an application's files, so that they mean what they mean on a laptop."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations.deploy.read.compose_document import read_document
+
+Model = dict[str, Any]
+"""A Compose document as JSON values. A literal $ is written as $$."""
+
+_TIMEOUT_SECONDS = 120
+_INSTALL = "Install Docker Compose 2.26 or later: https://docs.docker.com/compose/install/"
+_NO_PLUGIN = re.compile(r"'compose' is not a docker command|unknown command|unknown (shorthand )?flag")
+_UNSET = re.compile(r'The \\?"(\w+)\\?" variable is not set')
+_LOG_LINE = re.compile(r"^(?:time=\S+ level=|WARN\[).*", re.MULTILINE)
+_QUOTED_VALUE = re.compile(
+    r"(unexpected character|unterminated quoted value|[Ii]nvalid template|with another \$"
+    r"|contains whitespaces).*",
+    re.DOTALL,
+)
+"""After these words, Compose quotes a value, which is often a password."""
+
+
+@dataclass(frozen=True)
+class ComposeOutput:
+    """The merged files. `unset` names the variables that Compose has replaced with nothing."""
+
+    model: Model = field(repr=False)
+    unset: frozenset[str]
+
+
+def read_model(root: Path, files: Sequence[Path], name: str = "app") -> Model:
+    """Return the model of the files with this shell's variables and `.env`."""
+    return run_config(root, files, name, os.environ).model
+
+
+def run_config(root: Path, files: Sequence[Path], name: str, environment: Mapping[str, str]) -> ComposeOutput:
+    """Run `docker compose config` for the project `name`. Raises UsageError if the files are invalid."""
+    for file in files:
+        read_document(str(file))  # It refuses oversized input quickly.
+    # With --file, Compose does not read compose.override.yaml, which is for the laptop.
+    options = [f"--project-name={name.lower()}", *(f"--file={file}" for file in files)]
+    try:
+        result = subprocess.run(
+            ["docker", "compose", *options, "config", "--format=json"],
+            cwd=root,
+            env={**environment, "PWD": str(root)},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            encoding="utf-8",
+            errors="replace",
+            timeout=_TIMEOUT_SECONDS,
+            check=False,
+        )
+    except FileNotFoundError:
+        raise Failed(f"the Docker CLI was not found. {_INSTALL}") from None
+    except subprocess.TimeoutExpired:
+        raise Unknown(
+            f"`docker compose config` did not finish in {_TIMEOUT_SECONDS} s. Run it to find the cause"
+        ) from None
+    if result.returncode and _NO_PLUGIN.search(result.stderr):
+        raise Failed(f"the Docker CLI has no Compose plugin. {_INSTALL}")
+    if result.returncode:
+        reason = _QUOTED_VALUE.sub(r"\1", _LOG_LINE.sub("", result.stderr)).replace(f"{root}/", "")
+        raise UsageError(f"Docker Compose cannot read the files: {' '.join(reason.split()).rstrip('.'):.600}")
+    try:
+        return ComposeOutput(dict(json.loads(result.stdout)), frozenset(_UNSET.findall(result.stderr)))
+    except (ValueError, TypeError):
+        raise Unknown(f"`docker compose config` did not print JSON. {_INSTALL}") from None

@@ -1,0 +1,57 @@
+"""The stack file of a release while it is being prepared, and what its steps need to know."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from quorate.operations.app.application import Application
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.leader_calls import Ask
+from quorate.operations.deploy.read.cluster import ClusterReaders
+from quorate.swarm.state.services import Raw, job_of_run
+from quorate.swarm.state.stacks import LABEL_STACK
+
+
+@dataclass(kw_only=True, repr=False)
+class Draft:
+    """Steps edit only `document` and `folder`. They run before the build, and again under the lock."""
+
+    application: Application
+    model: Model
+    """Compose's output, with the stack's name as the project's."""
+    document: Model = field(default_factory=dict)
+    """The file for `docker stack deploy`. Its labels are mappings, and its paths are absolute."""
+    folder: Path
+    """A private directory that is deleted when the command ends."""
+    variables: Mapping[str, str] = field(default_factory=dict)
+    """The variables that Compose has seen."""
+    dotenv: Path | None = None
+    """The file to read instead of the repository's `.env`, if variables are stored."""
+    live: Mapping[str, Raw] = field(default_factory=dict)
+    """The specs of all of the swarm's services, by name."""
+    table: RequestTable
+    ask: Ask
+    readers: ClusterReaders = field(default_factory=ClusterReaders)
+
+    @property
+    def services(self) -> dict[str, Model]:
+        """The document's services, by their names in the Compose file."""
+        services: dict[str, Model] = self.document.setdefault("services", {})
+        return services
+
+    @property
+    def running(self) -> dict[str, Raw]:
+        """The present specs of this stack's services, by their names in the Compose file."""
+        return {
+            self.application.short_name(name): spec
+            for name, spec in self.live.items()
+            if (spec.get("Labels") or {}).get(LABEL_STACK) == self.application.stack and not job_of_run(spec)
+        }
+
+    def labels(self, name: str) -> dict[str, str]:
+        """Return a service's `deploy.labels` for editing."""
+        labels: dict[str, str] = self.services[name].setdefault("deploy", {}).setdefault("labels", {})
+        return labels
