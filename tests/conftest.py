@@ -13,6 +13,7 @@ import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
+from .lab.debian_13 import compose_environment
 from .parts import ENGINE_PARTS, PARTS
 from .shared_methods import shared
 
@@ -134,3 +135,12 @@ def _service_models() -> Iterator[None]:
         patch.setattr(botocore.session, "create_loader", cache(botocore.loaders.create_loader))
         patch.setattr(botocore.client.ClientCreator, "_create_methods", shared)
         yield
+
+
+@pytest.fixture
+def real_compose(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFactory) -> None:
+    """Provide Debian 13's Docker CLI with Compose and buildx, and no engine."""
+    config = tmp_path_factory.mktemp("docker")
+    for name, value in compose_environment(config).items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{config}/none")

@@ -9,7 +9,8 @@ from __future__ import annotations
 import fcntl
 import os
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 from shlex import quote
 
@@ -64,26 +65,42 @@ def engine_root(version: str) -> Path:
     """
     if version not in SUITES:
         raise UsageError(f"invalid engine {version!r:.40}: expected one of {', '.join(SUITES)}")
-    root = CACHE / version
+    return _cached(version, partial(_unpack, version))
+
+
+def cli_plugins() -> Path:
+    """Return a directory with Debian's Compose and buildx plugins, downloading them on first use."""
+    unpack = partial(_extract, SUITES[IMAGE_ENGINE], ["docker-compose", "docker-buildx"])
+    return _cached(f"{IMAGE_ENGINE}-plugins", unpack) / "usr/libexec/docker/cli-plugins"
+
+
+def _cached(name: str, unpack: Callable[[Path], Path]) -> Path:
+    root = CACHE / name
     if root.exists():
         return root
     CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / f"{version}.lock").open("w") as lock:
+    with (CACHE / f"{name}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not root.exists():
             with tempfile.TemporaryDirectory(dir=CACHE) as work:
-                _unpack(version, Path(work)).rename(root)
+                unpack(Path(work)).rename(root)
     return root
 
 
 def _unpack(version: str, work: Path) -> Path:
-    suite, root = SUITES[version], work / "root"
+    suite = SUITES[version]
     packages = ["docker.io", "containerd", *([] if suite == "bookworm" else ["docker-cli"])]
-    for package in _download(suite, packages, work):
-        run(["dpkg-deb", "--extract", str(package), str(root)], timeout=600)
+    root = _extract(suite, packages, work)
     found = run(["env", f"PATH={root}/usr/sbin:{root}/usr/bin", "dockerd", "--version"])
     if f"version {version}." not in found:
         raise Failed(f"Debian {suite} no longer has Docker Engine {version}. It has: {found.strip()}")
+    return root
+
+
+def _extract(suite: str, packages: list[str], work: Path) -> Path:
+    root = work / "root"
+    for package in _download(suite, packages, work):
+        run(["dpkg-deb", "--extract", str(package), str(root)], timeout=600)
     return root
 
 
