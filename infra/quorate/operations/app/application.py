@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.errors import UsageError
 from quorate.operations.deploy.read.compose import LONGEST_NAME, STACK_NAME
-from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
+from quorate.operations.deploy.read.compose_document import read_document, scalar
 
 COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 """In Docker Compose's order of preference."""

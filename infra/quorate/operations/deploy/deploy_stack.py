@@ -111,6 +111,9 @@ class StackDeploy:
     rerun: Sequence[str] = field(default=(), kw_only=True)
     delete_volumes: Sequence[str] = field(default=(), kw_only=True)
     origin: Origin = field(default=Origin(), kw_only=True)
+    migrate_for_images: bool = field(default=False, kw_only=True)
+    review: Callable[[ServiceProgress], ServiceProgress] | None = field(default=None, kw_only=True)
+    """A last test of each service once all have converged. With it, `logs` covers every failed service."""
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -118,7 +121,7 @@ class StackDeploy:
 
     def run(self, approve: Callable[[DeployPreview], None]) -> None:
         """Deploy unless `approve` raises. Return when no service is converging, or on timeout."""
-        with self._locked():
+        with self.locked():
             before = self._wait_until_idle()
             source = self._read_source()
             prepared = self._prepare(source, before)
@@ -144,6 +147,7 @@ class StackDeploy:
             files=self.source if isinstance(self.source, ComposeFiles) else None,
             prune=self.prune,
             rerun=self.rerun,
+            migrate_for_images=self.migrate_for_images,
             delete_volumes=self.delete_volumes,
             ask=self._ask,
             say=self.say,
@@ -178,13 +182,18 @@ class StackDeploy:
         )
 
     @contextmanager
-    def _locked(self) -> Iterator[None]:
+    def locked(self) -> Iterator[None]:
+        """Hold the stack's lock. A copy of this object that is made meanwhile runs under the same lock."""
+        if self._lock is not None:
+            yield
+            return
         lock = DeployLock(self.stack)
         try:
             self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
             self._lock = lock
             yield
         finally:
+            self._lock = None
             with suppress(QuorateError):  # An unreleased lock expires.
                 self.leader.ask_once(lock.release)
 
@@ -290,9 +299,11 @@ class StackDeploy:
         record = _recorder(source, prepared, rollout, history)
         record(converged=False)
         self._follow(rollout)
+        if self.review and not rollout.waiting and all(p.state == "converged" for p in rollout.services):
+            rollout.services = [*map(self.review, rollout.services)]
         states = {progress.state for progress in rollout.services}
         if rollout.waiting or states - {"converged"}:
-            self.outcome.logs = rollout.migration_logs(self.leader.docker_host)
+            self.outcome.logs = rollout.migration_logs(self.leader.docker_host, servers=bool(self.review))
             return Stage.FAILED if "failed" in states else Stage.TIMED_OUT
         record(converged=True)
         return Stage.CONVERGED
@@ -319,7 +330,9 @@ class StackDeploy:
                 else progress
                 for progress in outcome.services
             ]
-            history.log(engine, stage, all_written=bool(history.revision) and not rollout.waiting)
+            # Specs that have not passed the review must not become a rollback target later.
+            trusted = stage is Stage.CONVERGED or not (rollout.waiting or self.review)
+            history.log(engine, stage, all_written=bool(history.revision) and trusted)
 
         # Without this entry, the next deployment only trusts the stack less. The steward withdraws too.
         with suppress(QuorateError):

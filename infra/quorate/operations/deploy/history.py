@@ -55,7 +55,7 @@ class DeploymentHistory:
         """Store the current specs and log the start. Call it before changing anything."""
         if before.services:
             revisions = self.ask(partial(read_revisions, stack=self.stack))
-            last = next(reversed(_entries(self.ask(partial(_find_log, stack=self.stack)))), None)
+            last = next(reversed(self.ask(partial(read_log, stack=self.stack))), None)
             converged = _is_release(before, revisions, last, migrations)
             # If the deployment is interrupted, no other revision tells a rollback of a new migration.
             record = partial(record_revision, stack=self.stack, specs=before.specs, fingerprints={})
@@ -101,6 +101,11 @@ class DeploymentHistory:
         else:
             labels = {LABEL_STACK: self.stack, LABEL_LOG: "true", **entries}
             engine.create_config(_log_name(self.stack), labels, self.stack.encode())
+
+
+def read_log(engine: StackEngine, stack: str) -> list[LogEntry]:
+    """Return the latest entries of a stack's log, the oldest first."""
+    return _entries(_find_log(engine, stack))
 
 
 def _is_release(

@@ -23,7 +23,7 @@ from quorate.operations.deploy.plan.preview import ServiceChange, replaces_tasks
 from quorate.operations.deploy.read.dependencies import migrations_of
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.revisions import Revision, read_revisions
-from quorate.operations.deploy.stack_specs import StackSpecs, with_force_update
+from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_force_update
 from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.migrations import (
     LABEL_MIGRATION,
@@ -102,7 +102,7 @@ def plan_stack_migrations(
         name, found = live.name, volumes(live.name, before)
         if (record := volume_record(live)) is None:  # An earlier release has written it.
             record = dict.fromkeys(database_volumes(name, released, request.dependencies, before, None), "")
-        due[name] = volume_change(name, record, found, before)
+        due[name] = volume_change(name, record, found, before) or _image_change(request, name, specs, before)
         if not due[name] and any(copy.durable and not copy.id for copy in found.values()):
             cause = f"cannot check whether a durable volume was restored since {name} last ran"
             findings.append(Finding("check-skipped", name, cause, "After a restore, pass --rerun"))
@@ -115,6 +115,16 @@ def plan_stack_migrations(
             findings.append(Finding("not-a-migration", given, cause, remedy))
     plan = plan_migrations(specs, names, before, networks, due)
     return replace(plan, findings=[*findings, *plan.findings])
+
+
+def _image_change(request: DeployRequest, migration: str, specs: StackSpecs, before: StackState) -> str:
+    """Return the reason to run a migration for the new image of a dependent, or an empty string."""
+    if request.migrate_for_images:
+        images = {service.name: container_of(service.spec).get("Image") for service in before.services}
+        for name, awaited in sorted(request.dependencies.items()):
+            if migration in awaited and container_of(specs.services[name])["Image"] != images.get(name):
+                return f"{name} has a new image"
+    return ""
 
 
 def volume_reader(

@@ -62,7 +62,7 @@ def _place(name: str, line: int) -> str:
 
 
 def _assignments(name: str, on_difference: OnDifference) -> Iterator[Statement]:
-    text, lone_returns = re.subn(r"\r(?!\n)", "\n", _read(name))
+    text, lone_returns = re.subn(r"\r(?!\n)", "\n", read_env_text(name))
     if lone_returns:
         on_difference(name, 1, "a carriage return ends a line, unlike in Docker Compose. Use line feeds")
     for statement in statements(text):
@@ -116,17 +116,18 @@ def _expand(statement: Statement, expander: Expander) -> str:
     return expander.expand(kept).replace("\0", "$")
 
 
-def _read(name: str) -> str:
+def read_env_text(name: str, kind: str = "--env-file") -> str:
+    """Return the text of an env file. Raises UsageError, which calls the file `kind`."""
     try:
         with Path(name).open("rb") as file:
             data = file.read(MAX_BYTES + 1)
         if len(data) > MAX_BYTES:
             raise UsageError(
-                f"invalid --env-file {name!r:.200}: it exceeds {MAX_BYTES} bytes. Move large values to "
+                f"invalid {kind} {name!r:.200}: it exceeds {MAX_BYTES} bytes. Move large values to "
                 "configs or secrets"
             )
         return data.decode("utf-16" if data[:2] in {codecs.BOM_LE, codecs.BOM_BE} else "utf-8-sig")
     except OSError as error:
-        raise UsageError(f"cannot read --env-file {name!r:.200}: {error.strerror}") from error
+        raise UsageError(f"cannot read {kind} {name!r:.200}: {error.strerror}") from error
     except UnicodeError:
-        raise UsageError(f"invalid --env-file {name!r:.200}: unknown encoding. Save it as UTF-8") from None
+        raise UsageError(f"invalid {kind} {name!r:.200}: unknown encoding. Save it as UTF-8") from None

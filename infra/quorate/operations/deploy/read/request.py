@@ -27,6 +27,8 @@ class DeployRequest:
     prune: bool = False
     rerun: Sequence[str] = ()
     """The migrations to run even if they have completed, with or without the stack's prefix."""
+    migrate_for_images: bool = False
+    """Whether a migration also runs when a service that waits for it gets another image."""
     delete_volumes: Sequence[str] = ()
     """Patterns for the anonymous volumes that the user has agreed to delete."""
     ask: Ask

@@ -99,12 +99,16 @@ class Rollout:
                 self._show(progress.service, progress_text(progress))
         return any(progress.state == "converging" for progress in self.services)
 
-    def migration_logs(self, docker_host: str) -> dict[str, list[str]]:
-        """Return the last output of each unfinished migration's failed task, or else its running ones."""
+    def migration_logs(self, docker_host: str, *, servers: bool = False) -> dict[str, list[str]]:
+        """Return the last output of each unfinished migration's failed task, or else its running ones.
+
+        With `servers`, include the other services that have not converged.
+        """
         logs = {
             progress.service: self._migrations.read_log(docker_host, progress, self.state)
             for progress in self.services
-            if progress.state != "converged" and progress.service in self._prepared.preview.migrations
+            if progress.state != "converged"
+            and (servers or progress.service in self._prepared.preview.migrations)
         }
         return {name: lines for name, lines in logs.items() if lines is not None}
 
