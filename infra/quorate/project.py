@@ -16,6 +16,8 @@ from typing import Any
 from quorate.errors import UsageError
 
 PROJECT_FILES = ("Pulumi.yaml", "Pulumi.yml")
+PROJECT_FOLDER = ".quorate"
+"""The folder of an application's repository that holds its Pulumi project."""
 LAB_STACK = "lab"
 NAMESPACE = "quorate"
 PULUMI_TIMEOUT_SECONDS = 20
@@ -106,14 +108,19 @@ class Project:
 
 
 def find_project(start: Path | None = None) -> Project | None:
-    """Return the project that contains `start` (default: the working directory), or None."""
+    """Return the project nearest to `start` (default: the working directory), or None."""
     try:
         start = (start or Path.cwd()).resolve()
-        candidates = (folder / name for folder in (start, *start.parents) for name in PROJECT_FILES)
+        candidates = (folder / name for folder in project_folders(start) for name in PROJECT_FILES)
         file = next((candidate for candidate in candidates if candidate.is_file()), None)
     except OSError:  # The working directory was deleted or is not accessible.
         return None
     return None if file is None else _read_project(file)
+
+
+def project_folders(start: Path) -> list[Path]:
+    """Return the directories that may hold the project of `start`, nearest first."""
+    return [folder for parent in (start, *start.parents) for folder in (parent, parent / PROJECT_FOLDER)]
 
 
 def _read_project(file: Path) -> Project:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from quorate.errors import UsageError
+from quorate.project import project_folders
 from quorate.resources import source_checkout
 
 STACK = "lab"
@@ -17,7 +18,7 @@ def current_project() -> Path | None:
         here = Path.cwd()
     except FileNotFoundError:  # `down` must work after the project was deleted
         return source_checkout()
-    return next(filter(_is_lab_project, (here, *here.parents)), None) or source_checkout()
+    return next(filter(_is_lab_project, project_folders(here)), None) or source_checkout()
 
 
 def owning_project(directory: Path) -> Path | None:

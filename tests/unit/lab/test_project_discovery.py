@@ -5,6 +5,7 @@ import subprocess
 import pytest
 
 from quorate.errors import Failed, UsageError
+from quorate.project import find_project
 from quorate.resources import source_checkout
 from quorate_lab.lab import Lab
 from quorate_lab.plugins import write_plugins
@@ -72,3 +73,13 @@ def test_the_lab_replaces_a_plugin_launcher_script_from_an_earlier_installation(
     write_plugins(project / "bin")
 
     assert subprocess.check_output([launcher, "--version"], text=True, env={}) == f"{VERSION}\n"
+
+
+def test_the_project_in_an_applications_repository_is_found_from_any_of_its_folders(tmp_path, monkeypatch):
+    for name in (".quorate", "src"):
+        (tmp_path / name).mkdir()
+    (tmp_path / ".quorate/Pulumi.yaml").write_text("name: shop")
+    (tmp_path / ".quorate/Pulumi.lab.yaml").touch()
+    for name in (".", ".quorate", "src"):
+        monkeypatch.chdir(tmp_path / name)
+        assert find_project().root == Lab().project == tmp_path / ".quorate"

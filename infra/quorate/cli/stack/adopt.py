@@ -7,12 +7,13 @@ import json
 import shutil
 import tempfile
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import chdir, suppress
 from pathlib import Path
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.errors import EXIT_SUCCESS, Failed, UsageError
+from quorate.project import find_project
 
 DESCRIPTION = """\
 Find the resources that a killed `pulumi up` created but did not record, and
@@ -34,8 +35,12 @@ def parser() -> Parser:
 
 
 def run(argv: Sequence[str]) -> int:
-    with on_interrupt("The stack's state is either unchanged or fully imported"):
-        return adopt(parser().parse_args(argv))
+    arguments, project = parser().parse_args(argv), find_project()
+    with (
+        chdir(project.root if project else "."),
+        on_interrupt("The stack's state is either unchanged or fully imported"),
+    ):
+        return adopt(arguments)
 
 
 def adopt(arguments: argparse.Namespace) -> int:
@@ -85,7 +90,6 @@ def adopt(arguments: argparse.Namespace) -> int:
 
 def _use_credentials(name: str | None) -> None:
     from quorate.operations.credentials import use_stack_credentials
-    from quorate.project import find_project
 
     # A stack may have no file, or an encrypted profile. Its state is still compared with the credentials.
     with suppress(UsageError):
