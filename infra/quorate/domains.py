@@ -43,3 +43,9 @@ def enclosing_names(domain: str) -> list[str]:
     """Return the names of the zones that could contain a domain, closest first."""
     labels = domain.removeprefix("*.").split(".")
     return [".".join(labels[start:]) for start in range(len(labels) - 1)]
+
+
+def covers(pattern: str, host: str) -> bool:
+    """Return whether a certificate's name is valid for a host. A wildcard matches exactly one label."""
+    label, _, parent = canonical_name(host).partition(".")
+    return bool(label) and canonical_name(pattern) in (canonical_name(host), f"*.{parent}")

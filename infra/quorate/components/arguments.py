@@ -86,6 +86,7 @@ class ListenerArgs(TypedDict, total=False):
     certificate: Input[str]
     client_address: Literal["preserve", "proxy-protocol", "none"]
     domain: Input[str]
+    domains: Sequence[Input[str]]
     hosted_zone: Input[str]
 
 

@@ -13,6 +13,7 @@ from quorate.settings import Settings
 TARGET_ACTIONS = ("elasticloadbalancing:DeregisterTargets", "elasticloadbalancing:RegisterTargets")
 TARGET_HEALTH = "elasticloadbalancing:DescribeTargetHealth"
 INGRESS_DESCRIBES = (
+    "acm:DescribeCertificate",
     "ec2:DescribeSecurityGroupRules",
     "elasticloadbalancing:DescribeListeners",
     "elasticloadbalancing:DescribeLoadBalancers",
@@ -37,5 +38,5 @@ def manager_ingress(arns: Arns, settings: Settings) -> list[PolicyStatement]:
 
 
 def operator_ingress(settings: Settings) -> list[PolicyStatement]:
-    """Return read access to listeners, security group rules and target health."""
+    """Return read access to listeners, certificates, security group rules and target health."""
     return [allow("LookAtIngress", INGRESS_DESCRIBES, "*")] if settings.ingress else []

@@ -10,6 +10,7 @@ import pulumi
 import pulumi_aws as aws
 
 from quorate.components.naming import Naming, child
+from quorate.settings.network.load_balancers import name_digest
 from quorate.settings.schema.ingress import ListenerKeys
 
 VALIDATION_TTL_SECONDS = 300
@@ -19,19 +20,40 @@ def declare_certificate(
     parent: pulumi.Resource, listener: ListenerKeys, naming: Naming
 ) -> pulumi.Output[str]:
     """Request and validate a certificate. The returned ARN resolves once ACM has issued it."""
-    name = naming.logical(f"certificate-{listener.domain}")
+    first, *others = listener.all_domains
+    # Recovery from an interrupted update tells certificates apart by their first name and their tags.
+    part = f"{first}-{name_digest(naming.cluster, ' '.join(others))}" if others else first
+    name = naming.logical(f"certificate-{part}")
     certificate = aws.acm.Certificate(
         name,
-        domain_name=listener.domain,
+        domain_name=first,
+        subject_alternative_names=list(listener.all_domains) if others else None,
         validation_method="DNS",
         # ACM does not allow an asterisk in a tag.
-        tags=naming.tags(f"{naming.cluster}-{listener.domain.replace('*', '_')}"),
+        tags=naming.tags(f"{naming.cluster}-{part.replace('*', '_')}"),
         opts=child(parent),
     )
-    challenge = certificate.domain_validation_options[0]
+    # A domain and its wildcard have the same validation record.
+    distinct = {single.domain.removeprefix("*."): single for single in listener.per_domain()}
+    records = [
+        _validation_record(parent, f"{name}/{base}" if others else name, certificate, single).fqdn
+        for base, single in distinct.items()
+    ]
+    return aws.acm.CertificateValidation(
+        name, certificate_arn=certificate.arn, validation_record_fqdns=records, opts=child(parent)
+    ).certificate_arn
+
+
+def _validation_record(
+    parent: pulumi.Resource, name: str, certificate: aws.acm.Certificate, listener: ListenerKeys
+) -> aws.route53.Record:
+    # The provider returns the options in no particular order.
+    challenge = certificate.domain_validation_options.apply(
+        lambda options: {option.domain_name: option for option in options}[listener.domain]
+    )
     # All of an account's certificates for a domain share this record, in every region. It may therefore exist
     # already, and deleting it would stop the others from renewing.
-    record = aws.route53.Record(
+    return aws.route53.Record(
         name,
         zone_id=listener.hosted_zone,
         name=challenge.resource_record_name,
@@ -41,9 +63,6 @@ def declare_certificate(
         allow_overwrite=True,
         opts=pulumi.ResourceOptions(parent=parent, retain_on_delete=True),
     )
-    return aws.acm.CertificateValidation(
-        name, certificate_arn=certificate.arn, validation_record_fqdns=[record.fqdn], opts=child(parent)
-    ).certificate_arn
 
 
 def declare_alias(

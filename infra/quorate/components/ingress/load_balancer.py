@@ -54,14 +54,13 @@ class IngressBalancers(pulumi.ComponentResource):
         )
         balancers = {scheme: self._balancer(scheme) for scheme in schemes(settings)}
         requested = {
-            listener.domain: listener for listener in settings.ingress if listener.requests_certificate
+            listener.all_domains: listener for listener in settings.ingress if listener.requests_certificate
         }
         self._certificates = {
-            domain: declare_certificate(self, listener, naming) for domain, listener in requested.items()
+            names: declare_certificate(self, listener, naming) for names, listener in requested.items()
         }
-        for listener in {
-            listener.domain: listener for listener in settings.ingress if listener.domain
-        }.values():
+        aliases = {single.domain: single for listener in settings.ingress for single in listener.per_domain()}
+        for listener in aliases.values():
             declare_alias(self, listener, balancers[scheme_of(listener)], naming)
         for listener in settings.ingress:
             attached = {group: groups[group] for group in attached_groups(naming, settings, listener)}
@@ -118,7 +117,7 @@ class IngressBalancers(pulumi.ComponentResource):
 
     def _certificate(self, listener: ListenerKeys) -> pulumi.Input[str] | None:
         if listener.requests_certificate:
-            return self._certificates[listener.domain]
+            return self._certificates[listener.all_domains]
         return self._dependencies.naming.input(listener.certificate) if listener.certificate else None
 
     def _listener(

@@ -24,11 +24,12 @@ def resolve_hosted_zones(settings: Settings, namespace: str) -> Settings:
     """
     questions, findings, listeners = Questions(), list[Finding](), list(settings.ingress)
     for position, listener in enumerate(settings.ingress):
-        if listener.domain:
-            key = f"ingress[{position}]"
-            zone = _require_zone(key, listener, namespace)
-            findings += record_findings(key, listener, settings.cluster, zone, _read_records(zone, questions))
-            listeners[position] = listener.model_copy(update={"hosted_zone": zone.id})
+        key, zone_ids = f"ingress[{position}]", {}
+        for single in listener.per_domain():
+            zone = _require_zone(key, single, namespace)
+            findings += record_findings(key, single, settings.cluster, zone, _read_records(zone, questions))
+            zone_ids[single.domain] = zone.id
+        listeners[position] = listener.with_zone_ids(zone_ids)
     if questions.unanswered:
         pulumi.log.warn(questions.warning())
     for line in conclude(findings, settings.preflight, namespace):

@@ -14,11 +14,11 @@ from quorate.settings.schema.ingress import ListenerKeys
 
 def domain_findings(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
     """Yield the problems with each listener's hosted zone and its records."""
-    listeners = {
-        f"ingress[{position}]": listener
+    listeners = [
+        (f"ingress[{position}]", single)
         for position, listener in enumerate(settings.ingress)
-        if listener.domain
-    }
+        for single in listener.per_domain()
+    ]
     response = aws.call("route53", "list_hosted_zones") if listeners else None
     if response is None:
         return
@@ -28,7 +28,7 @@ def domain_findings(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
         )
         for entry in response.get("HostedZones", ())
     ]
-    for key, listener in listeners.items():
+    for key, listener in listeners:
         found = _matching_zones(listener, zones)
         if len(found) > 1:
             yield ambiguous_zone(key, listener)

@@ -26,14 +26,14 @@ class DnsRecord:
 def ambiguous_zone(key: str, listener: ListenerKeys) -> Finding:
     """Report that several hosted zones match. `key` is the listener's, such as ingress[0]."""
     reason = "several have the same name; set hostedZone to the ID of the one that your registrar uses"
-    return Finding(f"{key}.domain", listener.domain, "must match only one hosted zone", reason)
+    return Finding(f"{key}.{listener.domain_key}", listener.domain, "must match only one hosted zone", reason)
 
 
 def zone_finding(key: str, listener: ListenerKeys, zone: HostedZone | None) -> Finding | None:
     """Return the reason why the hosted zone that was found for a listener cannot be used, if any."""
     if zone is None and not listener.hosted_zone:
         return Finding(
-            f"{key}.domain",
+            f"{key}.{listener.domain_key}",
             listener.domain,
             "must be in a public Route 53 hosted zone of this account",
             f"none is named {' or '.join(enclosing_names(listener.domain))}; create one and delegate the "
@@ -57,7 +57,7 @@ def record_findings(
     key: str, listener: ListenerKeys, cluster: str, zone: HostedZone, records: Sequence[DnsRecord]
 ) -> Iterator[Finding]:
     """Yield the existing records that conflict with the alias record or prevent validation."""
-    key, domain = f"{key}.domain", listener.domain
+    key, domain = f"{key}.{listener.domain_key}", listener.domain
     for record in records:
         is_ours = any(f"-{name_digest(cluster, scheme)}-" in record.alias for scheme in Scheme)
         if record.name == domain and record.type in ("A", "AAAA", "CNAME") and not is_ours:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from enum import StrEnum
 from ipaddress import IPv4Network
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringConstraints
+from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, PrivateAttr, StringConstraints
 
 from quorate.domains import parse_domain, parse_hosted_zone
 from quorate.settings.schema.egress import A_PORT, LAST_PORT
@@ -14,6 +15,7 @@ from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Text, check_
 from quorate.settings.schema.pools import POOL_NAME
 
 MAX_LISTENERS = 20
+MAX_DOMAINS = 10
 LONGEST_DELAY = 3600  # seconds
 FROM_INTERNET, FROM_VPC = "internet", "vpc"
 CERTIFICATE = (
@@ -155,17 +157,55 @@ class ListenerKeys(BaseModel):
             "omit the scheme, port and path, and write international names in Punycode",
         ),
     ] = ""
+    domains: Annotated[
+        tuple[Annotated[Text, StringConstraints(min_length=1), AfterValidator(parse_domain)], ...],
+        Field(
+            max_length=MAX_DOMAINS,
+            description="Several DNS names that share one certificate, instead of domain.",
+        ),
+        AfterValidator(check_unique),
+        Bound(
+            f'must be a list of at most {MAX_DOMAINS} unique DNS names, such as "*.example.com"',
+            "each is a name in one ACM certificate; omit the scheme, port and path",
+        ),
+    ] = ()
     hosted_zone: Annotated[
         Text,
         AfterValidator(parse_hosted_zone),
         Field(description="The Route 53 zone of domain. Defaults to the closest public hosted zone."),
         Bound("must be a hosted zone's ID or name", "`aws route53 list-hosted-zones` shows them"),
     ] = ""
+    _zone_ids: Mapping[str, str] = PrivateAttr(default_factory=dict)
+
+    @property
+    def all_domains(self) -> tuple[str, ...]:
+        """The listener's DNS names. The shortest comes first, because ACM limits the first name's length."""
+        return tuple(sorted({self.domain, *self.domains} - {""}, key=lambda name: (len(name), name)))
+
+    @property
+    def domain_key(self) -> str:
+        """The key that names the domains, for error messages."""
+        return "domains" if self.domains else "domain"
+
+    def per_domain(self) -> list[ListenerKeys]:
+        """Return a copy for each DNS name, with that name in `domain` and its zone in `hosted_zone`."""
+        return [
+            self.model_copy(
+                update={"domain": name, "hosted_zone": self._zone_ids.get(name, self.hosted_zone)}
+            )
+            for name in self.all_domains
+        ]
+
+    def with_zone_ids(self, zone_ids: Mapping[str, str]) -> ListenerKeys:
+        """Return a copy that knows the hosted zone of each DNS name."""
+        copy = self.model_copy()
+        copy._zone_ids = zone_ids
+        return copy
 
     @property
     def requests_certificate(self) -> bool:
         """Whether the stack requests this listener's certificate from ACM."""
-        return self.protocol == "tls" and bool(self.domain) and not self.certificate
+        return self.protocol == "tls" and bool(self.all_domains) and not self.certificate
 
     @property
     def target_port(self) -> int:
@@ -187,7 +227,7 @@ IngressSetting = Annotated[
     ),
     Bound(
         f"must be a list of at most {MAX_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
-        "health, certificate, clientAddress, domain, hostedZone}",
+        "health, certificate, clientAddress, domain, domains, hostedZone}",
         "each uses up to two of the 60 inbound rules in the nodes' security group",
     ),
 ]

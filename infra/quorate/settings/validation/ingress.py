@@ -97,7 +97,7 @@ def listener_port_problems(settings: Settings) -> Iterator[Problem]:
 def listener_protocol_problems(settings: Settings) -> Iterator[Problem]:
     """Only tls takes a certificate; it needs one or a domain. udp needs preserve, and a port in health."""
     for key, listener in _listeners(settings):
-        if listener.protocol == "tls" and not (listener.certificate or listener.domain):
+        if listener.protocol == "tls" and not (listener.certificate or listener.all_domains):
             reason = "set domain to request one from ACM, or use tcp to terminate TLS in the service"
             yield Problem(f"{key}.certificate", "(not set)", "must be set with protocol: tls", reason)
         if listener.certificate and listener.protocol != "tls":
@@ -161,22 +161,27 @@ def listener_domain_problems(settings: Settings) -> Iterator[Problem]:
     """A domain has one load balancer and one hostedZone, and at most 64 characters in a new certificate."""
     first: dict[str, tuple[str, ListenerKeys]] = {}
     for key, listener in _listeners(settings):
-        if not listener.domain:
+        if not listener.all_domains:
             if listener.hosted_zone:
                 reason = "it names the record to create; set it or remove hostedZone"
                 yield Problem(f"{key}.domain", "(not set)", "must be set with hostedZone", reason)
             continue
-        if listener.requests_certificate and len(listener.domain) > MAX_CERTIFICATE_DOMAIN:
+        if listener.domain and listener.domains:
+            reason = "add the name to that list instead"
+            yield Problem(f"{key}.domain", listener.domain, "must be omitted with domains", reason)
+        domain_key, shortest = f"{key}.{listener.domain_key}", listener.all_domains[0]
+        if listener.requests_certificate and len(shortest) > MAX_CERTIFICATE_DOMAIN:
             limit = f"must have at most {MAX_CERTIFICATE_DOMAIN} characters"
             reason = "ACM limits a certificate's name; use a shorter name or a wildcard, or set certificate"
-            yield Problem(f"{key}.domain", listener.domain, limit, reason)
-        owner, other = first.setdefault(listener.domain, (key, listener))
-        if scheme_of(other) is not scheme_of(listener):
-            reason = f"{owner} points it to the {scheme_of(other)} load balancer; choose another domain"
-            yield Problem(f"{key}.domain", listener.domain, "must point to one load balancer", reason)
-        elif other.hosted_zone != listener.hosted_zone:
-            value, reason = listener.hosted_zone or "(not set)", "both listeners share one DNS record"
-            yield Problem(f"{key}.hostedZone", value, f"must be the same as in {owner}", reason)
+            yield Problem(domain_key, shortest, limit, reason)
+        for domain in listener.all_domains:
+            owner, other = first.setdefault(domain, (key, listener))
+            if scheme_of(other) is not scheme_of(listener):
+                reason = f"{owner} points it to the {scheme_of(other)} load balancer; choose another domain"
+                yield Problem(domain_key, domain, "must point to one load balancer", reason)
+            elif other.hosted_zone != listener.hosted_zone:
+                value, reason = listener.hosted_zone or "(not set)", "both listeners share one DNS record"
+                yield Problem(f"{key}.hostedZone", value, f"must be the same as in {owner}", reason)
 
 
 LISTENER_RULES = (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from operator import itemgetter
 from typing import ClassVar
 
 from quorate.domains import canonical_name
@@ -26,6 +27,11 @@ class Certificate(ResourceType):
     page = PAGE + "acm_certificate"
     properties: ClassVar = {
         "domainName": Property(Shape.TEXT, replaces="aws_acm_certificate schema: domain_name is ForceNew"),
+        "subjectAlternativeNames": Property(
+            Shape.TEXT_SET,
+            computed=True,
+            replaces="aws_acm_certificate: subject_alternative_names is ForceNew",
+        ),
         "validationMethod": Property(
             Shape.TEXT, computed=True, replaces="aws_acm_certificate schema: validation_method is ForceNew"
         ),
@@ -34,7 +40,12 @@ class Certificate(ResourceType):
     outputs = frozenset({"arn", "domainValidationOptions"})
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
-        arguments = pick(inputs, DomainName="domainName", ValidationMethod="validationMethod")
+        arguments = pick(
+            inputs,
+            DomainName="domainName",
+            SubjectAlternativeNames="subjectAlternativeNames",
+            ValidationMethod="validationMethod",
+        )
         return Created(
             aws.call("acm", "request_certificate", **arguments, **tags_argument(inputs))["CertificateArn"]
         )
@@ -50,12 +61,15 @@ class Certificate(ResourceType):
         return {
             "arn": id_,
             "domainName": certificate["DomainName"],
+            "subjectAlternativeNames": sorted(certificate["SubjectAlternativeNames"]),
             "domainValidationOptions": [
                 {
                     "domainName": option["DomainName"],
                     **{f"resourceRecord{key}": value for key, value in option["ResourceRecord"].items()},
                 }
-                for option in certificate.get("DomainValidationOptions", ())
+                for option in sorted(
+                    certificate.get("DomainValidationOptions", ()), key=itemgetter("DomainName")
+                )
             ],
             "tags": {tag["Key"]: tag.get("Value", "") for tag in tags},
         }

@@ -18,7 +18,9 @@ ROOT = Path(__file__).resolve().parents[4]
 PACKAGE = ROOT / "infra/quorate"
 GATEWAY = PACKAGE / "swarm/cloud/aws.py"
 TABLE_CLIENT = PACKAGE / "swarm/cloud/table.py"
-INGRESS_CHECK = PACKAGE / "operations/cluster/ingress/load_balancers.py"
+INGRESS_CHECK = [
+    PACKAGE / f"operations/cluster/ingress/{name}.py" for name in ("load_balancers", "certificates")
+]
 
 # Parameter Store uses the key in the caller's name:
 # https://docs.aws.amazon.com/systems-manager/latest/userguide/secure-string-parameter-kms-encryption.html
@@ -35,6 +37,7 @@ OF_TARGETS = {
 }
 OF_INGRESS_CHECK = {
     *(f"elasticloadbalancing:Describe{what}" for what in ("LoadBalancers", "Listeners", "TargetHealth")),
+    "acm:DescribeCertificate",
     "ec2:DescribeSecurityGroupRules",
 }
 
@@ -105,9 +108,9 @@ def test_workers_are_granted_only_aws_calls_that_the_agent_makes(deploy: Any) ->
 
 def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(deploy: Any) -> None:
     files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
-    files.remove(INGRESS_CHECK)
+    files = [file for file in files if file not in INGRESS_CHECK]
     assert not any("set_attributes" in file.read_text() for file in files)
-    assert called(INGRESS_CHECK) == OF_INGRESS_CHECK
+    assert called(*INGRESS_CHECK) == OF_INGRESS_CHECK
     # The inventory plugin describes instances. GetCallerIdentity needs no permission.
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}

@@ -1,8 +1,13 @@
 """A listener's domain gets a certificate and an alias record, in a cloud that validates as AWS does."""
 
+from types import SimpleNamespace
+
 import pytest
 from botocore.exceptions import ClientError
 
+from quorate.contract.plan import read_plan
+from quorate.domains import covers
+from quorate.operations.cluster.ingress.certificates import certificate_domains
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.domains import domain_findings
 from quorate.settings import Settings, SettingsRefused, parse
@@ -13,6 +18,7 @@ from ....provisioning.running_cluster import delete_hooks
 
 SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "deregistrationDelay": 0}
 HTTPS = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "app.example.com"}
+SEVERAL = HTTPS | {"domain": ""}
 LONG = pytest.mark.part("https")
 
 
@@ -72,6 +78,28 @@ def test_listeners_share_a_domain_in_the_most_specific_public_route_53_zone(acco
         account.aws("elbv2").modify_listener(ListenerArn=listener, Certificates=[{"CertificateArn": pending}])
 
 
+def test_several_domains_share_a_certificate_and_each_gets_an_alias_in_its_zone(account):
+    other = create_zone(account.aws, "example.org")
+    domains = ["*.example.com", "example.com", "shop.example.org"]
+
+    up(account, SEVERAL | {"domains": domains}, {"name": "http", "port": 80, "target": 81})
+
+    target, _, certificate = tls_listener(account)
+    assert list(certificates(account)) == [certificate]
+    assert aliases(account) == {"example.com.": target, "\\052.example.com.": target}
+    assert aliases(account, other) == {"shop.example.org.": target}
+    item = account.aws("dynamodb").get_item(TableName="quorate-lab", Key={"id": {"S": "plan"}})["Item"]
+    session = SimpleNamespace(client=lambda service, config: account.aws(service))
+    listeners = read_plan(item["document"]["S"]).listeners
+    assert [certificate_domains(session, listener) for listener in listeners] == [None, tuple(domains)]
+
+
+def test_a_wildcard_covers_exactly_one_label():
+    hosts = ["example.com", "Shop.example.com", "a.b.example.com", ".example.com", "badexample.com"]
+    assert [host for host in hosts if covers("*.example.com", host)] == ["Shop.example.com"]
+    assert [host for host in hosts if covers("example.com", host)] == ["example.com"]
+
+
 @LONG
 @pytest.mark.parametrize("account", ["in process", "by the CLI"], indirect=True)
 def test_pulumi_up_and_destroy_keep_another_certificates_dns_validation_record(account):
@@ -113,6 +141,7 @@ def test_preflight_and_doctor_report_unusable_domains_before_any_change(account)
         ({"hostedZone": private}, "must be a public hosted zone"),
         ({"domain": "www.example.com"}, "existing A record"),
         ({"domain": "*.example.com"}, "existing CNAME record"),
+        (SEVERAL | {"domains": ["a.example.com", "www.example.com"]}, "ingress[0].domains"),
         ({"domain": "a.team.example.com"}, "delegates team.example.com"),
         ({"domain": "*.caa.example.com"}, "CAA record of caa.example.com"),
     ]:
@@ -142,6 +171,10 @@ def test_preflight_and_doctor_report_unusable_domains_before_any_change(account)
             )
         ),
         ([HTTPS | {"domain": "a" * 53 + ".example.com"}], "ingress[0].domain"),
+        ([HTTPS | {"domains": ["example.com"]}], "ingress[0].domain"),
+        ([SEVERAL | {"domains": ["example.com", "Example.com"]}], "ingress[0].domains"),
+        ([SEVERAL | {"domains": [f"a{n}.example.com" for n in range(11)]}], "ingress[0].domains"),
+        ([SEVERAL | {"domains": [""]}], "ingress[0].domains[0]"),
         ([{"name": "web", "port": 80, "hostedZone": "Z1"}], "ingress[0].domain"),
         ([HTTPS, HTTPS | {"name": "b", "port": 444, "from": "vpc"}], "ingress[1].domain"),
         ([HTTPS, HTTPS | {"name": "b", "port": 444, "hostedZone": "Z1"}], "ingress[1].hostedZone"),

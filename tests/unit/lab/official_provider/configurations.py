@@ -175,6 +175,10 @@ CHANGES = {
         listener(protocol="tls", certificate=existing.certificate), listener(), ("Listener",)
     ),
     "listener-domain": Change(listener(domain="app.example.com", hostedZone="example.com"), listener()),
+    "listener-domains": Change(
+        listener(protocol="tls", domains=["example.com", "*.example.com", "www.shop.example.com"]),
+        listener(protocol="tls", domain="example.com"),
+    ),
     "listener-from": Change(listener(**{"from": "203.0.113.0/24"}), listener()),
     "listener-health-tcp": Change(listener(health={"port": 9000}), listener()),
     "listener-health-http": Change(listener(health={"path": "/up"}), listener()),

@@ -13,6 +13,7 @@ from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.judge.access_request import AccessRequest
 from quorate_lab.cloud.judge.account_state import AccountState
 from quorate_lab.cloud.judge.needs import (
+    acm,
     autoscaling,
     cloudwatch,
     dlm,
@@ -35,6 +36,7 @@ FREE = frozenset({"sts:GetCallerIdentity"})
 """Calls that need no permission, and that no policy can deny."""
 
 _ACCESS_REQUESTS = {
+    "acm": acm.access_requests,
     "autoscaling": autoscaling.access_requests,
     "cloudwatch": cloudwatch.access_requests,
     "dlm": dlm.access_requests,
