@@ -172,7 +172,7 @@ class ClusterArgs(TypedDict, total=False):
     vpc_cidr: str
     network: NetworkArgs
     overlay_cidr: str
-    egress: Literal["per-zone", "single", "endpoints"]
+    egress: Literal["per-zone", "single", "endpoints", "public"]
     egress_rules: Sequence[EgressRuleArgs]
     endpoints: Sequence[str]
     endpoint_resources: Sequence[str]

@@ -227,6 +227,7 @@ class Cluster(pulumi.ComponentResource):
             "vpc": ids.vpc,
             "vpcCidr": str(ids.blocks[0]),
             "existingVpc": network is None,
+            **({"publicNodes": True} if settings.egress is Egress.PUBLIC else {}),
             **_service_role_exports(identity),
             **_awslogs_exports(checked.deployed.awslogs_policies),
             **_access_exports(Arns(naming, region), settings, backups),

@@ -25,7 +25,7 @@ from quorate.contract.cluster_names import LAUNCH_HOOK, TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, TERMINATION_SECONDS
 from quorate.contract.user_data import write_user_data
 from quorate.contract.zone_types import ZoneId
-from quorate.settings import DeployedStack, Disk, Region, Settings
+from quorate.settings import DeployedStack, Disk, Egress, Region, Settings
 from quorate.settings.changes.disks import template_disk, template_suffix
 from quorate.settings.preflight.check_images import ROOT_DEVICE
 
@@ -82,7 +82,7 @@ def launch_template(
     further_security_groups: Sequence[pulumi.Input[str]] = (),
     placement_group: ec2.PlacementGroup | None = None,
 ) -> ec2.LaunchTemplate:
-    """Declare a launch template with IMDSv2, a hop limit of 1, an encrypted disk and no public address."""
+    """Declare a launch template with IMDSv2, a hop limit of 1 and an encrypted disk."""
     firewall = dependencies.firewall
     security_groups = [firewall.nodes, *([firewall.managers] if role == "manager" else [])]
     deployed = dependencies.deployed.disks.get(group)
@@ -119,7 +119,7 @@ def launch_template(
         network_interfaces=[
             {
                 "device_index": 0,
-                "associate_public_ip_address": "false",
+                "associate_public_ip_address": str(dependencies.settings.egress is Egress.PUBLIC).lower(),
                 "delete_on_termination": "true",
                 "security_groups": [*(item.id for item in security_groups), *further_security_groups],
             }

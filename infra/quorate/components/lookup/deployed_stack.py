@@ -48,6 +48,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         pools=tuple(outputs.get("groups", {}).get("workers", ())),
         zones=tuple(outputs.get("zones", ())),
         awslogs_policies=tuple(outputs["awslogs"]["policies"]) if "awslogs" in outputs else None,
+        private_nodes=bool(outputs) and not outputs.get("publicNodes"),
     )
     plan = _read_plan(cluster)
     if plan is None:
@@ -78,6 +79,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         zones=tuple(sorted({*known.zones, *plan.zones})),
         managers_schedulable=plan.managers_schedulable,
         awslogs_policies=known.awslogs_policies,
+        private_nodes=known.private_nodes,
         ingress_network=deployed_ingress(report),
         volumes=_read_volumes(cluster) if plan.durable_volumes else None,
     )

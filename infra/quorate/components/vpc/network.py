@@ -1,6 +1,7 @@
 """The VPC, with a private and a public subnet per zone and the configured outbound routes.
 
 Each private subnet depends on its routes, so a removed zone stays connected until its last node terminates.
+With `egress: public`, nodes stay in these subnets, which then route to the internet gateway.
 """
 
 from __future__ import annotations
@@ -196,6 +197,8 @@ class Network(pulumi.ComponentResource):
         match self._settings.egress:
             case Egress.ENDPOINTS:
                 return {}
+            case Egress.PUBLIC:
+                gateways = {}
             case Egress.PER_ZONE:
                 gateways = {zone: self._nat_gateway(zone) for zone in zones}
             case Egress.SINGLE:
@@ -205,7 +208,8 @@ class Network(pulumi.ComponentResource):
                 f"{self._name}-private-out-{zone}",
                 route_table_id=self.private_routes[zone].id,
                 destination_cidr_block=ANYWHERE,
-                nat_gateway_id=gateways[zone].id,
+                nat_gateway_id=gateways[zone].id if gateways else None,
+                gateway_id=None if gateways else self._internet.id,
                 opts=child(self),
             )
             for zone in zones

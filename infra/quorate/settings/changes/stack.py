@@ -20,7 +20,7 @@ from quorate.layout.transitions import exposed_layout, replaces_quorum
 from quorate.settings.changes.disks import DeployedDisk
 from quorate.settings.changes.ingress import DeployedIngress
 from quorate.settings.problems import Problem, SettingsRefused, is_configuration, qualified_key
-from quorate.settings.schema.cluster import MAX_MANAGERS, MAX_ZONES, Settings
+from quorate.settings.schema.cluster import MAX_MANAGERS, MAX_ZONES, Egress, Settings
 
 
 @dataclass(frozen=True)
@@ -55,6 +55,8 @@ class DeployedStack:
     """None without `durableVolumes`, and until the leader has written the registry."""
     awslogs_policies: tuple[str, ...] | None = None
     """See `LogChanges.awslogs_policies`."""
+    private_nodes: bool = False
+    """Whether the previous update launched nodes without public addresses."""
 
 
 class ExposureRefused(UsageError):
@@ -171,6 +173,9 @@ def _changed_vpc(settings: Settings, deployed: DeployedStack) -> Iterator[Proble
 
 
 def _changed_networks(settings: Settings, deployed: DeployedStack) -> Iterator[Problem]:
+    if settings.egress is Egress.PUBLIC and deployed.private_nodes:
+        reason = "running nodes have no public address and would lose access to AWS; revert the change"
+        yield Problem("egress", settings.egress.value, "can only be set for a new cluster", reason)
     own_cidr = deployed.vpc_cidr if settings.network is None else ""
     for key, given, present, subject in (
         ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC's primary CIDR block cannot be changed"),

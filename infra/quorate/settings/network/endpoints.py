@@ -64,7 +64,7 @@ def endpoint_problems(settings: Settings) -> Iterator[Problem]:
                 key,
                 list(map(str, values)),
                 f"must be [] with egress: {settings.egress}",
-                "nodes already reach AWS through a NAT gateway; remove the key or set egress: endpoints",
+                "nodes already reach AWS through the internet; remove the key or set egress: endpoints",
             )
 
 

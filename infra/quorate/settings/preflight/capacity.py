@@ -44,6 +44,6 @@ def node_demands(settings: Settings) -> list[NodeDemand]:
 
 def nat_zones(settings: Settings) -> tuple[ZoneId, ...]:
     """Return the zones that get a NAT gateway and an Elastic IP."""
-    if settings.network is not None or settings.egress is Egress.ENDPOINTS:
+    if settings.network is not None or settings.egress in (Egress.ENDPOINTS, Egress.PUBLIC):
         return ()
     return (min(settings.zones),) if settings.egress is Egress.SINGLE else settings.zones

@@ -98,11 +98,17 @@ def _egress_findings(settings: Settings, zone: ZoneId, facts: VpcFacts) -> Itera
 def _default_route(
     egress: Egress, zone: ZoneId, routes: RouteFacts, facts: VpcFacts
 ) -> Iterator[tuple[str, str]]:
-    """Check the route to a NAT gateway. Transit gateways and appliances cannot be inspected."""
+    """Check the default route. Transit gateways and appliances cannot be inspected."""
     table, target = routes.table_id, routes.target
     limit = f"must have an outbound route with egress: {egress}"
     step = "route 0.0.0.0/0 to a NAT gateway, or use egress: endpoints"
-    if not target:
+    if egress is Egress.PUBLIC:
+        if not target.startswith("igw-"):
+            yield (
+                limit,
+                f"{table} does not route 0.0.0.0/0 to an internet gateway; use another subnet or egress",
+            )
+    elif not target:
         yield limit, f"{table} has no default route, and Quorate does not modify an existing VPC; {step}"
     elif target.startswith("igw-"):
         yield limit, f"{table} routes to {target}, but nodes have no public address; {step}"

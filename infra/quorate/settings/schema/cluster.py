@@ -71,11 +71,12 @@ TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
 
 
 class Egress(StrEnum):
-    """How nodes in private subnets reach AWS and the internet."""
+    """How nodes reach AWS and the internet."""
 
     PER_ZONE = "per-zone"
     SINGLE = "single"
     ENDPOINTS = "endpoints"
+    PUBLIC = "public"
 
 
 class PreflightMode(StrEnum):
@@ -210,11 +211,12 @@ class Settings(BaseModel):
         Egress,
         Field(
             description="How nodes reach AWS and the internet: a NAT gateway in each zone (per-zone), "
-            "one shared NAT gateway (single), or VPC endpoints with no internet access (endpoints)."
+            "one shared NAT gateway (single), VPC endpoints with no internet access (endpoints), or a "
+            "public address on each node, with no open port (public)."
         ),
         Bound(
             f"must be one of {', '.join(Egress)}",
-            "nodes have no public IP addresses",
+            "nodes need a route to AWS",
         ),
     ] = Egress.PER_ZONE
     ingress: IngressSetting = ()

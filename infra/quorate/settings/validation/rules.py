@@ -6,12 +6,13 @@ Each rule's docstring appears in docs/reference/configuration.md.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from ipaddress import IPv4Network
 
 from quorate.contract.architectures import ARM_FAMILY, architecture_of
 from quorate.layout import Goal, alternatives, even_spread, meets, quorum
 from quorate.layout.goals import worst_loss
 from quorate.layout.spreads import LOSSES
-from quorate.settings.network.cidrs import network_problems
+from quorate.settings.network.cidrs import PRIVATE_RANGES, network_problems
 from quorate.settings.network.endpoints import endpoint_problems, flow_log_problems, outbound_problems
 from quorate.settings.problems import Problem
 from quorate.settings.schema.access import Access
@@ -88,9 +89,17 @@ def _egress(settings: Settings) -> Iterator[Problem]:
         yield Problem(
             "egress",
             settings.egress.value,
-            f"must be per-zone or endpoints with survive: {settings.survive}",
+            f"must be per-zone, public or endpoints with survive: {settings.survive}",
             "an outage in the NAT gateway's zone would cut every manager off from AWS",
         )
+
+
+def _public_nodes(settings: Settings) -> Iterator[Problem]:
+    """With egress: public, metricsFrom can only list private networks and security groups."""
+    for position, reader in enumerate(settings.metrics_from if settings.egress is Egress.PUBLIC else ()):
+        if not reader.startswith("sg-") and not any(map(IPv4Network(reader).subnet_of, PRIVATE_RANGES)):
+            reason = "it would open a port without authentication to the internet; scrape from the VPC"
+            yield Problem(f"metricsFrom[{position}]", reader, "must be private with egress: public", reason)
 
 
 def _sessions(settings: Settings) -> Iterator[Problem]:
@@ -243,6 +252,7 @@ def _disks(settings: Settings) -> Iterator[Problem]:
 RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
     _survival,
     _egress,
+    _public_nodes,
     _sessions,
     endpoint_problems,
     outbound_problems,
