@@ -81,8 +81,11 @@ def test_image_rollback_uses_the_pulumi_stacks_region_cluster_and_node_roles():
     image.run(["publish"])
 
     image.run(["roll-back", "--check"])
+    image.run(["roll-back", "--from", first])
     assert boots() == second
-    image.run(["roll-back"])
+    image.run(["roll-back", "--from", second])
+    assert boots() == first
+    assert image.run(["roll-back"]) == 0
     assert boots() == first
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from collections.abc import Sequence
 
 from quorate.cli.account import announce_account
@@ -10,10 +11,11 @@ from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.publish_images import print_outcomes
 from quorate.cli.image.target import select_target
+from quorate.cli.options import invalid_value
 
 DESCRIPTION = """\
 Make a cluster's new instances boot the previous AMIs. Running nodes do not
-change. A second rollback undoes the first."""
+change. Repeating a rollback changes nothing; `publish` undoes it."""
 EXAMPLES = """\
 quorate image roll-back --check
 quorate image roll-back worker --cluster shop-prod"""
@@ -24,6 +26,14 @@ def parser() -> Parser:
     command = new_parser("quorate image roll-back", DESCRIPTION, EXAMPLES)
     options.add_roles(command, "those that the stack uses")
     options.add_target(command, repeatable=False)
+    command.add_argument(
+        "--from",
+        dest="only_from",
+        action="append",
+        type=_image_id,
+        metavar="AMI",
+        help="Roll back a role only if this is its current image. Repeat it for each role",
+    )
     options.add_region(command)
     options.add_parameter_options(command)
     return command
@@ -31,7 +41,7 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     """Parse the arguments and run the command."""
-    with on_interrupt("Some roles may have been rolled back. Use --check before you repeat it"):
+    with on_interrupt("Some roles may have been rolled back. Run the command again to finish"):
         return roll_back(parser().parse_args(argv))
 
 
@@ -46,14 +56,24 @@ def roll_back(arguments: argparse.Namespace) -> int:
     region = ImageRegion.of(target.region(arguments))
     roles, cluster = arguments.roles or target.roles, next(iter(target.clusters), "")
     check = getattr(arguments, "check", False)
+    only_from = getattr(arguments, "only_from", None) or ()
     if not check:
         announce_account("images", region.name)
     if cluster and "manager" in roles:
-        (plan,) = publish.roll_back(["manager"], region, arguments.prefix, cluster, check=True)
-        traits = read_traits(region.name, [plan["image"], plan["previous"]])
+        (plan,) = publish.roll_back(
+            ["manager"], region, arguments.prefix, cluster, check=True, only_from=only_from
+        )
+        before = plan["previous"] if plan["changed"] else plan["image"]
+        traits = read_traits(region.name, [plan["image"], before])
         # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
-        if is_older(traits[plan["image"]].engine, traits[plan["previous"]].engine, major=True):
+        if is_older(traits[plan["image"]].engine, traits[before].engine, major=True):
             require_no_downgrade(region.name, cluster, traits[plan["image"]])
-    outcomes = publish.roll_back(roles, region, arguments.prefix, cluster, check=check)
+    outcomes = publish.roll_back(roles, region, arguments.prefix, cluster, check=check, only_from=only_from)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     return 0
+
+
+def _image_id(text: str) -> str:
+    if not re.fullmatch(r"ami-[0-9a-f]{8,17}", text):
+        raise invalid_value(text, "expected an AMI ID, such as ami-0123456789abcdef0")
+    return text

@@ -59,6 +59,11 @@ class Published:
     previous: str | None
     previous_version: int = 0
 
+    @property
+    def rolled_back(self) -> bool:
+        """Whether the last change was a rollback. Releases up to 0.3.0 swapped a stack's two labels."""
+        return self.previous == self.current or self.previous_version > self.version
+
 
 class ImageRegion:
     """A client for one region's EC2 and SSM. All methods raise Unknown if an AWS call fails."""
@@ -291,6 +296,14 @@ class ImageRegion:
             ):
                 if number:
                     self._ssm.label_parameter_version(Name=parameter, ParameterVersion=number, Labels=[label])
+
+    def restore(self, parameter: str, image: str, version: int, stack: str = "") -> None:
+        """Make an earlier version both current and previous, so that no rollback returns to a bad image."""
+        earlier = Published(image, version, None)
+        if stack:
+            self.give_to_stack(parameter, version, stack, earlier)
+        else:
+            self.publish(parameter, image, earlier)
 
     def publish(self, parameter: str, image: str, was: Published) -> int:
         """Set the parameter to `image`, label the old version `previous`, and return the new version.

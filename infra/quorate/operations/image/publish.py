@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -66,17 +66,27 @@ def publish(
 
 
 def roll_back(
-    roles: Sequence[str], region: ImageRegion, prefix: str = PREFIX, stack: str = "", *, check: bool = False
+    roles: Sequence[str],
+    region: ImageRegion,
+    prefix: str = PREFIX,
+    stack: str = "",
+    *,
+    check: bool = False,
+    only_from: Collection[str] = (),
 ) -> list[dict[str, Any]]:
-    """Restore the previous image of each role, for the parameter or for a stack.
+    """Restore the previous image of each role, for the parameter or for a stack. Repeating it is harmless.
 
-    Raises Refused without changing anything if a role has no previous image.
+    With `only_from`, a role changes only if its current image is one of these. Raises Refused without
+    changing anything if a role has no previous image.
     """
-    steps = []
+    steps, outcomes = [], []
     for role in roles:
         parameter = parameter_of(prefix, role)
         was = region.published(parameter, stack)
-        if was.current is None or was.previous is None or was.previous == was.current:
+        if was.current and (was.rolled_back or (only_from and was.current not in only_from)):
+            outcomes.append(_outcome(region, parameter, was.current, was.previous, changed=False))
+            continue
+        if was.previous is None:
             raise Refused(
                 f"roll back of {parameter}{f' for {stack}' if stack else ''}",
                 f"there is no previous image (current: {was.current or 'none'})",
@@ -84,16 +94,12 @@ def roll_back(
                 "Publish another image instead",
             )
         _require_ready(region, was.previous, role)
-        steps.append((parameter, was, was.previous))
-    for parameter, was, image in [] if check else steps:
-        if stack:
-            region.give_to_stack(parameter, was.previous_version, stack, was)
-        else:
-            region.publish(parameter, image, was)
-    return [
-        _outcome(region, parameter, image, was.current, changed=True, stacks=[stack] if stack else [])
-        for parameter, was, image in steps
-    ]
+        steps.append((parameter, was.previous, was.previous_version))
+        stacks = [stack] if stack else []
+        outcomes.append(_outcome(region, parameter, was.previous, was.current, changed=True, stacks=stacks))
+    for parameter, image, version in [] if check else steps:
+        region.restore(parameter, image, version, stack)
+    return outcomes
 
 
 def unpublish(

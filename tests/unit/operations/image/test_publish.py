@@ -85,8 +85,29 @@ def test_rolling_back_one_stacks_image_does_not_affect_other_stacks(account: Acc
         second,
         second,
     )
+
+
+@pytest.mark.parametrize("stack", [PROD, ""])
+def test_a_second_rollback_changes_nothing_and_publishing_undoes_it(account: Account, stack: str) -> None:
+    good, bad = account.build("good"), account.build("bad")
+    account.publish("good", PROD)
+    for _ in range(2):
+        account.publish("bad", PROD)
+        assert account.named(stack) == bad
+        for changed in (True, False):
+            (outcome,) = roll_back(["worker"], account.region, stack=stack)
+            assert (outcome["changed"], outcome["image"], account.named(stack)) == (changed, good, good)
+
+
+def test_a_rollback_by_an_older_release_is_not_undone(account: Account) -> None:
+    good, _ = account.build("good"), account.build("bad")
+    account.publish("good", PROD)
+    account.publish("bad", PROD)
+    account.region.give_to_stack(WORKER, 1, PROD, account.region.published(WORKER, PROD))
+
     roll_back(["worker"], account.region, stack=PROD)
-    assert account.named(PROD) == second, "a roll back can be taken back"
+
+    assert account.named(PROD) == good
 
 
 def test_an_image_that_a_stack_uses_is_not_pruned(account: Account) -> None:
