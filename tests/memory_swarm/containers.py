@@ -54,6 +54,8 @@ def health_check_of(container, image):
     own = {key: value for key, value in (container.get("Healthcheck") or {}).items() if value}
     check = {"Interval": 30e9, "Retries": 3, **(image.healthcheck or {}), **own}
     match check.get("Test"):
+        case ["CMD", "/.quorate/busybox", *_] | ["CMD-SHELL", "test -s /dev/shm/haproxy.pid"]:
+            return Program(), check  # Every simulated task listens.
         case ["CMD-SHELL", script]:
             return interpret(script), check
         case ["CMD", *words]:

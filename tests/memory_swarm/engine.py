@@ -45,6 +45,7 @@ class MemoryEngine(Orchestrator):
                 "Resources": {"NanoCPUs": 2 * 10**9, "MemoryBytes": 4 * 2**30},
                 "Engine": {
                     "EngineVersion": ENGINE_VERSION,
+                    "Labels": {"quorate.port-probe": "1"},
                     "Plugins": [{"Type": "Volume", "Name": name} for name in ("local", "quorate-ebs")],
                 },
             },

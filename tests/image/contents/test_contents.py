@@ -46,6 +46,12 @@ def test_the_images_docker_daemon_settings_suit_swarm(node: Host) -> None:
     assert [pool["base"] for pool in settings["default-address-pools"]] == ["172.17.0.0/16", "172.18.0.0/16"]
 
 
+def test_the_port_probe_that_the_engine_announces_needs_no_libraries(node: Host, root: Path) -> None:
+    assert "quorate.port-probe=1" in json.loads(node.file("/etc/docker/daemon.json").content_string)["labels"]
+    assert b"/ld-linux" not in (root / "usr/bin/busybox").read_bytes()[:4096]
+    assert "-e PROG" in node.run("/usr/bin/busybox nc --help 2>&1").stdout
+
+
 def test_only_the_manager_image_contains_the_steward_and_watchdog(node: Host, root: Path, role: str) -> None:
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
     managing = role == "manager"

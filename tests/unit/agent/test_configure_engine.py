@@ -172,7 +172,7 @@ def test_service_roles_install_the_wrapper_and_meet_the_conditions_of_their_unit
     assert json.loads(files["daemon.json"]) == IMAGE | {
         "runtimes": {"quorate-roles": {"path": str(wrapper)}},
         "default-runtime": "quorate-roles",
-        "labels": ["quorate.service-roles=1"],
+        "labels": [*IMAGE["labels"], "quorate.service-roles=1"],
     }
     assert os.access(wrapper, os.X_OK) and files["quorate-roles"].endswith('exec runc "$@"\n')
     assert boot(**keys, service_roles="yes") == files

@@ -23,9 +23,10 @@
   check_mode: false
   changed_when: false
 
-- name: Install Docker Engine and its confinement tools
+# Routed tasks mount BusyBox as their health check. An engine label in daemon.json announces it.
+- name: Install Docker Engine, its confinement tools and the port probe
   ansible.builtin.apt:
-    name: "{{ engine_pins + ['apparmor', 'ca-certificates'] }}"
+    name: "{{ engine_pins + ['apparmor', 'busybox-static', 'ca-certificates'] }}"
     install_recommends: false
     allow_downgrade: true
     policy_rc_d: 101

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from quorate.operations.deploy.check.context import Context, EngineAnswers, content_size, size_limit
+from quorate.operations.deploy.edge_network import EDGE_NETWORK
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose import STACK_NAME
 from quorate.operations.deploy.stack_specs import (
@@ -77,7 +78,8 @@ def _references(answers: EngineAnswers, specs: StackSpecs, existing: Objects) ->
         for name in sorted(names - defined.keys()):
             raw = existing[kind].get(name)
             if kind == "network":
-                if name in PREDEFINED_NETWORKS:
+                # `quorate deploy` creates the router's network after these checks.
+                if name in {*PREDEFINED_NETWORKS, EDGE_NETWORK}:
                     continue
                 raw = raw or answers.other_networks.get(name)
             if raw is None:

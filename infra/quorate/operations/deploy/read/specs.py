@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from quorate.contract.service_roles import LABEL_AWS_ROLE, ROLE_NAME, role_variables
+from quorate.operations.deploy.edge_network import without_edge_aliases
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.convert import convert
 from quorate.operations.deploy.read.files import ComposeFiles
@@ -46,7 +47,7 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
             remedy = "Choose one that --revisions lists as converged"
             findings.append(Finding("revision-not-converged", request.stack, cause, remedy))
     else:
-        converted = _convert(request, source)
+        converted = without_edge_aliases(_convert(request, source))
         specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))
         specs = with_token_files(request.stack, specs, _running_with_role(request, specs))
         specs = with_secret_values(specs, request.readers.read_secret)

@@ -1,0 +1,29 @@
+"""Route host names to services: load balancer, then the node's proxy, then a router, then a task.
+
+The proxy owns host ports, so it cannot be replaced without a gap. The routes are therefore in the router,
+which updates start-first. They are derived from the services' labels, and a host belongs to one stack.
+
+A release goes through planning.py, readiness.py, publishing.py and verification.py, in that order.
+"""
+
+from quorate.operations.app.routes.ingress_specs import INGRESS_STACK, ingress_obstacle
+from quorate.operations.app.routes.labels import Route, routes_of
+from quorate.operations.app.routes.planning import draft_routes, plan_routes
+from quorate.operations.app.routes.publishing import ensure_ingress, publish_routes, routing
+from quorate.operations.app.routes.readiness import add_readiness
+from quorate.operations.app.routes.verification import RouteCheck, verify_routes
+
+__all__ = [
+    "INGRESS_STACK",
+    "Route",
+    "RouteCheck",
+    "add_readiness",
+    "draft_routes",
+    "ensure_ingress",
+    "ingress_obstacle",
+    "plan_routes",
+    "publish_routes",
+    "routes_of",
+    "routing",
+    "verify_routes",
+]

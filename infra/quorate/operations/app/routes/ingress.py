@@ -1,0 +1,132 @@
+"""Write the ingress stack's services under its lock, and wait for their tasks."""
+
+from __future__ import annotations
+
+import base64
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from functools import partial
+from typing import TypeVar
+
+from quorate.errors import Failed, QuorateError
+from quorate.operations.app.routes.ingress_specs import HEALTH, INGRESS_STACK, LABEL_DIGEST, IngressService
+from quorate.operations.deploy.deploy_lock import DeployLock
+from quorate.operations.deploy.edge_network import EDGE_NETWORK
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.stack_specs import referenced
+from quorate.operations.deploy.write.rollout_order import moving_services
+from quorate.operations.waiting import eager_polls
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.stacks import LABEL_STACK, StackState
+
+T = TypeVar("T")
+Say = Callable[[str, str], None]
+
+_STALL_SECONDS = 300.0
+_DNS_SECONDS = 1.5
+"""The time in which the proxies notice that a router has left Docker's DNS."""
+
+
+@dataclass
+class Ingress:
+    """A client of the ingress stack. Every call renews the lock while it is held."""
+
+    leader: LeaderCalls
+    say: Say
+    _lock: DeployLock | None = None
+
+    def ask(self, call: Callable[[StackEngine], T]) -> T:
+        def renewed(engine: StackEngine) -> T:
+            if self._lock is not None:
+                self._lock.renew(engine)
+            return call(engine)
+
+        return self.leader.ask(renewed)
+
+    def state(self) -> StackState:
+        return self.ask(lambda engine: engine.stack(INGRESS_STACK))
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
+        lock = DeployLock(INGRESS_STACK)
+        try:
+            self._wait(lambda: (holder := self.ask(lock.take)) and f"a change of routes by {holder}")
+            self._lock = lock
+            yield
+        finally:
+            self._lock = None
+            with suppress(QuorateError):  # An unreleased lock expires.
+                self.leader.ask_once(lock.release)
+
+    def apply(self, services: Sequence[IngressService]) -> bool:
+        """Write the services that differ, one at a time, and return whether there were any."""
+        changed = False
+        for service in services:
+            if not is_written(self.state(), service):
+                self._wait(lambda: "a drain to move the router" if moving_services(self.state()) else None)
+                self.ask(partial(_write, wanted=service))
+                changed = True
+            self._wait(partial(self._progress, service))
+        if changed:
+            time.sleep(_DNS_SECONDS)
+        return changed
+
+    def _progress(self, wanted: IngressService) -> str | None:
+        if not is_written(state := self.state(), wanted):
+            raise Failed(
+                f"the update of {wanted.name} was rolled back, so the previous routes still apply. To see "
+                f"why, run `quorate cluster docker -- service ps --no-trunc {wanted.name}`"
+            )
+        return awaited_tasks(state, wanted.name)
+
+    def _wait(self, obstacle: Callable[[], str | None]) -> None:
+        first_seen: dict[str, float] = {}
+        for elapsed in eager_polls(1.0):
+            if not (found := obstacle()):
+                return
+            if found not in first_seen:
+                self.say(INGRESS_STACK, f"waiting for {found}")
+            if elapsed - first_seen.setdefault(found, elapsed) >= _STALL_SECONDS:
+                errors = [f" (last task error: {task.error})" for task in self.state().tasks if task.error]
+                raise Failed(
+                    f"timed out after {_STALL_SECONDS:g} s waiting for {found}{''.join(errors[-1:])}. Check "
+                    "`quorate cluster status`, and run the command again"
+                )
+
+
+def is_written(state: StackState, wanted: IngressService) -> bool:
+    return any(service.labels.get(LABEL_DIGEST) == wanted.digest for service in state.services)
+
+
+def awaited_tasks(state: StackState, name: str) -> str | None:
+    """Describe what keeps a service from serving its present definition."""
+    ids = {service.id for service in state.services if service.name == name}
+    tasks = [task for task in state.tasks if task.service in ids and task.stays]
+    if outdated := sum(task.id in state.outdated for task in tasks):
+        return f"{name} to replace its tasks ({outdated} left)"
+    # The steward decides when a node gets a health task.
+    return None if name == HEALTH or any(task.state == "running" for task in tasks) else f"{name} to start"
+
+
+def _write(engine: StackEngine, wanted: IngressService) -> None:
+    labels = {LABEL_STACK: INGRESS_STACK}
+    if engine.swarm_network(EDGE_NETWORK) is None:
+        engine.create_object("network", {"Name": EDGE_NETWORK, "Driver": "overlay", "Labels": labels})
+    present = engine.service(wanted.name)
+    if present and present.labels.get(LABEL_DIGEST) == wanted.digest:
+        return  # The response to an earlier attempt was lost.
+    configs = engine.configs(LABEL_DIGEST, wanted.name)
+    ids = {config.name: config.id for config in configs}
+    for file, text in wanted.files.items():
+        if (name := wanted.config_name(file)) not in ids:
+            data, own = base64.b64encode(text.encode()).decode(), {**labels, LABEL_DIGEST: wanted.name}
+            ids[name] = engine.create_object("config", {"Name": name, "Labels": own, "Data": data})
+    spec = wanted.spec(ids)
+    engine.write_service(present, {**spec, "Mode": present.spec["Mode"]} if present else spec, "")
+    # Swarm needs the previous configs for a rollback.
+    used = {*referenced(spec, "config"), *(referenced(present.spec, "config") if present else ())}
+    for config in configs:
+        if config.name not in used:
+            engine.remove_config(config)

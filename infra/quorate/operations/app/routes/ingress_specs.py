@@ -1,0 +1,155 @@
+"""Define the services of the packaged ingress, and decide whether a cluster can run them."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from jinja2 import Template
+
+from quorate.contract.labels import INGRESS_IN, LABEL_APP_PREFIX, LABEL_INGRESS, LABEL_ZONE
+from quorate.contract.listeners import PlannedListener
+from quorate.contract.plan import Plan
+from quorate.operations.app.routes.labels import Route
+from quorate.operations.deploy.edge_network import EDGE_NETWORK
+from quorate.operations.deploy.findings import Finding
+from quorate.resources import resource_path
+from quorate.swarm.state.ingress import published_ports
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import LABEL_STACK
+
+INGRESS_STACK = "quorate-ingress"
+ROUTER, PROXY, HEALTH = (f"{INGRESS_STACK}_{name}" for name in ("router", "proxy", "health"))
+LABEL_DIGEST = f"{LABEL_APP_PREFIX}ingress"
+"""Marks a service as ours, and identifies its definition."""
+_HEALTH_PORTS = {8404: 8404, 8405: 8405}
+_SECOND = 10**9
+_PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
+
+
+@dataclass(frozen=True)
+class IngressService:
+    """An HAProxy service. It is global if it has `ports`, which map node ports to its own."""
+
+    name: str
+    image: str
+    files: Mapping[str, str]
+    container: Raw
+    ports: Mapping[int, int] = field(default_factory=dict)
+    placement: Raw = field(default_factory=dict)
+
+    @property
+    def digest(self) -> str:
+        return hashlib.sha256(json.dumps(asdict(self)).encode()).hexdigest()[:12]
+
+    def config_name(self, file: str) -> str:
+        return f"{self.name}-{self.digest}-{file}"
+
+    def spec(self, config_ids: Mapping[str, str]) -> Raw:
+        paths = {self.config_name(file): f"/etc/haproxy/{file}" for file in self.files}
+        access = {"UID": "0", "GID": "0", "Mode": 0o444}
+        container = {
+            "Image": self.image,
+            "Command": ["haproxy", "-W", "-db", "-p", _PID_FILE, "--", *paths.values()],
+            "User": "65534:65534",
+            "Labels": {LABEL_STACK: INGRESS_STACK},
+            "StopSignal": "SIGUSR1",
+            "StopGracePeriod": 90 * _SECOND,
+            "Configs": [
+                {"ConfigID": config_ids[name], "ConfigName": name, "File": {"Name": path, **access}}
+                for name, path in paths.items()
+            ],
+        }
+        # The delay lets each node become a healthy target before the next one is updated.
+        order = {"Order": "stop-first", "Delay": 60 * _SECOND} if self.ports else {"Order": "start-first"}
+        ports = [
+            {"Protocol": "tcp", "PublishMode": "host", "PublishedPort": published, "TargetPort": target}
+            for published, target in self.ports.items()
+        ]
+        return {
+            "Name": self.name,
+            "Labels": {LABEL_STACK: INGRESS_STACK, LABEL_DIGEST: self.digest},
+            "Mode": {"Global": {}} if self.ports else {"Replicated": {"Replicas": 2}},
+            "TaskTemplate": {
+                "ContainerSpec": {**container, **self.container},
+                "Networks": [{"Target": EDGE_NETWORK}],
+                "Placement": self.placement,
+                "RestartPolicy": {"Delay": _SECOND},
+            },
+            "UpdateConfig": {"Parallelism": 1, "FailureAction": "rollback", **order},
+            "RollbackConfig": {"Parallelism": 1, **order},
+            "EndpointSpec": {"Mode": "dnsrr", "Ports": ports},
+        }
+
+
+def router_service(image: str, routes: Iterable[Route]) -> IngressService:
+    template = Template(_own_file("router.cfg.j2"), trim_blocks=True, lstrip_blocks=True)
+    text = template.render(routes=sorted(set(routes)), network=EDGE_NETWORK)
+    files = {**_example_files("common.cfg"), "router.cfg": text}
+    # HAProxy writes the file once it has read its configuration and bound its port.
+    check = {"Test": ["CMD-SHELL", f"test -s {_PID_FILE}"], "Interval": 2 * _SECOND, "Retries": 30}
+    container = {"Env": ["ROUTER_ID={{.Service.ID}}"], "Healthcheck": check}
+    spread = {"Preferences": [{"Spread": {"SpreadDescriptor": f"node.labels.{LABEL_ZONE}"}}]}
+    return IngressService(ROUTER, image, files, container, placement=spread)
+
+
+def node_services(image: str, plan: Plan) -> list[IngressService]:
+    """Return the proxy and the health service, which work as in examples/ingress."""
+    hostname = "proxy-{{.Node.ID}}"
+    files = {**_example_files("common.cfg", "proxy.cfg"), "routes.cfg": _own_file("proxy.cfg")}
+    proxy = {"Hostname": hostname, "Env": ["LINGER=45s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]}
+    health_files = _example_files("common.cfg", "health.cfg")
+    health = {"Env": [f"PROXY={hostname}"], "StopSignal": "SIGTERM"}
+    in_service = {"Constraints": [f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"]}
+    return [
+        IngressService(PROXY, image, files, proxy, _proxy_ports(plan)),
+        IngressService(HEALTH, image, health_files, health, _HEALTH_PORTS, in_service),
+    ]
+
+
+def https_listener(plan: Plan | None) -> PlannedListener | None:
+    return _listener(plan, "tls", 443)
+
+
+def ingress_obstacle(plan: Plan | None, live: Mapping[str, Raw]) -> Finding | None:
+    """Return the reason why the packaged ingress cannot run. `live` has the specs of all services."""
+    if (listener := https_listener(plan)) is None:
+        remedy = "Add one with `domains` to `quorate:ingress`, and run `quorate up`"
+        return Finding("no-listener", INGRESS_STACK, "the cluster has no tls listener on port 443", remedy)
+    if listener.client_address == "proxy-protocol":
+        cause = f"the listener {listener.name} sends PROXY headers, which Quorate's proxy does not accept"
+        return Finding("no-listener", INGRESS_STACK, cause, "Remove `clientAddress`, and run `quorate up`")
+    needed = {*_proxy_ports(plan), *_HEALTH_PORTS}
+    for name, spec in sorted(live.items()):
+        service = SwarmService("", 0, spec)
+        ports = needed & {port.port for port in published_ports(service) if port.protocol == "tcp"}
+        if LABEL_DIGEST not in service.labels and (ports or service.labels.get(LABEL_STACK) == INGRESS_STACK):
+            used = f"node port {min(ports)}" if ports else f"the stack name {INGRESS_STACK}"
+            cause = f"{name} uses {used}, which Quorate's proxy needs"
+            remedy = (
+                "To keep your own proxy, remove the labels quorate.host and quorate.port. To switch, remove "
+                "its services, which interrupts its sites until they are deployed with those labels"
+            )
+            return Finding("ingress-conflict", name, cause, remedy)
+    return None
+
+
+def _proxy_ports(plan: Plan | None) -> dict[int, int]:
+    listeners = {8081: _listener(plan, "tcp", 80), 8080: https_listener(plan)}  # HTTPS wins a shared target.
+    return {listener.target: port for port, listener in listeners.items() if listener}
+
+
+def _listener(plan: Plan | None, protocol: str, port: int) -> PlannedListener | None:
+    listeners = plan.listeners if plan else ()
+    return next((entry for entry in listeners if (entry.protocol, entry.port) == (protocol, port)), None)
+
+
+def _example_files(*names: str) -> dict[str, str]:
+    return {name: resource_path(f"examples/ingress/{name}").read_text() for name in names}
+
+
+def _own_file(name: str) -> str:
+    return Path(__file__).with_name(name).read_text()

@@ -1,0 +1,132 @@
+"""Decide each routed service's host names, and attach it to the router's network."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from quorate.contract.labels import LABEL_HOST, LABEL_PORT
+from quorate.domains import covers
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes.ingress_specs import https_listener, ingress_obstacle
+from quorate.operations.app.routes.lab_helper import lab_helper
+from quorate.operations.app.routes.labels import Route, parse_hosts, parse_port, routes_of, taken_hosts
+from quorate.operations.cluster.ingress.certificates import certificate_domains
+from quorate.operations.deploy.edge_network import EDGE_NETWORK
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose_document import entries, items, read_document, scalar
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_ADD_DOMAIN = "to the listener's `domains` and run `quorate up`"
+
+
+def plan_routes(draft: Draft) -> Iterator[Finding]:
+    """Validate `quorate.host` and `quorate.port`, and write their final values."""
+    if lab_helper():
+        _avoid_virtual_ips(draft)
+    names = []
+    for name in draft.services:
+        if draft.labels(name).keys() & {LABEL_HOST, LABEL_PORT}:
+            try:
+                _validate(draft, name)
+                names.append(name)
+            except ValueError as error:
+                yield Finding("invalid-route", draft.application.service(name), f"{name}: {error}")
+    if not names:
+        return
+    plan = draft.table.plan()
+    listener = https_listener(plan)
+    if obstacle := ingress_obstacle(plan, draft.live):
+        if listener is None and not draft_routes(draft):
+            cause = f"no URL is assigned to {', '.join(names)}: {obstacle.cause}"
+            obstacle = Finding("not-routed", draft.application.stack, cause, obstacle.remedy)
+        yield obstacle
+    if listener is None:
+        return
+    domains = certificate_domains(draft.table.session, listener)
+    for name in names:
+        yield from _assign_hosts(draft, name, domains, is_alone=len(names) == 1)
+        service = draft.services[name]
+        service["networks"] = {**(service.get("networks") or {"default": None}), EDGE_NETWORK: None}
+    draft.document.setdefault("networks", {})[EDGE_NETWORK] = {"external": True}
+    yield from _conflicts(draft)
+
+
+def draft_routes(draft: Draft) -> list[Route]:
+    """Return the routes that `plan_routes` has written."""
+    app = draft.application
+    labels = {app.service(name): {**draft.labels(name), LABEL_STACK: app.stack} for name in draft.services}
+    return routes_of({name: {"Labels": own} for name, own in labels.items()})
+
+
+def _avoid_virtual_ips(draft: Draft) -> None:
+    """The lab's kernel may lack IPVS. Swarm requires a virtual IP for a port in the routing mesh."""
+    for service in draft.services.values():
+        if all(port.get("mode") == "host" for port in service.get("ports") or ()):
+            service.setdefault("deploy", {}).setdefault("endpoint_mode", "dnsrr")
+
+
+def _validate(draft: Draft, name: str) -> None:
+    labels, service = draft.labels(name), draft.services[name]
+    if LABEL_PORT not in labels:
+        raise ValueError(f"{LABEL_HOST} requires {LABEL_PORT}, the container's HTTP port")
+    parse_port(labels[LABEL_PORT])
+    if LABEL_HOST in labels:
+        labels[LABEL_HOST] = ",".join(parse_hosts(labels[LABEL_HOST]))
+    networks = draft.document.get("networks") or {}
+    if any((networks.get(key) or {}).get("name", key) == "host" for key in service.get("networks") or ()):
+        raise ValueError(f"the router cannot reach the host network. Remove that network, or {LABEL_PORT}")
+    if service["deploy"].get("mode", "").endswith("-job"):
+        raise ValueError(f"a job cannot be routed. Remove {LABEL_PORT}")
+
+
+def _assign_hosts(
+    draft: Draft, name: str, domains: Sequence[str] | None, *, is_alone: bool
+) -> Iterator[Finding]:
+    app, labels = draft.application, draft.labels(name)
+    subject, prefix = app.service(name), app.stack
+    covered = f"the certificate covers {', '.join(domains)}" if domains else "the certificate is not in ACM"
+    # An environment never inherits a host, even if the main one has not been deployed yet.
+    if app.env and not _environment_sets_host(draft, name) and labels.pop(LABEL_HOST, "") and not is_alone:
+        prefix = f"{name}-{prefix}"
+    if LABEL_HOST not in labels:
+        if host := _default_host(draft, name, prefix, domains or ()):
+            labels[LABEL_HOST] = host
+        else:
+            file = f"compose.quorate.{app.env}.yaml" if app.env else "compose.quorate.yaml"
+            remedy = f"Set {LABEL_HOST} in {file}, or add a wildcard {_ADD_DOMAIN}"
+            yield Finding("host-not-covered", subject, f"{name} has no default host: {covered}", remedy)
+    elif domains is None:
+        yield Finding("check-skipped", subject, f"the hosts of {name} are not checked: {covered}")
+    else:
+        for host in labels[LABEL_HOST].split(","):
+            if not any(covers(domain, host) for domain in domains):
+                remedy = f"Change {LABEL_HOST}, or add the name {_ADD_DOMAIN}"
+                yield Finding("host-not-covered", subject, f"{name} cannot use {host}: {covered}", remedy)
+
+
+def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
+    hosts = [prefix.lower().replace("_", "-") + domain[1:] for domain in domains if domain.startswith("*.")]
+    plain = [] if draft.application.env else [domain for domain in domains if not domain.startswith("*.")]
+    # Adding a domain to the cluster must not move a running application.
+    if (present := draft.running.get(name, {}).get("Labels", {}).get(LABEL_HOST)) in (*hosts, *plain):
+        return str(present)
+    return next(iter(hosts or (plain if len(plain) == 1 else ())), None)
+
+
+def _environment_sets_host(draft: Draft, name: str) -> bool:
+    file = draft.application.files[-1]
+    if file.name != f"compose.quorate.{draft.application.env}.yaml":
+        return False
+    service = read_document(str(file)).section("services").get(name)
+    labels = entries(entries(service).get("deploy")).get("labels")
+    return LABEL_HOST in {*entries(labels), *(scalar(item).partition("=")[0] for item in items(labels))}
+
+
+def _conflicts(draft: Draft) -> Iterator[Finding]:
+    routes = draft_routes(draft)
+    yield from taken_hosts(routes, routes_of(draft.live))
+    users: dict[str, str] = {}
+    for route in routes:
+        if (other := users.setdefault(route.host, route.service)) != route.service:
+            cause = f"{other} and {route.service} both use {route.host}"
+            yield Finding("host-in-use", route.service, cause, f"Give each its own {LABEL_HOST}")

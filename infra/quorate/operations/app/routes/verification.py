@@ -1,0 +1,100 @@
+"""Request a stack's URLs as a visitor would."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import time
+from dataclasses import asdict, dataclass
+from http import HTTPStatus
+from typing import Any, Literal
+
+from quorate.operations.app.routes.ingress import Say
+from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.lab_helper import lab_helper
+from quorate.operations.app.routes.labels import Route, routes_of
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.waiting import eager_polls
+from quorate.swarm.state.services import read_service
+
+_RETRY_SECONDS = 15.0
+_NEW_INGRESS_SECONDS = 300.0
+"""A load balancer takes about three minutes to use new targets."""
+_REQUEST_SECONDS = 30
+
+
+@dataclass(frozen=True)
+class RouteCheck:
+    """The result of a request. It is `unverified` unless the response came through this cluster's router."""
+
+    url: str
+    service: str
+    state: Literal["ok", "failed", "unverified"]
+    status: int | None = None
+    detail: str = ""
+
+    @property
+    def message(self) -> str:
+        if self.status is None:
+            return f"{self.url} could not be verified from this machine: {self.detail}"
+        return (
+            f"{self.url} responds with {self.status}" if self.status >= HTTPStatus.BAD_REQUEST else self.url
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        return asdict(self)
+
+
+def verify_routes(leader: LeaderCalls, stack: str, say: Say) -> list[RouteCheck]:
+    """Request `/` of each host until it responds with a status below 500, for a limited time."""
+    live = {name: read_service(raw) for name, raw in leader.ask(lambda e: e.objects("service")).items()}
+    routes = sorted(r for r in routes_of({name: s.spec for name, s in live.items()}) if r.stack == stack)
+    checks = []
+    for route in routes:
+        if ROUTER not in live:
+            checks.append(_unverified(route, "the router is not installed"))
+        elif live[route.service].replicas == 0:
+            checks.append(_unverified(route, f"{route.service} is scaled to 0"))
+        elif shutil.which("curl") is None:
+            checks.append(_unverified(route, "curl is not installed"))
+        else:
+            age = max(0.0, time.time() - live[ROUTER].created)
+            checks.append(_verify(route, live[ROUTER].id, _NEW_INGRESS_SECONDS - age, say))
+    return checks
+
+
+def _verify(route: Route, router_id: str, warm_up_seconds: float, say: Say) -> RouteCheck:
+    failure, limit = None, max(_RETRY_SECONDS, warm_up_seconds)
+    for attempt, elapsed in enumerate(eager_polls(3.0)):
+        check = _request(route, router_id)
+        if check.state == "ok":
+            return check
+        if check.state == "failed" and failure is None:
+            failure, limit = check, elapsed + _RETRY_SECONDS
+        if elapsed >= limit:
+            break
+        if attempt == 0:
+            say(route.service, f"waiting up to {limit:.0f} s for {route.url}: {check.detail}")
+    return failure or check
+
+
+def _request(route: Route, router_id: str) -> RouteCheck:
+    command = [*lab_helper(), "curl", "--disable", "--silent", "--show-error", "--connect-timeout", "5"]
+    command += ["--max-time", str(_REQUEST_SECONDS), "--dump-header", "-", "--output", os.devnull]
+    command += ["--header", "Quorate-Verify: 1", route.url]
+    result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    statuses = re.findall(r"^HTTP/\S+ (\d{3})", result.stdout, re.MULTILINE)
+    if f"quorate-router: {router_id}" in result.stdout.lower():
+        status = int(statuses[-1])
+        failed = status >= HTTPStatus.INTERNAL_SERVER_ERROR
+        return RouteCheck(route.url, route.service, "failed" if failed else "ok", status, f"status {status}")
+    if result.returncode or not statuses:
+        return _unverified(route, result.stderr.strip().partition("\n")[0][:200])
+    detail = f"status {statuses[-1]} did not come from this application. Check the name's DNS record"
+    return _unverified(route, detail)
+
+
+def _unverified(route: Route, detail: str) -> RouteCheck:
+    return RouteCheck(route.url, route.service, "unverified", detail=detail)

@@ -1,0 +1,65 @@
+"""Run the routing steps of a release on a stack file, without Compose or a build."""
+
+import json
+from copy import deepcopy
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.operations.app.application import Application
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes import add_readiness, draft_routes, plan_routes, routing
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.deploy_stack import StackDeploy
+from quorate.operations.deploy.findings import Level
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.read.files import read_files
+from quorate.swarm.retry import Deadline
+
+
+@dataclass
+class Releases:
+    leader: LeaderCalls
+    table: RequestTable
+    folder: Path
+
+    def draft(self, stack, env="", **services):
+        files = (self.folder / "compose.quorate.yaml", *self.folder.glob(f"compose.quorate.{env}.yaml"))
+        live = self.leader.ask(lambda engine: engine.objects("service"))
+        return Draft(
+            application=Application(self.folder, files, stack, "project", env=env),
+            model={},
+            document={"version": "3.8", "services": deepcopy(services)},
+            folder=self.folder,
+            live={name: raw["Spec"] for name, raw in live.items()},
+            table=self.table,
+            ask=self.leader.ask,
+        )
+
+    def planned(self, stack, **services):
+        draft = self.draft(stack, **services)
+        assert [*plan_routes(draft), *add_readiness(draft, lambda _: False)] == []
+        return draft
+
+    def routing(self, draft):
+        stack, routes = draft.application.stack, draft_routes(draft)
+        return routing(self.leader, self.table.plan(), stack, routes, Deadline(600), print)
+
+    def deployment(self, draft):
+        stack, file = draft.application.stack, self.folder / "stack.yaml"
+        file.write_text(json.dumps(draft.document))
+        return StackDeploy(self.leader, stack, read_files(stack, [str(file)]), True, Deadline(600), print)
+
+    def deploy(self, draft):
+        """Return the services' final states."""
+        deployment = self.deployment(draft)
+        deployment.run(approve)
+        return {progress.state for progress in deployment.outcome.services}
+
+    def release(self, stack, **services):
+        draft = self.planned(stack, **services)
+        with self.routing(draft):
+            return self.deploy(draft)
+
+
+def approve(preview):
+    assert [finding for finding in preview.findings if finding.level is not Level.NOTE] == []

@@ -1,0 +1,252 @@
+"""Planning, publishing and verifying routes, on the in-memory swarm."""
+
+import base64
+import re
+import subprocess
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.cli.app.common import open_leader
+from quorate.contract.listeners import PlannedListener
+from quorate.errors import Failed
+from quorate.operations.app import routes
+from quorate.operations.app.routes import planning, verification
+from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
+
+from ...memory_swarm.cluster import IMAGE, MemoryCluster, service
+from ...routed_release import Releases, approve
+
+HTTPS = PlannedListener(
+    name="https",
+    port=443,
+    protocol="tls",
+    target=80,
+    target_group="",
+    balancer="",
+    groups=(),
+    sources=(),
+    client_address="preserve",
+    health_port=8404,
+    health_path="/health",
+    own_health=False,
+)
+
+
+class Site(Releases):
+    listeners = (HTTPS,)
+    domains = ("example.com", "*.example.com")
+
+    def plan(self, stack="shop", **services):
+        """Return the findings' codes, or else the hosts."""
+        draft = self.draft(stack, **services)
+        return [f.code for f in routes.plan_routes(draft)] or [r.host for r in routes.draft_routes(draft)]
+
+    def create(self, stack, host="shop.example.com", port="8000", **spec):
+        labels = {"com.docker.stack.namespace": stack, "quorate.host": host, "quorate.port": port}
+        spec |= {
+            "Name": f"{stack}_web",
+            "Labels": labels,
+            "TaskTemplate": {"ContainerSpec": {"Image": IMAGE}},
+        }
+        self.cluster.engine.create_service(spec)
+        self.cluster.sleep(1)
+
+    def ensure(self):
+        return routes.ensure_ingress(self.leader, self.table.plan(), print)
+
+    def destinations(self):
+        name = self.cluster.engine.service(ROUTER).template["ContainerSpec"]["Configs"][-1]["ConfigName"]
+        text = base64.b64decode(self.cluster.engine.objects("config")[name]["Spec"]["Data"]).decode()
+        return [":".join(found) for found in re.findall(r" tasks\.(\w+)\S*:(\d+)", text)]
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    cluster = MemoryCluster(tmp_path, monkeypatch)
+    with open_leader(cluster.table) as leader:
+        site = Site(leader, cluster.table, tmp_path)
+        site.cluster = cluster
+        monkeypatch.setattr(cluster.table, "plan", lambda: SimpleNamespace(listeners=site.listeners))
+        monkeypatch.setattr(planning, "certificate_domains", lambda *_: site.domains)
+        yield site
+
+
+def web(host=None, port="8000", **keys):
+    labels = {key: value for key, value in {"quorate.host": host, "quorate.port": port}.items() if value}
+    return service(deploy={"labels": labels, "update_config": {"order": "start-first"}}, **keys)
+
+
+def test_a_port_alone_gets_a_host_from_the_certificate(site):
+    assert site.plan("My_Shop", web=web(), worker=service()) == ["my-shop.example.com"]
+    site.domains = ("app.example.com",)
+    assert site.plan(web=web()) == ["app.example.com"]
+    assert site.plan(env="staging", web=web()) == ["host-not-covered"]
+
+
+def test_a_new_wildcard_does_not_move_a_running_application(site):
+    site.create("shop", "example.com")
+    assert site.plan(web=web()) == ["example.com"]
+
+
+def test_an_environment_uses_only_the_hosts_in_its_own_file(site):
+    services = {"web": web("example.com"), "api": web("test.example.com")}
+    assert site.plan(env="qa", web=services["web"]) == ["shop-qa.example.com"]
+    (site.folder / "compose.quorate.qa.yaml").write_text(
+        "services: {api: {deploy: {labels: [quorate.host=test.example.com]}}}"
+    )
+    assert site.plan(env="qa", **services) == ["web-shop-qa.example.com", "test.example.com"]
+
+
+def test_invalid_labels_are_refused(site):
+    for host in (
+        "https://example.com",
+        "*.example.com",
+        "a.example.com\n bind :1",
+        "${A}.com",
+        "a.bc," * 9999,
+    ):
+        assert site.plan(web=web(host)) == ["invalid-route"]
+    for port in (None, "0", "65536", "80\n", "80:80", "9" * 9999):
+        assert site.plan(web=web("example.com", port)) == ["invalid-route"]
+
+
+def test_uncovered_taken_and_repeated_hosts_are_refused(site):
+    site.create("blog", "blog.example.com")
+    assert site.plan(web=web("a.b.example.com")) == ["host-not-covered"]
+    assert site.plan(web=web("example.com, Blog.Example.com.")) == ["host-in-use"]
+    assert site.plan(web=web(), api=web()) == ["host-in-use"]
+
+
+def test_without_a_listener_only_an_explicit_host_is_refused(site):
+    site.listeners = ()
+    assert site.plan(web=web()) == ["not-routed"]
+    assert site.plan(web=web("example.com")) == ["no-listener"]
+    assert not site.ensure()
+
+
+def test_a_users_own_proxy_is_left_alone(site):
+    site.create("ingress", "", EndpointSpec={"Ports": [{"PublishedPort": 80, "PublishMode": "host"}]})
+    assert site.plan(web=web()) == ["ingress-conflict"]
+    assert not site.ensure()
+    assert site.cluster.names("service") == ["ingress_web"]
+
+
+def test_only_the_lab_avoids_virtual_ips(site, monkeypatch):
+    assert "endpoint_mode" not in site.planned("shop", db=service()).services["db"]["deploy"]
+    monkeypatch.setenv("QUORATE_LAB_HELPER", "helper")
+    assert site.planned("shop", db=service()).services["db"]["deploy"]["endpoint_mode"] == "dnsrr"
+
+
+def test_the_port_is_probed_only_without_another_health_check(site):
+    own, disabled = web(healthcheck={"test": ["CMD", "true"]}), web(healthcheck={"disable": True})
+    draft = site.draft("shop", bare=web(), own=own, image=web(), disabled=disabled, worker=service())
+    assert not list(routes.add_readiness(draft, lambda name: name in {"image", "disabled"}))
+    assert [name for name, keys in draft.services.items() if "busybox" in str(keys)] == ["bare", "disabled"]
+
+
+def test_older_nodes_get_a_finding_instead_of_a_mount_that_they_lack(site):
+    del site.cluster.swarm.add_node("use1-az1")["Description"]["Engine"]["Labels"]
+    draft = site.draft("shop", web=web())
+    assert [f.code for f in routes.add_readiness(draft, lambda _: False)] == ["readiness-unchecked"]
+    assert draft.services == {"web": web()}
+
+
+def test_the_first_release_passes_its_check_and_has_no_short_name_on_the_edge(site):
+    deployment = site.deployment(site.planned("shop", web=web()))
+    deployment.check()
+    approve(deployment.outcome.preview)
+    assert site.cluster.swarm.writes == []
+
+    assert site.release("shop", web=web()) == {"converged"}
+    networks = site.cluster.engine.service("shop_web").template["Networks"]
+    assert sorted(network.get("Aliases", []) for network in networks) == [[], ["web"]]
+
+
+def test_unchanged_routes_write_nothing(site):
+    site.create("shop")
+    assert site.ensure()
+    assert not site.ensure()
+    site.cluster.swarm.writes.clear()
+    with site.routing(site.planned("shop", web=web())):
+        pass
+    assert site.cluster.swarm.writes == []
+
+
+def test_a_deployment_never_restarts_the_proxy_but_up_does(site):
+    site.ensure()
+    site.listeners = (HTTPS, replace(HTTPS, protocol="tcp", port=80, target=81))
+    with site.routing(site.planned("shop", web=web())):
+        assert ("update", "service", PROXY) not in site.cluster.swarm.writes
+    assert site.ensure()
+    assert ("update", "service", PROXY) in site.cluster.swarm.writes
+
+
+def test_both_ports_are_routed_until_a_release_ends(site):
+    site.create("shop")
+    draft = site.planned("shop", web=web(port="3000"))
+    with site.routing(draft):
+        site.deploy(draft)
+        routes.publish_routes(site.leader, print)
+        assert site.destinations() == ["shop_web:3000", "shop_web:8000"]
+    assert site.destinations() == ["shop_web:3000"]
+
+
+def test_the_loser_of_a_race_for_a_host_is_refused_until_the_claim_expires(site):
+    shop, blog = (site.planned(stack, web=web("example.com")) for stack in ("shop", "blog"))
+    with site.routing(shop):
+        with pytest.raises(Failed, match="belongs to the stack shop"), site.routing(blog):
+            pass
+        site.cluster.sleep(1900)
+        with site.routing(blog):
+            assert site.destinations() == ["blog_web:8000"]
+
+
+@pytest.mark.parametrize("error", [Failed, KeyboardInterrupt])
+def test_an_aborted_release_frees_its_host(site, error):
+    with pytest.raises(error), site.routing(site.planned("shop", web=web("example.com"))):
+        raise error
+    with site.routing(site.planned("blog", web=web("example.com"))):
+        assert site.destinations() == ["blog_web:8000"]
+
+
+def test_labels_from_other_tools_neither_take_a_host_nor_break_the_router(site):
+    site.create("shop")
+    site.create("copy")
+    site.create("typo", "a.example.com\nbackend b")
+    site.ensure()
+    assert site.destinations() == ["shop_web:8000"]
+
+
+def test_a_router_that_cannot_start_stops_the_release(site):
+    site.cluster.swarm.registry.missing.add("haproxy:3.0")
+    with pytest.raises(Failed, match=r"last task error: .*haproxy"):
+        site.release("shop", web=web())
+    assert "shop_web" not in site.cluster.names("service")
+
+
+@pytest.mark.parametrize(
+    ("responses", "expected"),
+    [
+        (["", "503 ours", "302 ours"], ("ok", 302)),
+        (["500 ours"], ("failed", 500)),
+        (["500 ours", ""], ("failed", 500)),
+        (["200 another"], ("unverified", None)),
+        (["503 another"], ("unverified", None)),
+        ([""], ("unverified", None)),
+    ],
+)
+def test_only_a_response_through_our_router_decides_a_release(site, monkeypatch, responses, expected):
+    site.create("shop")
+    site.ensure()
+    remaining, router = iter(responses), site.cluster.engine.service(ROUTER).id
+
+    def curl(command, **_):
+        status, _, source = next(remaining, responses[-1]).replace("ours", router).partition(" ")
+        headers = status and f"HTTP/1.1 {status} Status\nquorate-router: {source}\n"
+        return subprocess.CompletedProcess(command, 0 if status else 6, headers, "")
+
+    monkeypatch.setattr(verification.subprocess, "run", curl)
+    (check,) = routes.verify_routes(site.leader, "shop", print)
+    assert (check.state, check.status) == expected
