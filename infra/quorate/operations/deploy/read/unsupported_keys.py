@@ -24,7 +24,7 @@ from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 _FILE = "external file labels name template_driver"
 _UPDATE = "delay failure_action max_failure_ratio monitor order parallelism"
 _REFERENCE = "gid mode source target uid"
-_SUPPORTED = {
+SUPPORTED_KEYS = {
     "": "configs name networks secrets services version volumes",
     "services.*": " ".join(HIDDEN_KEYS)
     + " build cap_add cap_drop cgroup_parent cgroupns_mode command configs container_name credential_spec"
@@ -56,7 +56,7 @@ _SUPPORTED = {
 }
 """The keys of each map in Docker's schema for format 3.13. The items of a list have the list's path."""
 _CPU_LIMIT = "Use `deploy.resources.limits.cpus`"
-_REPLACEMENTS = {
+REPLACEMENTS = {
     "include": "Pass several files instead, which are merged in order",
     "services.*.annotations": "Use `labels`",
     "services.*.cpu_count": _CPU_LIMIT,
@@ -123,8 +123,8 @@ def _merged(documents: Sequence[ComposeDocument], section: str) -> Mapping[str, 
 def _unsupported_keys(
     stack: str, document: ComposeDocument, node: Node | None, pattern: str, path: tuple[str, ...]
 ) -> Iterator[Finding]:
-    supported = _SUPPORTED.get(pattern, "").split()
-    has_names = f"{pattern}.*" in _SUPPORTED
+    supported = SUPPORTED_KEYS.get(pattern, "").split()
+    has_names = f"{pattern}.*" in SUPPORTED_KEYS
     if not (supported or has_names):
         return
     for key, value in (pair for item in items(node) or [node] for pair in pairs(item)):
@@ -135,7 +135,7 @@ def _unsupported_keys(
         elif not name.startswith("x-"):
             subject = f"{stack}_{path[1]}" if path else stack
             cause = f"{subject:.80}: Swarm does not support `{'.'.join((*path[2:], name)):.80}`"
-            remedy = _REPLACEMENTS.get(inner) or _guess(name, supported)
+            remedy = REPLACEMENTS.get(inner) or _guess(name, supported)
             yield Finding("unsupported-key", subject, cause, remedy, document.name, key.start_mark.line + 1)
 
 

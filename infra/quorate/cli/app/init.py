@@ -1,0 +1,82 @@
+"""The application's part of `quorate init`, which is all that `--cluster` runs."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shlex
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+from quorate.cli.command import printable
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.errors import Failed
+from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.overlay.decisions import Target
+from quorate.operations.app.overlay.file import Overlay, plan_overlay, require_compose_file
+from quorate.operations.cluster.find_cluster import find_target
+from quorate.operations.cluster.request_table import RequestTable
+
+__all__ = ["Overlay", "prepare_overlay", "run_for_cluster"]
+
+
+def run_for_cluster(arguments: argparse.Namespace) -> int:
+    """Write compose.quorate.yaml for an existing cluster."""
+    root = arguments.directory.resolve()
+    require_compose_file(root)
+    target = _read_target(RequestTable(*find_target(arguments.cluster, arguments.region)))
+    overlay = prepare_overlay(root, target, arguments.name, ask=not (arguments.json or arguments.check))
+    if not arguments.check:
+        overlay.write()
+    enter = [] if root == Path.cwd() else [f"cd {shlex.quote(str(arguments.directory))}"]
+    commands = [*enter, "quorate deploy"]
+    if arguments.json:
+        result = {
+            "schema": 1,
+            "check": arguments.check,
+            "directory": str(root),
+            "cluster": target.cluster,
+            "region": target.region,
+            "created": [] if overlay.exists else [OVERLAY_FILE],
+            "kept": [OVERLAY_FILE] if overlay.exists else [],
+            "application": overlay.to_json(),
+            "next": commands,
+        }
+        print(json.dumps(result))
+        return 0
+    action = "Kept existing" if overlay.exists else "Would create" if arguments.check else "Created"
+    lines = [*overlay.summary, "", f"{action} {OVERLAY_FILE}", ""]
+    lines += overlay.text.splitlines() if arguments.check else ["Next:", *(f"  {line}" for line in commands)]
+    print("\n".join(map(printable, lines)))
+    return 0
+
+
+def prepare_overlay(root: Path, target: Target, name: str | None = None, *, ask: bool = True) -> Overlay:
+    """Return the file without writing it. On a terminal, ask which service is public if that is unclear."""
+    can_ask = ask and sys.stdin is not None and sys.stdin.isatty()
+    return plan_overlay(root, target, name, _ask_for_public if can_ask else lambda _ports: None)
+
+
+def _ask_for_public(ports: Mapping[str, int]) -> str | None:
+    choices = ", ".join(f"{name} (port {port})" for name, port in ports.items())
+    while True:
+        print(f"These services could be public on the internet: {choices}", file=sys.stderr)
+        print("Type one name, or press Enter for none: ", end="", file=sys.stderr, flush=True)
+        if not (answer := sys.stdin.readline().strip()) or answer in ports:
+            return answer or None
+
+
+def _read_target(table: RequestTable) -> Target:
+    if (plan := table.plan()) is None:
+        raise Failed(f"cluster {table.cluster} is not fully created. Run `quorate up` in its project")
+    zones = {zone for pool in plan.pools for zone in plan.zones_of(pool.name)}
+    zones |= {slot.zone for slot in plan.slots if plan.managers_schedulable}
+    return Target(
+        table.cluster,
+        plan.region or table.session.region_name,
+        zones=len(zones),
+        durable=plan.durable_volumes is not None,
+        efs=bool(table.read_item(FILE_SYSTEM_ITEM, str)),
+        routes=any(listener.protocol == "tls" for listener in plan.listeners),
+    )

@@ -1,0 +1,173 @@
+"""Decide how an application differs between a laptop and a cluster."""
+
+from __future__ import annotations
+
+import copy
+import os
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.overlay.databases import database_of
+from quorate.operations.app.overlay.image_contents import image_contains
+from quorate.operations.app.storage import is_data, managed_volumes
+from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of
+from quorate.operations.app.translate.services import ROUTE_LABELS
+from quorate.operations.app.translate.sources import unescaped
+from quorate.scaling.scale_labels import scale_labels
+
+ChoosePublic = Callable[[Mapping[str, int]], str | None]
+"""Takes the port of each service that could be public, and returns one of their names or None."""
+_HTTP_PORTS = (80, 8080, 8000, 3000, 5000)
+_OTHER_PORTS = frozenset(
+    {22, 25, 53, 443, 1433, 3306, 5005, 5432, 5672, 5678, 6379, 9092, 9229, 11211, 27017}
+)
+"""Databases, brokers, debuggers and other servers that do not take plain HTTP requests."""
+_DATA_PATH = re.compile(r"^/(var/lib|data|bitnami)/|[/_](data|logs?|media|storage|uploads)$")
+_BUILD_OUTPUT = re.compile(r"/(node_modules|\.?venv|vendor|target|bundle|\.next|__pycache__)$")
+
+
+@dataclass(frozen=True)
+class Target:
+    """A cluster, which need not exist yet. `zones` can run tasks, and `routes` means that it has a domain."""
+
+    cluster: str
+    region: str
+    zones: int = 1
+    durable: bool = True
+    efs: bool = False
+    routes: bool = True
+
+
+@dataclass
+class ServiceDecisions:
+    """`volumes` has the name of each added volume by its target. `port` is 0 unless the service is public."""
+
+    port: int = 0
+    replicas: int = 0
+    aliases: dict[str, str] = field(default_factory=dict)
+    """By network, the alias that replaces `container_name`, which Compose refuses with replicas."""
+    drop_mounts: list[str] = field(default_factory=list)
+    volumes: dict[str, str] = field(default_factory=dict)
+    read_only: list[str] = field(default_factory=list)
+    disposable: str = ""
+    interrupt: bool = False
+
+
+@dataclass(frozen=True)
+class Decisions:
+    """`public` names the routed services, and `storage` has the kind of each volume."""
+
+    services: Mapping[str, ServiceDecisions]
+    storage: Mapping[str, str]
+    public: tuple[str, ...]
+
+
+def decide(root: Path, model: Model, target: Target, choose_public: ChoosePublic) -> Decisions:
+    model = {"volumes": {}, **copy.deepcopy(model)}  # It is edited to what `deploy` will see.
+    services = model["services"]
+    decided = {name: ServiceDecisions() for name in services}
+    for service in services.values():
+        service.setdefault("volumes", [])
+        service.setdefault("deploy", {}).setdefault("labels", {})
+    _replace_data_directories(repository_of(root), model, decided)
+    for name in services:
+        _drop_source_mounts(services, name, decided[name])
+        _name_anonymous_volumes(model, name, decided[name])
+    volumes = list(managed_volumes(model))
+    storage = {v.key: v.default_storage(durable=target.durable, efs=target.efs) for v in volumes}
+    public = [name for name, service in services.items() if ROUTE_LABELS & service["deploy"]["labels"].keys()]
+    ports = {name: port for name, service in services.items() if (port := _http_port(service))}
+    if ports and target.routes and not public:
+        built = [name for name in ports if "build" in services[name]]
+        if chosen := built[0] if len(built) == 1 else choose_public(ports):
+            public, decided[chosen].port = [chosen], ports[chosen]
+    for name in public:
+        if target.zones > 1 and _can_replicate(services[name]):
+            decided[name].replicas = 2
+            if alias := services[name].get("container_name"):
+                decided[name].aliases = dict.fromkeys(services[name]["networks"], alias)
+    for name, service in (user for v in volumes if storage[v.key] == "durable" for user in v.users):
+        decided[name].interrupt = name not in public and LABEL_MAINTENANCE not in service["deploy"]["labels"]
+    changed = {name: decisions for name, decisions in decided.items() if decisions != ServiceDecisions()}
+    return Decisions(changed, storage, tuple(public))
+
+
+def _replace_data_directories(root: Path, model: Model, decided: Mapping[str, ServiceDecisions]) -> None:
+    """Turn each directory into one volume for all services that mount it."""
+    binds = [(name, m) for name, s in model["services"].items() for m in s["volumes"] if m["type"] == "bind"]
+    keys: dict[str, str] = {}
+    for name, mount in binds:
+        source, target = mount["source"], mount["target"]
+        holds_data = _DATA_PATH.search(target) and not CONFIGURATION_PATH.search(target)
+        is_file = os.path.isfile(unescaped(source))  # noqa: PTH113 - it never raises
+        # Other paths, such as /var/lib/docker, belong to the host rather than to the project.
+        is_own = Path(unescaped(source)).is_relative_to(root) or Path(source).is_relative_to(Path.home())
+        if holds_data and is_own and not (is_file or mount.get("read_only") or source in keys):
+            keys[source] = _new_volume(model, name, target)
+    for name, mount in binds:
+        if key := keys.get(mount["source"]):
+            mount.update(type="volume", source=key)
+            decided[name].volumes[mount["target"]] = key
+            decided[name].read_only += [mount["target"]] if mount.get("read_only") else []
+
+
+def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: ServiceDecisions) -> None:
+    service = services[name]
+    same_image = (other for other in services.values() if other.get("image", "") == service.get("image"))
+    build = next((other["build"] for other in (service, *same_image) if "build" in other), None)
+    dropped = [
+        mount
+        for mount in service["volumes"]
+        if build and mount["type"] == "bind" and not mount["source"].endswith("/.env")
+        if image_contains(build, Path(unescaped(mount["source"])), unescaped(mount["target"]))
+    ]
+    if dropped:
+        # These volumes shield dependencies from a source mount. Kept, they would never be updated.
+        dropped += [
+            m for m in service["volumes"] if m["type"] == "volume" and _BUILD_OUTPUT.search(m["target"])
+        ]
+    decided.drop_mounts = [mount["target"] for mount in dropped]
+    service["volumes"] = [mount for mount in service["volumes"] if mount not in dropped]
+
+
+def _name_anonymous_volumes(model: Model, name: str, decided: ServiceDecisions) -> None:
+    """Compose keeps an anonymous volume when it replaces a container, but Swarm deletes it."""
+    service = model["services"][name]
+    if database := database_of(service):
+        targets = [m["target"] for m in service["volumes"]] + [
+            t.split(":")[0] for t in service.get("tmpfs", ())
+        ]
+        overlaps = (f"{database.data}/".startswith(f"{t}/") or t.startswith(database.data) for t in targets)
+        if database.data and not any(overlaps):
+            service["volumes"].append({"type": "volume", "target": database.data})
+        if database.disposable not in targets and LABEL_DISPOSABLE not in service["deploy"]["labels"]:
+            decided.disposable = database.disposable
+    for mount in service["volumes"]:
+        target = mount["target"]
+        is_anonymous = mount["type"] == "volume" and "source" not in mount
+        if is_anonymous and is_data(target, service) and not _BUILD_OUTPUT.search(target):
+            mount["source"] = decided.volumes[target] = _new_volume(model, name, target)
+
+
+def _new_volume(model: Model, service: str, target: str) -> str:
+    key = re.sub(r"[^A-Za-z0-9_]+", "-", f"{service}-{PurePosixPath(target).name}")
+    while key in model["volumes"]:
+        key += "-2"
+    model["volumes"][key] = {}
+    return key
+
+
+def _http_port(service: Model) -> int:
+    ports = [int(port["target"]) for port in service.get("ports", ()) if port.get("protocol", "tcp") == "tcp"]
+    return next((port for port in (*_HTTP_PORTS, *ports) if port in ports and port not in _OTHER_PORTS), 0)
+
+
+def _can_replicate(service: Model) -> bool:
+    deploy = service["deploy"]
+    has_count = "scale" in service or deploy.keys() & {"replicas", "mode"} or scale_labels(deploy["labels"])
+    has_volume = any(mount["type"] == "volume" for mount in service["volumes"])
+    return not (has_count or has_volume or "network_mode" in service)

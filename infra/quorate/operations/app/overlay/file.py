@@ -1,0 +1,154 @@
+"""Render compose.quorate.yaml, or keep the one that exists."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+import socket
+import subprocess
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import yaml
+
+from quorate.errors import Failed, UsageError
+from quorate.operations.app.application import OVERLAY_FILE, find_application, find_compose_file
+from quorate.operations.app.compose_cli import read_model
+from quorate.operations.app.overlay.decisions import ChoosePublic, Decisions, Target, decide
+from quorate.operations.app.storage import DEFAULT_GIB
+from quorate.operations.app.translate.mounted_files import repository_of
+from quorate.operations.deploy.read.compose import LONGEST_NAME
+from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
+from quorate.operations.init.files import write_files
+
+_SURVIVAL = {
+    "durable": "survives its node. If its zone fails, it is down until the zone returns or you restore it",
+    "pinned": "keeps its users on one node, has no backup, and is lost with that node",
+    "efs": "survives the loss of a zone, and has no backup",
+}
+
+
+@dataclass(frozen=True)
+class Overlay:
+    """The file of an application. `decisions` is None if it already exists."""
+
+    root: Path
+    stack: str
+    target: Target
+    text: str
+    decisions: Decisions | None
+
+    @property
+    def exists(self) -> bool:
+        return self.decisions is None
+
+    @property
+    def summary(self) -> list[str]:
+        lines = _describe(self.decisions, self.target) if self.decisions else ()
+        return [
+            f"Application {self.stack} on cluster {self.target.cluster}",
+            *(f"  {line}" for line in lines),
+        ]
+
+    def to_json(self) -> dict[str, Any]:
+        return {"stack": self.stack, "decisions": asdict(self.decisions) if self.decisions else None}
+
+    def write(self) -> None:
+        if not self.exists:
+            write_files(self.root, {OVERLAY_FILE: self.text})
+
+
+def plan_overlay(root: Path, target: Target, name: str | None, choose_public: ChoosePublic) -> Overlay:
+    """Return the file without writing it. Raises Failed if one exists for another cluster or stack."""
+    compose_file = require_compose_file(root)
+    if (root / OVERLAY_FILE).is_file():
+        found = find_application(start=root)
+        wanted = {"cluster": target.cluster, "region": target.region, "stack": name and _stack_name(name)}
+        for key, value in wanted.items():
+            if value and getattr(found, key) not in {"", value}:
+                raise Failed(
+                    f"{OVERLAY_FILE} already names the {key} {getattr(found, key):.80}, not {value}, and "
+                    "init never overwrites a file. Edit it, or delete it and run init again"
+                )
+        return Overlay(root, found.stack, target, read_document(str(root / OVERLAY_FILE)).text, None)
+    declared = scalar(entries(read_document(str(compose_file)).root).get("name"))
+    stack = _stack_name(name or ("" if "$" in declared else declared) or root.name)
+    model = read_model(root, [compose_file], stack)
+    if not model.get("services"):
+        raise UsageError(f"{compose_file} defines no services without a profile. Add one")
+    decisions = decide(root, model, target, choose_public)
+    environment = jinja2.Environment(undefined=jinja2.StrictUndefined, trim_blocks=True)  # noqa: S701 - YAML
+    environment.filters["yaml"] = _yaml_value
+    template = Path(__file__).with_name(f"{OVERLAY_FILE}.j2").read_text(encoding="utf-8")
+    text = environment.from_string(template).render(
+        compose_file=compose_file.name,
+        target=target,
+        stack=stack,
+        project=_project_id(root),
+        decisions=decisions,
+        survival=_SURVIVAL,
+    )
+    return Overlay(root, stack, target, text, decisions)
+
+
+def require_compose_file(root: Path) -> Path:
+    if (compose_file := find_compose_file(root)) is None:
+        raise UsageError(f"{root} has no compose.yaml. Name the directory of the application's Compose file")
+    return compose_file
+
+
+def _stack_name(name: str) -> str:
+    """The stack's name is also a label of its host name."""
+    stack = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
+    if not 0 < len(stack) <= LONGEST_NAME:
+        raise UsageError(
+            f"invalid application name {name!r:.80}: expected 1 to {LONGEST_NAME} letters, digits and "
+            "hyphens. Choose one with --name"
+        )
+    return stack
+
+
+def _project_id(root: Path) -> str:
+    """Return the same ID in every clone, so that a regenerated file still owns its stack."""
+    identity = f"{socket.gethostname()}:{root}"
+    with suppress(OSError, subprocess.SubprocessError):
+        command = ["git", "config", "--local", "remote.origin.url"]
+        url = os.fsdecode(
+            subprocess.run(command, cwd=root, capture_output=True, timeout=10, check=True).stdout
+        )
+        repository = re.sub(r"^(\w+://)?(.*@)?|(\.git)?/?$", "", url.strip().lower()).replace(":", "/")
+        identity = f"{repository}:{root.relative_to(repository_of(root))}"
+    return f"app-{hashlib.sha256(os.fsencode(identity)).hexdigest()[:12]}"
+
+
+def _yaml_value(value: str | list[str]) -> str:
+    if isinstance(value, list):
+        return f"[{', '.join(map(_yaml_value, value))}]"
+    is_plain = re.fullmatch(r"[a-z/][\w./:-]*\w", value) and yaml.safe_load(value) == value
+    return value if is_plain else json.dumps(value, ensure_ascii=False)
+
+
+def _describe(decisions: Decisions, target: Target) -> Iterator[str]:
+    if not decisions.public:
+        reason = f"choose one in {OVERLAY_FILE}" if target.routes else "the cluster has no domain"
+        yield f"no service is public: {reason}"
+    for name, service in decisions.services.items():
+        if service.port:
+            yield f"{name} is public, and gets its requests on port {service.port}"
+        if service.replicas:
+            yield f"{name} has {service.replicas} replicas in different zones"
+        if service.drop_mounts:
+            yield f"{name} uses its image's files instead of the mounts at {', '.join(service.drop_mounts)}"
+        if service.disposable:
+            yield f"{name} loses {service.disposable} when it restarts"
+        for path, key in service.volumes.items():
+            yield f"{name} stores {path} in volume {key}, without your local data"
+    for key, kind in decisions.storage.items():
+        size = f", {DEFAULT_GIB} GiB by default" if kind == "durable" else ""
+        yield f"volume {key} ({kind}{size}) {_SURVIVAL[kind]}"

@@ -1,0 +1,184 @@
+"""Choose where each named volume is stored. A volume that exists keeps its driver, whatever the files say."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+
+from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.contract.volume_options import DRIVER
+from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.translate.sources import Sources
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.durable_checks import KnownData
+from quorate.operations.deploy.read.dependencies import Condition
+from quorate.operations.deploy.stack_specs import driver_of, mounts_of
+from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.state.durable_mounts import DurableMount
+from quorate.swarm.state.volume_marks import MountClass, marked_class
+
+DEFAULT_GIB = 20
+EFS_SERVICE = "efs-directories"
+_EFS_IMAGE = "public.ecr.aws/docker/library/busybox:1.37.0"
+_EFS_OPTIONS = "nfsvers=4.1,rsize=1048576,wsize=1048576,hard,timeo=600,retrans=2,noresvport,nosuid,nodev"
+
+
+@dataclass(frozen=True)
+class Volume:
+    """A named volume of a Compose file. `users` has a service's name and definition for each mount."""
+
+    key: str
+    definition: Model
+    users: list[tuple[str, Model]]
+
+    def default_storage(self, *, durable: bool, efs: bool) -> str:
+        """Return the storage for a new volume on a cluster with these features."""
+        per_task = ".Task.Slot" in self.definition.get("name", "")
+        single = per_task or all(_has_one_task(service) for _, service in self.users)
+        if single and durable and len(self.users) == 1:
+            return "durable"
+        return "efs" if efs and not single else "pinned"
+
+
+def managed_volumes(model: Model) -> Iterator[Volume]:
+    """Yield the mounted volumes for which the files choose neither a driver nor a mark such as disposable."""
+    for key, definition in model.get("volumes", {}).items():
+        users = [
+            (name, service)
+            for name, service in model["services"].items()
+            for mount in service.get("volumes", ())
+            if mount["type"] == "volume" and mount.get("source") == key
+        ]
+        has_driver = definition.get("driver", "local") != "local" or "device" in definition.get(
+            "driver_opts", {}
+        )
+        if not (has_driver or definition.get("external")) and any(is_data(key, user) for _, user in users):
+            yield Volume(key, definition, users)
+
+
+def is_data(name: str, service: Model) -> bool:
+    """Return whether a volume, or the path of an anonymous one, is neither disposable nor replicated."""
+    spec = {"Labels": service.get("deploy", {}).get("labels")}
+    return marked_class(LocalMount(MountKind.VOLUME, name), spec) is MountClass.DATA
+
+
+def assign_storage(draft: Draft) -> list[Finding]:
+    """Set the drivers in `draft.document`. Raises Unknown if the existing volumes cannot be read."""
+    assignment = _Assignment(draft, Sources(draft.application))
+    findings = list(assignment.unmanaged_data())
+    for volume in list(managed_volumes(draft.document)):
+        findings += assignment.assign(volume)
+    return findings
+
+
+@dataclass
+class _Assignment:
+    draft: Draft
+    sources: Sources
+
+    def assign(self, volume: Volume) -> Iterator[Finding]:
+        key, path, plan = volume.key, ("volumes", volume.key), self.draft.table.plan()
+        name = volume.definition.get("name", self.draft.application.service(key))
+        recorded, (existing, options) = self.sources.storage(key), self._existing(name, volume)
+        default = volume.default_storage(durable=bool(plan and plan.durable_volumes), efs=False)
+        kind = existing or recorded or default
+        record = f"set `x-quorate: {{storage: {kind}}}` on the volume in {OVERLAY_FILE}"
+        if recorded not in {"", kind}:
+            cause = f"volume {key} exists with {kind} storage, and would start empty with {recorded} storage"
+            remedy = f"To keep its data, {record}"
+            if (kind, recorded) == ("pinned", "durable"):
+                remedy += f", or first run `quorate cluster volume import {name}`"
+            yield self.sources.finding("storage-changed", path, cause, remedy)
+        elif kind == "pinned" and not recorded:
+            cause = f"volume {key} is stored on one node's disk, and is lost with that node"
+            yield self.sources.finding("storage-undecided", path, cause, f"To accept that, {record}")
+        own = volume.definition.pop("driver_opts", {})
+        if kind == "durable":
+            options = options or {"size": str(DEFAULT_GIB), **_owner(volume)}
+            volume.definition.update(driver=DRIVER, driver_opts={**options, **own})
+        elif kind == "efs":
+            yield from self._use_efs(name, volume, options)
+        elif not (plan and plan.pin_volumes):
+            cause = f"the users of volume {key} can restart on another node, without its data"
+            yield self.sources.finding("not-pinned", path, cause, "Set the cluster's `pinVolumes: true`")
+
+    def unmanaged_data(self) -> Iterator[Finding]:
+        for name, service in self.draft.services.items():
+            for mount in (mount for mount in service.get("volumes", ()) if mount["type"] == "volume"):
+                key, target, path = mount.get("source"), mount["target"], ("services", name, "volumes")
+                definition = self.draft.document["volumes"].get(key, {})
+                remedy = f"In {OVERLAY_FILE}, mount a new named volume there, or use `x-quorate.drop_mounts`"
+                if not key and is_data(target, service):
+                    cause = f"{name} stores {target} in an anonymous volume, which every restart deletes"
+                    yield self.sources.finding("anonymous-volume", path, cause, remedy)
+                elif "bind" in definition.get("driver_opts", {}).get("o", ""):
+                    cause = f"volume {key} binds a path of whichever node runs {name}, not of this machine"
+                    yield self.sources.finding("local-bind", path, cause, remedy)
+                elif definition.get("external") and self.sources.storage(key) != "pinned":
+                    cause = f"volume {key} is external, so a node that lacks it creates it empty on its disk"
+                    remedy = (
+                        f"Set its `external: false` or `x-quorate: {{storage: pinned}}` in {OVERLAY_FILE}"
+                    )
+                    yield self.sources.finding("storage-undecided", ("volumes", key), cause, remedy)
+
+    @cached_property
+    def _stored(self) -> KnownData:
+        read = self.draft.table.read_item
+        return KnownData(read(VOLUMES_ITEM, VolumeRegistry.from_json), read(INVENTORY_ITEM, decode), (), ())
+
+    def _existing(self, name: str, volume: Volume) -> tuple[str, Mapping[str, str]]:
+        """Return a volume's present storage and driver options, also if no service mounts it any more."""
+        mounts = (mount for spec in self.draft.live.values() for mount in mounts_of(spec))
+        driver, options = next((driver_of(m) for m in mounts if m.get("Source") == name), ("", {}))
+        if driver == DRIVER:
+            return "durable", options
+        first = DurableMount(name, {}).volume_name(self.draft.application.service(volume.users[0][0]), 1)
+        registry = self._stored.registry
+        if registry and (copies := registry.named(first)):
+            # The volume stays in its zone without the option, and may have moved since it was set.
+            stored = (registry.active(first) or copies[0]).options.to_driver_opts()
+            return "durable", {option: value for option, value in stored.items() if option != "zone"}
+        if options.get("type", "").startswith("nfs"):
+            return "efs", options
+        return "pinned" if driver or self._stored.local_holders(first) else "", {}
+
+    def _use_efs(self, name: str, volume: Volume, existing: Mapping[str, str]) -> Iterator[Finding]:
+        """Give the volume its own directory. NFS mounts only one that exists, so a task creates it first."""
+        if not (address := self.draft.table.read_item(FILE_SYSTEM_ITEM, str)):
+            cause = f"volume {volume.key} needs EFS, which the cluster does not have"
+            remedy = "Set the cluster's `efs: true`, and run `pulumi up`"
+            yield self.sources.finding("volumes-disabled", ("volumes", volume.key), cause, remedy)
+            return
+        options = {"type": "nfs", "o": f"addr={address},{_EFS_OPTIONS}"}
+        volume.definition["driver_opts"] = dict(existing) or {**options, "device": f":/{name}"}
+        self.draft.document["volumes"][EFS_SERVICE] = {"driver_opts": {**options, "device": ":/"}}
+        creator: Model = {
+            "image": _EFS_IMAGE,
+            "command": ["mkdir", "-p", "-m", "777"],
+            "volumes": [{"type": "volume", "source": EFS_SERVICE, "target": "/efs"}],
+            "networks": dict.fromkeys(volume.users[0][1].get("networks", ())),
+            "deploy": {"labels": {}, "restart_policy": {"condition": "none"}},
+        }
+        self.draft.services.setdefault(EFS_SERVICE, creator)["command"].append(f"/efs/{name}")
+        for _, service in volume.users:
+            service.setdefault("depends_on", {})[EFS_SERVICE] = {"condition": Condition.COMPLETED.value}
+
+
+def _has_one_task(service: Model) -> bool:
+    deploy = service.get("deploy", {})
+    varies = deploy.get("mode", "").startswith("global") or scale_labels(deploy.get("labels", {}))
+    return not varies and int(deploy.get("replicas", service.get("scale", 1))) <= 1
+
+
+def _owner(volume: Volume) -> dict[str, str]:
+    """Without this option, the volume gets the owner of the image's directory."""
+    found = re.fullmatch(r"([1-9][0-9]*)(?::([0-9]+))?", volume.users[0][1].get("user", ""))
+    return {"owner": f"{found[1]}:{found[2] or 0}"} if found else {}

@@ -1,0 +1,64 @@
+"""Decide whether a mounted path of the repository can be delivered as configs, and read its files."""
+
+from __future__ import annotations
+
+import re
+import stat
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import islice
+from pathlib import Path, PurePosixPath
+
+MAX_FILES = 32
+MAX_BYTES = 500_000
+"""Every engine accepts a config or secret of this size."""
+CONFIGURATION_PATH = re.compile(
+    r"/etc/|/docker-entrypoint|\.d(/|$)|./(conf|configs?|pipeline|provisioning)(/|$)|/(init|initdb|scripts)$"
+)
+"""Container directories that programs only read, even if the mount is writable."""
+_PLACEHOLDERS = frozenset({".DS_Store", ".gitignore", ".gitkeep", ".keep"})
+
+
+@dataclass(frozen=True)
+class MountedFile:
+    target: PurePosixPath
+    content: bytes
+    executable: bool
+
+
+def repository_of(root: Path) -> Path:
+    """Return the Git work tree around an application, or else its own directory."""
+    folders = (folder for folder in (root, *root.parents) if folder != Path.home())
+    return next((folder for folder in folders if (folder / ".git").exists()), root)
+
+
+def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool) -> list[MountedFile]:
+    """Raises ValueError with the reason why the path cannot become configs, or OSError."""
+    if not source.exists():
+        raise ValueError("it does not exist")
+    paths = list(islice(_walk(source), MAX_FILES + 1)) if source.is_dir() else [source]
+    if len(paths) > MAX_FILES:
+        raise ValueError(f"it has more than {MAX_FILES} files")
+    if source.is_dir() and not (read_only or (paths and CONFIGURATION_PATH.search(target))):
+        raise ValueError("it is a writable directory, and writes to a copy would be lost")
+    files = []
+    for path in sorted(paths):
+        if not (path.is_file() and path.resolve().is_relative_to(repository.resolve())):
+            raise ValueError(f"{path.name} is not a regular file in the repository")
+        status = path.stat()
+        if status.st_size > MAX_BYTES:
+            raise ValueError(f"{path.name} has {status.st_size:,} bytes, and the limit is {MAX_BYTES:,}")
+        content = path.read_bytes()
+        if not read_only and (content.startswith(b"SQLite format") or (path == source and not content)):
+            raise ValueError(f"{path.name} is a writable data file, and a copy would be read-only")
+        destination = PurePosixPath(target, path.relative_to(source))
+        files.append(MountedFile(destination, content, executable=bool(status.st_mode & stat.S_IXUSR)))
+    return files
+
+
+def _walk(directory: Path) -> Iterator[Path]:
+    for path in directory.iterdir():
+        if path.is_dir() and not path.is_symlink():
+            yield from _walk(path)
+        elif path.name not in _PLACEHOLDERS:
+            yield path

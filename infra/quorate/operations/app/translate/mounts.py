@@ -1,0 +1,110 @@
+"""Translate a service's mounts. Nodes do not have the repository, so its files travel as configs."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from docker.errors import DockerException
+from docker.utils import parse_bytes
+
+from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.translate.mounted_files import MountedFile, read_mounted, repository_of
+from quorate.operations.app.translate.sources import Sources, escaped, unescaped
+from quorate.operations.deploy.findings import Finding
+
+_SECRET_NAME = re.compile(r"^\.env|\.(env|key|pem)$")
+_TMPFS_DEFAULTS = frozenset({"", "rw", "nodev", "noexec", "nosuid", "mode=1777"})
+_REMEDY = (
+    f"In {OVERLAY_FILE}, mount a named volume there for data, repeat the mount with `:ro` for a few small "
+    "files, or list the target in the service's `x-quorate.drop_mounts` if the image has the files"
+)
+
+
+def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
+    service, root, path = draft.services[name], draft.application.root, ("services", name, "volumes")
+    mounts, service["volumes"] = service.get("volumes", []), []
+    dropped, repository = sources.dropped_mounts(name), repository_of(root)
+    # A mount inside another one hides that one's files, so the innermost are translated first.
+    for mount in sorted(mounts, key=lambda mount: mount["target"], reverse=True):
+        source, target = Path(unescaped(mount.get("source", ""))), unescaped(mount["target"])
+        if target.rstrip("/") in dropped:
+            continue
+        if mount["type"] == "bind" and source.is_relative_to(repository):
+            try:
+                _copy_mount(draft, name, mount, repository)
+            except (ValueError, OSError) as error:
+                reason = error.strerror if isinstance(error, OSError) else error
+                cause = f"{name} cannot mount {os.path.relpath(source, root):.200} at {target:.200}: {reason}"
+                yield sources.finding("unusable-mount", path, cause, _REMEDY)
+            continue
+        if mount["type"] == "bind" and str(source) != "/etc/localtime":
+            cause = f"{name} mounts {source!s:.200} from whichever node runs it, not from this machine"
+            remedy = f"In {OVERLAY_FILE}, mount a named volume there, or use `x-quorate.drop_mounts`"
+            yield sources.finding("local-bind", path, cause, remedy)
+        if propagation := mount.pop("bind", {}).get("propagation"):
+            mount["bind"] = {"propagation": propagation}
+        if size := mount.pop("tmpfs", {}).get("size"):
+            mount["tmpfs"] = {"size": int(size)}
+        service["volumes"].append(mount)
+    yield from _translate_tmpfs(service, sources, name)
+    if not service["volumes"]:
+        del service["volumes"]
+
+
+def private_file(draft: Draft, key: str, content: bytes) -> str:
+    """Write the content of a config or secret, and return its path. Swarm rejects empty content."""
+    path = draft.folder / f"content-{_digest(key)}"
+    path.write_bytes(content or b"\n")
+    return escaped(path)
+
+
+def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None:
+    service, source = draft.services[name], Path(unescaped(mount["source"]))
+    if draft.dotenv and source == draft.application.root / ".env":
+        source, repository = draft.dotenv, draft.dotenv.parent
+    taken = [
+        unescaped(entry["target"])
+        for key in ("volumes", "configs", "secrets")
+        for entry in service.get(key, ())
+        if "target" in entry
+    ]
+    read_only = bool(mount.get("read_only"))
+    for file in read_mounted(source, unescaped(mount["target"]), repository, read_only=read_only):
+        if not any(file.target.is_relative_to(target) for target in taken):
+            _attach(draft, name, file)
+    if source.is_dir():
+        # As on the laptop, the mount hides the image's own files, such as a default configuration.
+        service["volumes"].append({"type": "tmpfs", "target": mount["target"]})
+
+
+def _attach(draft: Draft, name: str, file: MountedFile) -> None:
+    section = "secrets" if _SECRET_NAME.search(file.target.name) else "configs"
+    readable = re.sub(r"[^A-Za-z0-9]+", "-", file.target.name)
+    key = f"{readable:.12}-{_digest(f'{name}:{file.target}')}".lstrip("-")
+    draft.document[section][key] = {"file": private_file(draft, key, file.content)}
+    reference = {"source": key, "target": escaped(file.target), "mode": 0o555 if file.executable else 0o444}
+    draft.services[name].setdefault(section, []).append(reference)
+
+
+def _translate_tmpfs(service: Model, sources: Sources, name: str) -> Iterator[Finding]:
+    shared_memory = [f"/dev/shm:size={service.pop('shm_size')}"] if "shm_size" in service else []  # noqa: S108
+    for entry in (*service.pop("tmpfs", ()), *shared_memory):
+        target, _, options = entry.partition(":")
+        mount = {"type": "tmpfs", "target": target}
+        for option in sorted(set(options.split(",")) - _TMPFS_DEFAULTS):
+            try:
+                mount["tmpfs"] = {"size": parse_bytes(option.removeprefix("size="))}
+            except (DockerException, ValueError, OverflowError):
+                cause = f"{name}: Swarm ignores the option {option:.40} of the tmpfs at {target:.200}"
+                yield sources.finding("ignored-setting", ("services", name, "tmpfs"), cause)
+        service["volumes"].append(mount)
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(os.fsencode(text)).hexdigest()[:10]

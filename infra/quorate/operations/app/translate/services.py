@@ -1,0 +1,140 @@
+"""Translate the settings of a service that Swarm spells differently."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping
+
+from docker.utils.ports import build_port_bindings
+from yaml import Node
+
+from quorate.contract.labels import LABEL_HOST, LABEL_PORT
+from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.translate.sources import Sources
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose_document import entries, items, scalar
+from quorate.operations.deploy.read.dependencies import Condition
+from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value
+
+ROUTE_LABELS = frozenset({LABEL_HOST, LABEL_PORT})
+_LAPTOP_KEYS = ("attach", "build", "develop", "env_file", "expose", "label_file", "profiles", "pull_policy")
+_RESOURCES = {
+    "cpus": ("limits", "cpus"),
+    "mem_limit": ("limits", "memory"),
+    "mem_reservation": ("reservations", "memory"),
+    "pids_limit": ("limits", "pids"),
+}
+
+
+def translate_service(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
+    service = draft.services[name]
+    is_routed = not ROUTE_LABELS.isdisjoint(draft.labels(name))
+    is_server = is_routed or "ports" in service or "expose" in service
+    _translate_restart(service, is_server=is_server, is_migration=_is_migration(draft.services, name))
+    _translate_resources(service)
+    _translate_values(service)
+    for key in _LAPTOP_KEYS:
+        service.pop(key, None)
+    if not (platform := service.pop("platform", "linux")).startswith("linux"):
+        cause = f"{name} needs the platform {platform:.80}, and nodes run only Linux containers"
+        yield sources.finding("platform", ("services", name, "platform"), cause)
+    yield from _translate_ports(draft, sources, name, is_routed=is_routed)
+
+
+def _translate_ports(draft: Draft, sources: Sources, name: str, *, is_routed: bool) -> Iterator[Finding]:
+    """Keep only the ports of the last overlay that has the key. Compose has merged them with the laptop's."""
+    service = draft.services[name]
+    merged = service.pop("ports", None)
+    written = (entries(overlay.section("services").get(name)).get("ports") for overlay in sources.overlays)
+    try:
+        for node in filter(None, written):
+            service["ports"] = [port for item in items(node) for port in _ports(item, draft.variables)]
+    except (ValueError, InvalidValue):
+        cause = f"invalid ports of {name}: expected one published port for each target, such as 8080:80"
+        yield sources.finding("invalid-file", ("services", name, "ports"), cause)
+    if merged and not is_routed and "ports" not in service:
+        cause = f"the ports of {name} are not published, and other services reach it by its name"
+        remedy = f"To publish a port on the nodes, list it under `ports` in {OVERLAY_FILE}"
+        yield sources.finding("ignored-key", ("services", name, "ports"), cause, remedy)
+
+
+def add_aliases(services: Mapping[str, Model]) -> None:
+    """Keep the host names that `container_name`, `hostname` and `links` define on a laptop."""
+    for name, service in services.items():
+        aliases = [(name, service.pop("container_name", "")), (name, service.get("hostname", ""))]
+        aliases += [link.partition(":")[::2] for link in service.pop("links", ())]
+        for target, alias in aliases:
+            networks = services.get(target, {}).get("networks", {})
+            for network in networks if alias not in {"", target} and "{{" not in alias else ():
+                settings = networks[network] or {}
+                networks[network] = {**settings, "aliases": sorted({*settings.get("aliases", ()), alias})}
+
+
+def _is_migration(services: Mapping[str, Model], name: str) -> bool:
+    edges = (service.get("depends_on", {}).get(name, {}) for service in services.values())
+    return any(edge.get("condition") == Condition.COMPLETED for edge in edges)
+
+
+def _translate_restart(service: Model, *, is_server: bool, is_migration: bool) -> None:
+    """A server always restarts, because Swarm would otherwise not replace a task that loses its node."""
+    restart, _, attempts = service.pop("restart", "no" if is_migration else "always").partition(":")
+    if is_migration or (restart in {"no", "on-failure"} and not is_server):
+        policy = service["deploy"].setdefault("restart_policy", {})
+        policy.setdefault("condition", {"no": "none", "on-failure": "on-failure"}.get(restart, "any"))
+        if attempts.isdecimal():
+            policy.setdefault("max_attempts", int(attempts))
+
+
+def _translate_resources(service: Model) -> None:
+    deploy = service["deploy"]
+    if "scale" in service:
+        deploy.setdefault("replicas", service.pop("scale"))
+    for key, (kind, resource) in _RESOURCES.items():
+        if float(amount := service.pop(key, 0)) > 0:
+            deploy.setdefault("resources", {}).setdefault(kind, {}).setdefault(resource, amount)
+    for amounts in deploy.get("resources", {}).values():
+        if "cpus" in amounts:
+            amounts["cpus"] = str(amounts["cpus"])
+    for name, limit in service.get("ulimits", {}).items():
+        if isinstance(limit, dict):  # Compose omits zeros.
+            service["ulimits"][name] = {"soft": 0, "hard": 0, **limit}
+
+
+def _translate_values(service: Model) -> None:
+    if variables := service.get("environment"):
+        service["environment"] = {
+            name: _as_text(name, value) for name, value in variables.items() if value is not None
+        }
+    if hosts := service.get("extra_hosts"):
+        service["extra_hosts"] = [host.replace("=", ":", 1) for host in hosts]
+    for reference in (*service.get("configs", ()), *service.get("secrets", ())):
+        if isinstance(reference.get("mode"), str):
+            reference["mode"] = int(reference["mode"], 8)
+    for edge in service.get("depends_on", {}).values():
+        edge.pop("restart", None)
+    if service.get("entrypoint") in ([], [""]) and service.get("command"):
+        # Swarm reads an empty entrypoint as the image's.
+        service["entrypoint"] = service.pop("command")
+
+
+def _as_text(name: str, value: str) -> str:
+    """Swarm expands each value as a Go template, and the Docker CLI fills an empty one from the shell."""
+    return '{{""}}' if not value and os.environ.get(name) else value.replace("{{", '{{"{{"}}')
+
+
+def _ports(node: Node, variables: Mapping[str, str]) -> Iterator[Model]:
+    ports = [{key: compose_value(scalar(value), variables) for key, value in entries(node).items()}]
+    if scalar(node):
+        ports = []
+        for inner, outers in build_port_bindings([compose_value(scalar(node), variables)]).items():
+            address, published = outers[0] if isinstance(outers[0], tuple) else ("", outers[0])
+            target, _, protocol = inner.partition("/")
+            ports.append({"host_ip": address, "published": published, "target": target, "protocol": protocol})
+    for port in ports:
+        yield {
+            key: int(value) if key in {"published", "target"} else value
+            for key, value in port.items()
+            if value and key not in {"name", "app_protocol"}
+        }

@@ -1,0 +1,102 @@
+"""Read what Compose's JSON omits: the line of each key, and the `x-quorate` of services and volumes."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+from yaml import MappingNode, Node, SequenceNode
+
+from quorate.operations.app.application import EXTENSION, Application
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose_document import (
+    ComposeDocument,
+    entries,
+    items,
+    locate,
+    read_document,
+    scalar,
+)
+
+STORAGE_KINDS = ("durable", "pinned", "efs")
+
+
+def unescaped(value: str) -> str:
+    """Return the text that a string of the model stands for."""
+    return value.replace("$$", "$")
+
+
+def escaped(text: object) -> str:
+    return str(text).replace("$", "$$")
+
+
+class Sources:
+    """The user's files, including those that they include or extend, in the order of merging."""
+
+    def __init__(self, application: Application) -> None:
+        self._application = application
+        self.overlays = [read_document(str(file)) for file in application.files[1:]]
+        self._documents = [*_with_imports(application.files[0], set()), *self.overlays]
+
+    def locate(self, *path: str) -> tuple[str, int]:
+        """Return the file and line of a key, or else of the nearest key above it."""
+        for length in range(len(path), 0, -1):
+            # The overlay repeats the names of services and volumes, but does not define them.
+            documents = self._documents if path[2:length] else self._documents[::-1]
+            file, line = locate(documents, *path[:length])
+            if file:
+                return os.path.relpath(file, self._application.root), line
+        return "", 0
+
+    def finding(self, code: str, path: tuple[str, ...], cause: str, remedy: str = "") -> Finding:
+        """Return a finding about the key at `path`, such as ("services", "web", "ports")."""
+        return Finding(code, self._application.service(path[1]), cause, remedy, *self.locate(*path))
+
+    def dropped_mounts(self, service: str) -> set[str]:
+        node = self._decision("services", service, "drop_mounts")
+        return {unescaped(scalar(item)).rstrip("/") for item in items(node)}
+
+    def storage(self, volume: str) -> str:
+        """Return the recorded kind of storage, or an empty string."""
+        kind = scalar(self._decision("volumes", volume, "storage"))
+        return kind if kind in STORAGE_KINDS else ""
+
+    def invalid_decisions(self) -> Iterator[Finding]:
+        expected = {"services": "drop_mounts: [/PATH]", "volumes": f"storage: {'|'.join(STORAGE_KINDS)}"}
+        for document in self._documents:
+            for section, form in expected.items():
+                for name, definition in document.section(section).items():
+                    node = entries(definition).get(EXTENSION)
+                    if node is not None and not _is_valid(section, node):
+                        cause = f"invalid {EXTENSION} of {name:.80}: expected `{form}`"
+                        yield self.finding("invalid-file", (section, name, EXTENSION), cause)
+
+    def _decision(self, section: str, name: str, key: str) -> Node | None:
+        decisions: dict[str, Node] = {}
+        for document in self._documents:
+            decisions |= entries(entries(document.section(section).get(name)).get(EXTENSION))
+        return decisions.get(key)
+
+
+def _is_valid(section: str, node: Node) -> bool:
+    return isinstance(node, MappingNode) and all(
+        key == "storage" and scalar(value) in STORAGE_KINDS
+        if section == "volumes"
+        else key == "drop_mounts" and isinstance(value, SequenceNode)
+        for key, value in entries(node).items()
+    )
+
+
+def _with_imports(file: Path, seen: set[str]) -> Iterator[ComposeDocument]:
+    if not os.path.isfile(file) or os.path.realpath(file) in seen:  # noqa: PTH113 - it never raises
+        return
+    seen.add(os.path.realpath(file))
+    document = read_document(str(file))
+    nodes = [entries(entries(s).get("extends")).get("file") for s in document.section("services").values()]
+    for entry in items(entries(document.root).get("include")):
+        paths = entries(entry).get("path", entry)
+        nodes += items(paths) or [paths]
+    for node in nodes:
+        yield from _with_imports(file.parent / scalar(node), seen)
+    yield document
