@@ -10,7 +10,9 @@ import importlib
 import itertools
 import json
 import os
+import shlex
 import subprocess
+import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
@@ -435,12 +437,14 @@ class Lab(DaemonClient):
         process = self.require_daemon()
         backend = self.directory / BACKEND
         backend.mkdir(exist_ok=True)
+        helper = [sys.executable, "-P", "-m", "quorate_lab.route_helper"]
         return {
             "PATH": os.pathsep.join([str(write_plugins(self.directory / "bin")), os.environ.get("PATH", "")]),
             "PULUMI_BACKEND_URL": f"file://{backend}",
             "PULUMI_CONFIG_PASSPHRASE": "",
             "PULUMI_SKIP_UPDATE_CHECK": "true",
             "QUORATE_LAB_NONCE": process.nonce,
+            "QUORATE_LAB_HELPER": shlex.join([*helper, str(self.directory)]),
             "AWS_ENDPOINT_URL": self.endpoint,
             "AWS_REGION": REGION,
             "AWS_DEFAULT_REGION": REGION,
