@@ -8,42 +8,48 @@ import os
 import shlex
 import textwrap
 from collections.abc import Sequence
-from dataclasses import asdict
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli.command import WIDTH, Parser, complain, new_parser
+from quorate.cli.cost import cost_document, cost_lines
 from quorate.errors import UsageError
 
 if TYPE_CHECKING:
+    from quorate.cli.app.init import Overlay
     from quorate.operations.init.blueprint import Blueprint
-    from quorate.settings import Settings
 
 EXAMPLES = """\
-quorate init mine --region eu-central-1
-quorate init mine --region eu-central-1 --domain app.example.com
-quorate init shop --region us-east-1 --size production
-quorate init mine --region us-east-1 --zones use1-az1    # offline
-quorate init mine --lab"""
+quorate init . --region eu-central-1 --domain example.com --size small
+quorate init . --cluster mine-prod --region eu-central-1
+quorate init . --lab --domain example.com --size small
+quorate init mine --region us-east-1 --zones use1-az1    # offline"""
 SIZES = """\
 sizes:
   trial       one manager that also runs services; not fault tolerant
+  small       three managers that also run services; survives the loss of a zone
   production  five managers and three workers; survives the loss of a zone"""
+_DESCRIPTION = """\
+Create a Pulumi project for a new cluster and estimate its monthly cost.
+This creates nothing on AWS and never overwrites a file.
+
+In an application's repository, the project goes into .quorate, which is added
+to .dockerignore, and the application's settings into compose.quorate.yaml."""
 
 
 def parser() -> Parser:
     """Describe the command's arguments."""
-    description = "Create a Pulumi project for a new cluster and estimate its monthly cost.\n"
-    description += "This creates nothing on AWS and never overwrites a file."
-    command = new_parser("quorate init", description, EXAMPLES, SIZES)
+    command = new_parser("quorate init", _DESCRIPTION, EXAMPLES, SIZES)
     add = command.add_argument
     add("directory", metavar="DIR", type=_directory, help="Project directory; created if missing")
     add("--region", help="AWS region (default: from your AWS configuration)")
     add(
         "--zones", metavar="ID,ID,...", help="Zone IDs (default: look up zones that offer the instance types)"
     )
-    add("--size", choices=["trial", "production"], help="Cluster size (default: trial)")
-    add("--domain", help="Serve the sample over HTTPS at this name, which must be in a Route 53 zone")
+    add("--size", choices=["trial", "small", "production"], help="Cluster size (default: trial)")
+    add("--domain", help="Name in a Route 53 zone for HTTPS; an application also gets its subdomains")
+    add("--cluster", metavar="NAME", help="Use an existing cluster, and write only compose.quorate.yaml")
     add("--lab", action="store_true", help="Create a project for `quorate lab up` instead of AWS")
     add("--name", help="Project name (default: the directory's name)")
     add("--stack", help="Stack name (default: trial or prod, by size)")
@@ -55,16 +61,35 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     """Generate the project and print its cost and the next commands."""
     arguments = parser().parse_args(argv)
+    if arguments.cluster is not None:
+        from quorate.cli.app.init import run_for_cluster
+
+        others = ("size", "zones", "lab", "domain", "stack")
+        _reject(arguments, others, "--cluster: it describes a new cluster")
+        return run_for_cluster(arguments)
+    return _create_project(arguments)
+
+
+def _create_project(arguments: argparse.Namespace) -> int:
+    from quorate.operations.app.application import OVERLAY_FILE
+    from quorate.operations.init import repository
     from quorate.operations.init.files import missing_files, render, stack_settings, write_files
     from quorate.operations.init.requirement import installed_requirement
 
-    blueprint = _blueprint(arguments)
+    root = arguments.directory
+    blueprint = _with_application(_blueprint(arguments), arguments)
     requirement = installed_requirement()
-    files = render(blueprint, requirement.line)
+    files, warnings = render(blueprint, requirement.line), [requirement.warning]
     settings = stack_settings(blueprint, files)
-    missing = missing_files(arguments.directory, files)
+    missing = missing_files(root, files)
+    overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
+    ignore_files = repository.incomplete_ignore_files(root) if overlay else []
+    if overlay:
+        files[OVERLAY_FILE] = overlay.text
+        missing |= {} if overlay.exists else {OVERLAY_FILE: overlay.text}
     if not arguments.check:
-        write_files(arguments.directory, missing)
+        repository.ignore_project(root, ignore_files)
+        write_files(root, missing)
 
     result = {
         "schema": 1,
@@ -79,15 +104,17 @@ def run(argv: Sequence[str]) -> int:
         "created": list(missing),
         "kept": [name for name in files if name not in missing],
         "resilience": blueprint.size.resilience,
-        "cost": None if blueprint.is_lab else _cost(settings),
+        "cost": None if blueprint.is_lab else cost_document(settings),
         "next": _next_commands(blueprint, arguments.directory),
         "domain": blueprint.domain or None,
+        "ignored_in": ignore_files,
+        "application": overlay and overlay.to_json(),
     }
-    print(json.dumps(result) if arguments.json else _summary(result))
-    if blueprint.domain and "compose.yaml" not in missing:
+    print(json.dumps(result) if arguments.json else _summary(result, overlay.summary if overlay else []))
+    if blueprint.domain and not overlay and "compose.yaml" not in missing:
         complain("quorate init", "note: compose.yaml must run `web` on port 8080 of the network `edge`")
-    if requirement.warning:
-        complain("quorate init", f"warning: {requirement.warning}")
+    for warning in filter(None, warnings):
+        complain("quorate init", f"warning: {warning}")
     return 0
 
 
@@ -97,6 +124,34 @@ def _directory(text: str) -> Path:
     return Path(text)
 
 
+def _reject(arguments: argparse.Namespace, options: Sequence[str], reason: str) -> None:
+    for option in options:
+        if getattr(arguments, option) not in (None, False):
+            raise UsageError(f"--{option} cannot be used with {reason}")
+
+
+def _with_application(blueprint: Blueprint, arguments: argparse.Namespace) -> Blueprint:
+    from quorate.operations.init import repository
+
+    root = arguments.directory
+    # Without one of these, a Compose file that builds nothing may be a stack file for `cluster deploy`.
+    implied = arguments.size == "small" or bool(arguments.lab and arguments.size)
+    if not repository.is_application(root, implied=implied):
+        return blueprint
+    return replace(blueprint, for_application=True)
+
+
+def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
+    from quorate.cli.app.init import prepare_overlay
+    from quorate.operations.app.overlay.decisions import Target
+
+    target = Target(
+        blueprint.cluster, blueprint.region, blueprint.size.zone_count, routes=bool(blueprint.domain)
+    )
+    ask = not (arguments.check or arguments.json)
+    return prepare_overlay(arguments.directory.resolve(), target, arguments.name, ask=ask)
+
+
 def _blueprint(arguments: argparse.Namespace) -> Blueprint:
     from quorate.operations.init import blueprint
     from quorate.operations.init.zones import check_region, look_up_zones, parse_zones
@@ -104,12 +159,11 @@ def _blueprint(arguments: argparse.Namespace) -> Blueprint:
     name = arguments.name or arguments.directory.resolve().name
     domain = "" if arguments.domain is None else blueprint.check_domain(arguments.domain, lab=arguments.lab)
     if arguments.lab:
-        for option in ("region", "zones", "size", "stack"):
-            if getattr(arguments, option) is not None:
-                raise UsageError(f"--{option} cannot be used with --lab: edit Pulumi.lab.yaml afterwards")
+        _reject(arguments, ("region", "zones", "stack"), "--lab: edit Pulumi.lab.yaml afterwards")
+        size = blueprint.SIZES.get(arguments.size, blueprint.LAB)
         stack, region = blueprint.LAB.default_stack, blueprint.LAB_REGION
         blueprint.check_names(name, stack, region)
-        return blueprint.Blueprint(name, stack, blueprint.LAB, region, blueprint.LAB_ZONES, domain)
+        return blueprint.Blueprint(name, stack, size, region, blueprint.LAB_ZONES[: size.zone_count], domain)
 
     size = blueprint.SIZES[arguments.size or "trial"]
     stack = arguments.stack or size.default_stack
@@ -133,23 +187,10 @@ def _configured_region() -> str:
     raise UsageError("no AWS region is configured: pass --region, or --lab for a cluster on this machine")
 
 
-def _cost(settings: Settings) -> dict[str, Any]:
-    from quorate.layout.cost import LIST_PRICES
-    from quorate.operations.init.estimate import EXCLUDED, EXCLUDED_WITH_DOMAIN, estimate
-
-    items = estimate(settings)
-    return {
-        "monthly": round(sum(item.monthly for item in items), 2),
-        "currency": LIST_PRICES.currency,
-        "price_region": LIST_PRICES.region,
-        "price_date": LIST_PRICES.date,
-        "items": [asdict(item) for item in items],
-        "excluded": EXCLUDED_WITH_DOMAIN if settings.ingress else EXCLUDED,
-    }
-
-
 def _next_commands(blueprint: Blueprint, directory: Path) -> list[str]:
     enter = [] if directory.resolve() == Path.cwd() else [f"cd {shlex.quote(str(directory))}"]
+    if blueprint.for_application:
+        return [*enter, "quorate up"]
     deploy, url = blueprint.deploy_command, f"https://{blueprint.domain.replace('*', 'www')}/"
     curl = f"curl --fail --retry 30 --retry-delay 10 --retry-all-errors {url}"
     if blueprint.is_lab:
@@ -161,29 +202,17 @@ def _next_commands(blueprint: Blueprint, directory: Path) -> list[str]:
     return [*enter, "pulumi login", "quorate doctor --fix", "quorate image build", up, *serve]
 
 
-def _summary(result: dict[str, Any]) -> str:
+def _summary(result: dict[str, Any], application: Sequence[str]) -> str:
     created = "would create" if result["check"] else "created"
     lines = [f"Project {result['project']} in {result['directory']}"]
     lines += [f"  {created} {name}" for name in result["created"]]
     lines += [f"  kept existing {name}" for name in result["kept"]]
+    added = "would add" if result["check"] else "added"
+    lines += [f"  {added} .quorate to {name}" for name in result["ignored_in"]]
+    lines += ["", *application] if application else []
     lines += ["", f"Cluster {result['cluster']} in {result['region']} ({', '.join(result['zones'])})"]
     lines += [*textwrap.wrap(result["resilience"], WIDTH), ""]
-    lines += _cost_lines(result["cost"], result["region"])
+    lines += cost_lines(result["cost"], result["region"])
     if not result["check"]:
         lines += ["", "Next:", *(f"  {command}" for command in result["next"])]
     return "\n".join(lines)
-
-
-def _cost_lines(cost: dict[str, Any] | None, region: str) -> list[str]:
-    if cost is None:
-        return ["Monthly cost: none. The lab does not use AWS."]
-    basis = f"These are on-demand list prices for {cost['price_region']} as of {cost['price_date']}"
-    if region != cost["price_region"]:
-        basis += f"; prices in {region} may be higher"
-    return [
-        f"Estimated monthly cost: {cost['monthly']:.2f} {cost['currency']}",
-        *(f"  {item['name']:<32}{item['quantity']:>4}{item['monthly']:>9.2f}" for item in cost["items"]),
-        *textwrap.wrap(
-            f"{basis}. Not included: {', '.join(cost['excluded'])}.", WIDTH, break_on_hyphens=False
-        ),
-    ]

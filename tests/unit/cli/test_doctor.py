@@ -116,6 +116,7 @@ def test_doctor_checks_the_settings_against_the_account(cloud, problems, keys, e
 
 @pytest.mark.slow
 def test_doctor_requires_nat_gateways_or_endpoints_in_an_existing_vpc(cloud, problems):
+    configure(ecr=False, serviceRoles={})
     vpc = ForeignVpc(client("ec2"))
     configure(network=vpc.network)
     assert problems().count("failed preflight: quorate:network") == 3

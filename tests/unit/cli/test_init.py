@@ -120,7 +120,8 @@ def test_init_suggests_working_offline_if_an_aws_lookup_fails(generate, monkeypa
     ("options", "message"),
     [
         ((), "pass --region"),
-        (("--lab", "--size", "trial"), "cannot be used with --lab"),
+        (("--lab", "--stack", "prod"), "cannot be used with --lab"),
+        (("--cluster", "mine", "--size", "small"), "cannot be used with --cluster"),
         (("--lab", "--name", "a: {{ b }}"), "invalid project name"),
         (("--lab", "--name", "aws-demo"), "reserved"),
         ((*TRIAL, "--stack", "../up"), "invalid --stack"),

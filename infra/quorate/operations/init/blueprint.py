@@ -38,6 +38,18 @@ TRIAL = Size(
         "planned replacement."
     ),
 )
+SMALL = Size(
+    name="small",
+    default_stack="prod",
+    zone_count=3,
+    manager_types=("t3a.medium", "t3.medium"),
+    worker_types=(),
+    resilience=(
+        "Three managers in three zones also run your services. After the loss of a zone, stateless services "
+        "keep serving, but a database in that zone stays down until the zone returns or you restore it from "
+        "a snapshot. The cluster uses 6 vCPUs; a new account's quota is 5."
+    ),
+)
 PRODUCTION = Size(
     name="production",
     default_stack="prod",
@@ -57,7 +69,7 @@ LAB = Size(
     worker_types=("t3.small", "t3a.small"),
     resilience="The lab runs five managers (2-2-1) and three workers locally. It needs Linux and root.",
 )
-SIZES = {size.name: size for size in (TRIAL, PRODUCTION)}
+SIZES = {size.name: size for size in (TRIAL, SMALL, PRODUCTION)}
 LAB_REGION = "us-east-1"
 LAB_DOMAIN = "example.com"
 LAB_ZONES = ("use1-az1", "use1-az2", "use1-az4")
@@ -73,6 +85,15 @@ class Blueprint:
     region: str
     zones: tuple[str, ...]
     domain: str = ""
+    for_application: bool = False
+    repository: str = ""
+    """The GitHub repository whose `branch` deploys the application, if any."""
+    branch: str = "main"
+
+    @property
+    def domains(self) -> list[str]:
+        """The domain, and a wildcard for the host names of applications and their environments."""
+        return sorted({self.domain, f"*.{self.domain.removeprefix('*.')}"}, reverse=True)
 
     @property
     def deploy_command(self) -> str:
@@ -88,7 +109,7 @@ class Blueprint:
 
     @property
     def is_lab(self) -> bool:
-        return self.size.name == LAB.name
+        return self.size.name == LAB.name or self.stack == LAB.default_stack
 
 
 def check_names(name: str, stack: str, region: str) -> None:

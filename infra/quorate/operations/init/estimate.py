@@ -54,18 +54,22 @@ def estimate(settings: Settings) -> list[CostItem]:
         rows.append((f"{role} ({instance_type})", count, prices.instances[instance_type] * prices.hours))
         rows.append((f"disks of {role} ({disk.gib} GiB gp3)", count, disk.gib * prices.disk_gib))
     gateways = len(nat_zones(settings))
+    nodes = sum(group[1] for group in groups)
+    addresses = nodes if settings.egress == "public" else gateways
     rows += [
         ("NAT gateways", gateways, prices.nat_gateway * prices.hours),
-        ("public IPv4 addresses", gateways, prices.public_address * prices.hours),
+        ("public IPv4 addresses", addresses, prices.public_address * prices.hours),
         ("KMS keys", KMS_KEYS + bool(settings.durable_volumes), KMS_KEY_USD_PER_MONTH),
     ]
     if settings.monitoring:
         rows.append(("metrics, alarms and dashboard", 1, monitoring_cost(settings)))
     if settings.logs:
-        rows.append(("logs (assuming 1 GB per node)", sum(group[1] for group in groups), LOG_USD_PER_GB))
+        rows.append(("logs (assuming 1 GB per node)", nodes, LOG_USD_PER_GB))
     if settings.ingress:
         rows += [
             ("load balancers", 1, prices.load_balancer * prices.hours),
             ("load balancer IPv4 addresses", len(settings.zones), prices.public_address * prices.hours),
         ]
-    return [CostItem(name, quantity, round(quantity * price, 2)) for name, quantity, price in rows]
+    return [
+        CostItem(name, quantity, round(quantity * price, 2)) for name, quantity, price in rows if quantity
+    ]

@@ -12,6 +12,7 @@ import yaml
 from quorate.errors import Failed
 from quorate.operations.init.blueprint import Blueprint
 from quorate.operations.init.ingress_stack import ingress_files
+from quorate.project import PROJECT_FOLDER
 from quorate.settings import Settings, parse
 
 OPTIONAL = (".gitignore", "compose.yaml")
@@ -40,12 +41,15 @@ def render(blueprint: Blueprint, requirement: str) -> dict[str, str]:
         name: environment.get_template(template).render(project=blueprint, requirement=requirement)
         for name, template in templates.items()
     }
+    if blueprint.for_application:
+        return {f"{PROJECT_FOLDER}/{name}": text for name, text in files.items() if name != "compose.yaml"}
     return files | ingress_files(blueprint) if blueprint.domain else files
 
 
 def stack_settings(blueprint: Blueprint, files: Mapping[str, str]) -> Settings:
     """Parse the rendered stack file with the Pulumi program's rules."""
-    config = yaml.safe_load(files[blueprint.stack_file])["config"]
+    folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
+    config = yaml.safe_load(files[folder + blueprint.stack_file])["config"]
     return parse(config | {"quorate:cluster": blueprint.cluster}, project="quorate", stack=blueprint.stack)
 
 
@@ -62,7 +66,7 @@ def missing_files(directory: Path, files: Mapping[str, str]) -> dict[str, str]:
     if conflicts:
         raise Failed(
             f"{directory} already has {', '.join(conflicts)}, and init never overwrites files. "
-            "Nothing was written. Choose another directory"
+            "Nothing was written. Edit the existing files instead, or choose another directory"
         )
     return {name: text for name, text in files.items() if name not in existing}
 
@@ -73,7 +77,7 @@ def write_files(directory: Path, files: Mapping[str, str]) -> None:
     try:
         directory.mkdir(parents=True, exist_ok=True)
         for name, text in files.items():
-            (directory / name).parent.mkdir(exist_ok=True)
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
             with (directory / name).open("x", encoding="utf-8") as file:
                 created.append(directory / name)
                 file.write(text)
