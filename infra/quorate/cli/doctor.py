@@ -15,7 +15,7 @@ from quorate.cli import lab_extra
 from quorate.cli.command import Parser, new_parser, printable
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, UsageError
 from quorate.operations.doctor.check import Check, Status
-from quorate.project import find_project
+from quorate.project import Project, Stack, find_project
 
 DESCRIPTION = """\
 Check tools, credentials, the stack's configuration and the AWS account, and
@@ -48,9 +48,7 @@ def run(argv: Sequence[str]) -> int:
     for check in _checks(arguments):
         checks.append(check)
         if not arguments.json:
-            print(printable(f"{check.status:<8} {check.name}: {check.message}"), flush=True)
-            if check.fix:
-                print(printable(f"{'':<8} -> {check.fix}"), flush=True)
+            print_check(check)
     counts = Counter(check.status for check in checks)
     code = EXIT_FAILURE if counts[Status.FAILED] else EXIT_UNKNOWN if counts[Status.UNKNOWN] else EXIT_SUCCESS
     if arguments.json:
@@ -64,9 +62,29 @@ def run(argv: Sequence[str]) -> int:
     return code
 
 
-def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
-    from quorate.operations.doctor.diagnose import diagnose_machine, diagnose_stack
+def print_check(check: Check) -> None:
+    print(printable(f"{check.status:<8} {check.name}: {check.message}"), flush=True)
+    if check.fix:
+        print(printable(f"{'':<8} -> {check.fix}"), flush=True)
+
+
+def stack_checks(
+    project: Project, stack: Stack, region: str | None = None, *, fix: bool = False
+) -> Iterator[Check]:
+    """Run every check for a stack, and for the application around the working directory."""
+    from quorate.operations.doctor.diagnose import diagnose_application, diagnose_stack
     from quorate.operations.doctor.project_files import check_configuration
+
+    if stack.is_lab:
+        yield from _lab_checks()
+        yield from check_configuration(stack)
+    else:
+        yield from diagnose_stack(project, stack, region, fix=fix)
+    yield from diagnose_application(check_builder=not stack.is_lab)
+
+
+def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
+    from quorate.operations.doctor.diagnose import diagnose_application, diagnose_machine
 
     yield Check("quorate", Status.OK, __version__)
     try:
@@ -77,11 +95,10 @@ def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
             )
         elif project is None:
             yield from diagnose_machine(arguments.region)
-        elif (stack := project.stack(arguments.stack)).is_lab:
-            yield from _lab_checks()
-            yield from check_configuration(stack)
+            yield from diagnose_application(check_builder=True)
         else:
-            yield from diagnose_stack(project, stack, arguments.region, fix=arguments.fix)
+            stack = project.stack(arguments.stack)
+            yield from stack_checks(project, stack, arguments.region, fix=arguments.fix)
     except UsageError as error:
         yield Check("project", Status.FAILED, str(error), "Correct this, then run `quorate doctor` again")
 

@@ -9,12 +9,15 @@ from contextlib import suppress
 import boto3
 from botocore.exceptions import BotoCoreError
 
-from quorate.errors import Failed, Unknown
+from quorate.errors import Failed, QuorateError, Unknown
+from quorate.operations.app.application import find_root
 from quorate.operations.doctor import account, project_files, tools
 from quorate.operations.doctor.account_facts import AwsReader
+from quorate.operations.doctor.build_tools import check_build_tools
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.free_plan import FREE_TIER_REGION, check_free_plan
 from quorate.operations.image.packer import Packer
+from quorate.operations.image.platforms import read_platform
 from quorate.operations.image.variables import own_variables
 from quorate.operations.image.workspace import find_workspace, use_account_of
 from quorate.project import Project, Stack
@@ -75,6 +78,15 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
         builder = AwsReader(own_variables("region", source).get("region", region))
         yield from account.check_build_network(builder, Packer(vars_folder=source).given("region"))
         yield from account.report_errors(builder)
+
+
+def diagnose_application(*, check_builder: bool) -> Iterator[Check]:
+    """Check the build tools, if there is an application. The lab has a builder of its own."""
+    if root := find_root():
+        architecture = None
+        with suppress(QuorateError):  # The image variables have their own check.
+            architecture = read_platform(find_workspace().variables).architecture
+        yield from check_build_tools(root, architecture if check_builder else None)
 
 
 def _check_tools() -> Iterator[Check]:

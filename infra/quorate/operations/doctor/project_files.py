@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Generator, Iterator
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 from urllib.parse import unquote
 
 from quorate._version import __version__
@@ -26,12 +27,16 @@ def namespace_of(stack: Stack) -> str:
     return config_namespace(stack.config, stack.project)
 
 
+def own_config(stack: Stack) -> dict[str, Any]:
+    """Return the stack's keys that configure the cluster."""
+    prefix, merged = f"{namespace_of(stack)}:", {**stack.defaults, **stack.config}
+    return {key: value for key, value in merged.items() if key.startswith(prefix) and value is not None}
+
+
 def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
     """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
     yield from check_stack_keys(stack)
-    prefix = f"{namespace_of(stack)}:"
-    merged = {**stack.defaults, **stack.config}
-    config = {key: value for key, value in merged.items() if key.startswith(prefix) and value is not None}
+    prefix, config = f"{namespace_of(stack)}:", own_config(stack)
     preview = "Run `pulumi preview`, which includes the preflight"
     if not config:
         yield Check("configuration", Status.WARNING, f"{stack.file.name} has no {prefix} keys", preview)
