@@ -167,6 +167,18 @@ def test_a_migration_runs_again_on_a_new_volume_and_with_rerun(cluster):
     ]
 
 
+def test_a_migration_runs_again_if_its_database_gets_another_host_path_or_none(cluster):
+    def reason(volumes, *options):
+        file = release(cluster, "1", migration={"depends_on": ["db"]}, db=service(volumes=volumes))
+        return deploy(cluster, file, *options)["migration_reasons"].get("shop_migrate")
+
+    assert reason(["/mnt/old:/data"]) == "it is new"
+    assert reason(["/mnt/old:/data", "/etc/ssl:/ssl:ro", "/run/db:/run/db"], "--check") is None
+    assert reason(["/mnt/new:/data"], "--check") == "it has not run on volume /mnt/new"
+    assert reason([]) == "shop_db no longer mounts its data"
+    assert cluster.runs("shop_migrate") == ["1 complete"] * 2
+
+
 def test_a_migration_runs_again_if_the_deployment_moves_its_database_to_another_node(cluster):
     for host in ("ip-10-0-0-2", "ip-10-0-0-3"):
         placement = {"placement": {"constraints": [f"node.hostname=={host}"]}}

@@ -17,6 +17,13 @@ from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.occupancy import read_service
 
+_DATA_LOSSES = {
+    "anonymous-volume": "an anonymous volume of {} is deleted",
+    "volume-deleted": "an anonymous volume of {} is deleted",
+    "volume-replaced": "{} no longer mounts its data",
+}
+"""The findings that make a migration run again, with the reason that the preview gives."""
+
 
 @dataclass(frozen=True)
 class Prepared:
@@ -56,13 +63,16 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
 
 
 def _migrate_emptied_databases(found: DeployPreview, context: Context) -> DeployPreview:
-    """Run a completed migration if a dependency loses an anonymous volume, which only the checks find out."""
-    losses = (finding for finding in found.findings if finding.code in {"anonymous-volume", "volume-deleted"})
-    emptied = {finding.subject for finding in losses} & context.plan.replaced
+    """Run a completed migration if a dependency loses its data in a way that only the checks find out."""
+    emptied = {
+        finding.subject: _DATA_LOSSES[finding.code].format(finding.subject)
+        for finding in found.findings
+        if finding.code in _DATA_LOSSES and finding.subject in context.plan.replaced
+    }
     reasons = {
-        name: f"an anonymous volume of {min(databases)} is deleted"
+        name: emptied[min(databases)]
         for name, action in found.migrations.items()
-        if action == "skip" and (databases := emptied & database_services(name, context.dependencies))
+        if action == "skip" and (databases := emptied.keys() & database_services(name, context.dependencies))
     }
     return replace(
         found,

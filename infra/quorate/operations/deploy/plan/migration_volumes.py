@@ -18,7 +18,7 @@ from quorate.swarm.state.durable_mounts import durable_mounts, volume_names
 from quorate.swarm.state.migrations import LABEL_MIGRATION, is_migration
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
-from quorate.swarm.state.volumes import VolumePlace, volume_place
+from quorate.swarm.state.volumes import local_mount
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ def database_volumes(
     state: StackState,
     registry: VolumeRegistry | None,
 ) -> dict[str, VolumeCopy]:
-    """Return the writable volumes of a migration's `database_services` by name."""
+    """Return the writable volumes and host paths of a migration's `database_services` by name."""
     found = {}
     for other in sorted(database_services(name, dependencies) & specs.keys()):
         service = SwarmService(other, 0, specs[other])
@@ -109,7 +109,8 @@ def _writable(spec: Raw) -> dict[str, Raw]:
     return {
         mount["Source"]: mount
         for mount in mounts
-        if mount.get("Type") == "volume" and mount.get("Source") and not mount.get("ReadOnly")
+        if mount.get("Source") and not mount.get("ReadOnly")
+        if mount.get("Type") == "volume" or local_mount(mount, "")
     }
 
 
@@ -122,6 +123,6 @@ def _node_of(volume: str, state: StackState) -> str:
         for task in state.tasks_of(service)
         if task.state == "running" and task.stays
         if (mount := _writable({"TaskTemplate": task.template}).get(volume))
-        if volume_place(mount) is VolumePlace.NODE
+        if local_mount(mount, service.name)
     }
     return nodes.pop() if len(nodes) == 1 else ""
