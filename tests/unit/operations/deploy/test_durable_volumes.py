@@ -120,6 +120,7 @@ def test_durable_volumes_need_their_key():
 
 def test_two_running_services_cannot_share_a_volume():
     assert "volume-shared: web and db" in only_problem(plan(spec_of(), spec_of("web")))
+    assert "driver_opts.owner" in only_problem(plan(spec_of(), spec_of("chown")))
     other_stack = spec_of("other", "data-2")
     assert "data-2" in only_problem(plan(spec_of(source=PER_SLOT, replicas=2), outside=[other_stack]))
     assert not plan(spec_of(), spec_of("tool", replicas=0)).problems

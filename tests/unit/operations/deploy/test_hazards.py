@@ -115,6 +115,16 @@ def test_an_update_that_stops_the_only_task_is_a_hazard_unless_the_file_sets_the
     assert subjects(check(cluster, services("2")), "only-task-stopped") == ["single"]
 
 
+def test_start_first_is_not_advised_if_two_tasks_would_write_to_one_host_path(cluster):
+    def services(version):
+        mounts = {"db": "/mnt/db:/data", "web": "/mnt/site:/www:ro"}
+        return {name: service(version, volumes=[mount]) for name, mount in mounts.items()}
+
+    cluster.deploy(cluster.file(services("1")))
+    findings = check(cluster, services("2")).document["findings"]
+    assert [found["subject"] for found in findings if "start-first" in found["remedy"]] == ["shop_web"]
+
+
 def test_an_image_that_the_registry_lacks_is_a_hazard_also_for_a_scheduled_job(cluster):
     cluster.swarm.registry.missing.add(f"{IMAGE}-typo")
     cluster.swarm.registry.push(f"{IMAGE}-private", private=True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.contract.inventory import MountKind
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.followed_pins import runs_to_completion
@@ -11,7 +12,7 @@ from quorate.operations.deploy.stack_specs import published
 from quorate.swarm.state.service_state import is_periodic
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK
-from quorate.swarm.state.volumes import zonal_volumes
+from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
 
 def check_only_tasks(context: Context) -> Iterator[Finding]:
@@ -29,6 +30,7 @@ def check_only_tasks(context: Context) -> Iterator[Finding]:
         if serves and stops_first and running[service.name] == 1 and service.replicas in {1, None}:
             exclusive = (
                 zonal_volumes(service.template)
+                or any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
                 or "host" in published(service.spec.get("EndpointSpec")).values()
             )
             remedy = (

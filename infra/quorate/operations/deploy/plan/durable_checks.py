@@ -109,7 +109,10 @@ def sharing_problems(
                     f"{service.name} and {other} both mount durable volume {name}, which serves "
                     f"one task at a time"
                 )
-                remedy = "Give each its own volume, remove one of them, or share files through EFS"
+                remedy = (
+                    "Give each its own volume, remove one of them, or share files through EFS. "
+                    "If one only runs chown, set `driver_opts.owner` instead"
+                )
                 yield Finding("volume-shared", service.name, cause, remedy)
                 break
 
