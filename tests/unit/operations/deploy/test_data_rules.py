@@ -5,10 +5,11 @@ from contextlib import contextmanager
 
 import pytest
 
-from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolumesConfig, VolumeRegistry
+from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, DurableVolumesConfig, VolumeRegistry
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM, PLAN_ITEM
 from quorate.contract.plan import Plan, PoolVolumes
+from quorate.contract.volume_options import parse_options
 from quorate.errors import Unknown
 from quorate.operations.cluster.access import node_engine
 from quorate.swarm.cloud.inventory_store import encode
@@ -204,9 +205,10 @@ def test_the_table_tells_which_volumes_are_new(cluster):
     write_table(
         cluster, [LocalMount(MountKind.VOLUME, "shop_kept")], durable_volumes=DurableVolumesConfig("key")
     )
-    cluster.table.write(VOLUMES_ITEM, document=VolumeRegistry(0).to_json())
-    db = service(volumes=["data:/a", "kept:/b", "disk:/c"])
-    file = cluster.file({"db": db}, volumes={"data": {}, "kept": {}, "disk": DURABLE})
+    saved = DurableVolume("vol-1", "shop_saved", "use1-az1", parse_options({"size": "1"}), volume_id="vol-1")
+    cluster.table.write(VOLUMES_ITEM, document=VolumeRegistry(0).with_volume(saved).to_json())
+    db = service(volumes=["data:/a", "kept:/b", "disk:/c", "saved:/d"])
+    file = cluster.file({"db": db}, volumes={"data": {}, "kept": {}, "disk": DURABLE, "saved": DURABLE})
     found = cluster.deploy(file, "--check", "--json").document["new_volumes"]
     assert [(new["name"], new["certain"]) for new in found] == [("shop_disk", True), ("shop_data", True)]
 

@@ -28,7 +28,7 @@ OPENINGS = [
     "edit/slow/cancel, edit/renamed",
     "edit/renamed and slow/cancel, roll_back",
     "edit/image not pushed, repair",
-    "edit/new volume, edit/not awaited",
+    "deploy//registry, edit/new volume, edit/not awaited",
     "edit/second migration, edit/broken with retries, change_leader",
 ]
 """Chance rarely finds these sequences, so each seed starts with one. A step is ACTION[/EDIT[/FAULT]]."""
@@ -270,7 +270,7 @@ def play(cluster, patch, seed):
         for step in OPENINGS[seed % len(OPENINGS)].split(", "):
             action, *details = step.split("/")
             model.next_fault = details.pop() if len(details) > 1 else "none"
-            getattr(model, action)(*details)
+            getattr(model, action)(*filter(None, details))
             model.check()
         model.next_fault = None
         for _ in range(STEPS):
