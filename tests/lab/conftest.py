@@ -62,6 +62,8 @@ def pytest_runtest_setup(item: pytest.Item):
     """Selects the engine of the labs that this test starts. It defaults to the node image's."""
     item.stash[ENVIRONMENT] = patch = pytest.MonkeyPatch()
     engine = ENGINE_PARTS.get(item.config.getoption("part")) or os.environ.get(ENGINE_VARIABLE)
+    if item.path.stem == "test_frozen_engines":
+        engine = "26.1"  # These tests have to freeze an engine, which they cannot do to 29.
     patch.setenv(ENGINE_VARIABLE, engine or IMAGE_ENGINE)
     return (yield)
 

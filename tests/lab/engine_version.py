@@ -1,7 +1,12 @@
 """Fails a test whose hosts run another Docker Engine than the selected one."""
 
+import re
+
 from quorate_lab.hosts.engines import requested_engine
 from quorate_lab.lab import Lab
+
+PULL_FAILED = re.compile("No such image|no basic auth credentials|manifest unknown|not found")
+"""From Engine 29.7, a rejected task reports the pull's own error."""
 
 
 def assert_selected_engine(versions):

@@ -18,6 +18,7 @@ from quorate_lab.lab import Lab
 
 from .. import engine_api
 from ..agent.cluster import Cluster
+from ..engine_version import PULL_FAILED
 from ..waiting import eventually
 from .conftest import Witness, folder
 from .deploying import Deployer, end_of, read_until
@@ -275,7 +276,7 @@ def test_a_run_of_a_plain_docker_job_inherits_its_registry_credentials(user, dep
 
     # A request makes the leader read the new plan.
     assert user.cluster("rebalance", "--check").returncode == 0
-    assert "No such image" in user.cluster("run", "anonymous").stderr
+    assert PULL_FAILED.search(user.cluster("run", "anonymous").stderr)
     result = user.cluster("run", "authorized")
 
     assert result.returncode == 0, result.stderr

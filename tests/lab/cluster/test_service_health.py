@@ -7,6 +7,7 @@ import pytest
 
 from quorate_lab.lab import Lab
 
+from ..engine_version import PULL_FAILED
 from ..waiting import eventually
 from .conftest import Witness, folder
 from .deploying import Deployer
@@ -116,7 +117,7 @@ def test_a_roll_keeps_the_old_nodes_if_the_first_new_one_rejects_a_global_servic
 
     output = pool.run("roll general --bake-time 15", 1)
 
-    assert "task shop_agent." in output and "No such image" in output
+    assert "task shop_agent." in output and PULL_FAILED.search(output)
     assert (deployer.tasks(), pool.instances()) == (tasks, instances)
 
 
@@ -127,7 +128,7 @@ def test_the_replace_command_keeps_the_old_worker_if_the_new_one_rejects_its_tas
 
     output = pool.run(f"replace {worker['ID']} --interrupt --timeout 900", 1)
 
-    assert "shop_agent cannot start" in output and "No such image" in output and "timed out" not in output
+    assert "shop_agent cannot start" in output and PULL_FAILED.search(output) and "timed out" not in output
     assert [node["ID"] for node in pool.workers()] == [worker["ID"]]
     eventually(lambda: pool.witness.running("shop_agent") == {worker["ID"]: 1})
 
@@ -140,7 +141,7 @@ def test_a_manager_is_kept_until_its_successor_runs_the_global_service(pool, dep
 
     output = pool.run(f"replace {instance}", 1)
 
-    assert "task shop_agent." in output and "No such image" in output
+    assert "task shop_agent." in output and PULL_FAILED.search(output)
     eventually(
         lambda: (
             f"former manager {old['Description']['Hostname']} is kept"

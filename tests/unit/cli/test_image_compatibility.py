@@ -2,6 +2,7 @@
 
 import json
 import os
+import time
 from pathlib import Path
 from unittest import mock
 
@@ -9,6 +10,7 @@ import boto3
 import pytest
 from moto import mock_aws
 
+from quorate import __version__
 from quorate.cli import image
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report, ReportedManager, ReportedVersions
@@ -56,7 +58,9 @@ def report_agents(*agents):
     """Write a report with one manager per agent version. The first is the leader."""
     managers = tuple(ReportedManager(f"m{n}", "", "", True, f"i-{n}") for n in range(len(agents)))
     versions = tuple(ReportedVersions("20.10.24", agent, (f"i-{n}",)) for n, agent in enumerate(agents))
-    report = Report(0, "id", "m0", 1, 1, "zone", managers=managers, agent=agents[0], versions=versions)
+    report = Report(
+        time.time(), "id", "m0", 1, 1, "zone", managers=managers, agent=agents[0], versions=versions
+    )
     item = {"id": {"S": REPORT_ITEM}, "document": {"S": report.to_json()}}
     boto3.client("dynamodb").put_item(TableName="shop", Item=item)
 
@@ -137,3 +141,18 @@ def test_an_image_build_that_would_downgrade_the_managers_engine_is_refused(monk
     Path("vars.hcl").write_text(f'engine_version = "{OLD}"')
     with pytest.raises(Refused, match="must not be older"):
         image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
+
+
+@pytest.mark.parametrize(("agent", "debian"), [("0.0.1", "12"), (__version__, "13")])
+def test_keep_versions_refuses_another_agent_or_major_engine_version(agent, debian, monkeypatch):
+    def build(agent, debian):
+        report_agents(agent)
+        Path("image.pkrvars.hcl").write_text(f'debian_release = "{debian}"\n')
+        return image.run(
+            ["build", "--check", "--keep-versions", "--cluster=shop", "--vars=image.pkrvars.hcl"]
+        )
+
+    monkeypatch.setattr(Packer, "version", lambda _: (1, 14, 0))
+    assert build(__version__, "12") == 0
+    with pytest.raises(Refused, match="allows only patches"):
+        build(agent, debian)

@@ -32,6 +32,11 @@ def parser() -> Parser:
     options.add_target(command, repeatable=True)
     options.add_build_options(command)
     options.add_without_ssm_agent(command)
+    command.add_argument(
+        "--keep-versions",
+        action="store_true",
+        help="Refuse to change the running cluster's Quorate version or major engine version",
+    )
     options.add_parameter_options(command)
     return command
 
@@ -59,7 +64,7 @@ def _build(arguments: argparse.Namespace) -> int:
     shop = options.workshop(arguments)
     shop.packer.version()
     if arguments.check:
-        _require_compatible(source, regions, target.clusters, roles)
+        _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
         plan = {"pins": pins, "roles": roles, "regions": regions, "clusters": target.clusters}
         _print_plan(plan, as_json=arguments.json)
         return 0
@@ -70,7 +75,7 @@ def _build(arguments: argparse.Namespace) -> int:
     for pin in pins:
         _, version = update_pin(pin, source, region, keep_version=True)
         shop.say(f"pinned {pin} to {version} in {source.name}")
-    _require_compatible(source, regions, target.clusters, roles)
+    _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
     manifests = []
     for role in roles:
         shop.say(f"building the {role} AMI in {region}")
@@ -80,14 +85,24 @@ def _build(arguments: argparse.Namespace) -> int:
     return 0
 
 
-def _require_compatible(source: Path, regions: list[str], clusters: list[str], roles: list[str]) -> None:
+def _require_compatible(
+    source: Path, regions: list[str], clusters: list[str], roles: list[str], *, keep_versions: bool
+) -> None:
     """Refuse an image that could not be published, before the time is spent to build it."""
-    from quorate.operations.image.compatibility import ImageTraits, require_compatible, require_no_downgrade
+    from quorate.operations.image.amis import ImageRegion
+    from quorate.operations.image.compatibility import (
+        ImageTraits,
+        require_compatible,
+        require_no_downgrade,
+        require_same_versions,
+    )
     from quorate.operations.image.pin import expected_engine
     from quorate.operations.image.platforms import read_platform
 
     traits = ImageTraits(expected_engine(source), read_platform(source).architecture)
     for region, cluster in product(regions, clusters):
+        if keep_versions and ImageRegion.of(region).has_cluster(cluster):
+            require_same_versions(region, cluster, traits)
         require_compatible(region, cluster, traits)
         if "manager" in roles:
             require_no_downgrade(region, cluster, traits)

@@ -13,7 +13,8 @@ LABELS = {"base": "base AMI", "engine": "engine", "ssm-agent": "SSM agent"}
 
 DESCRIPTION = """\
 Write the latest Debian AMI, tested Docker Engine and SSM agent to the image
-variables. Review and commit the change."""
+variables. Review and commit the change. Managers cannot return to an older
+engine, so only `pin engine` selects a new major version."""
 EXAMPLES = """\
 quorate image pin
 quorate image pin engine"""
@@ -42,6 +43,6 @@ def pin(arguments: argparse.Namespace) -> int:
 
     region = select_account().region(arguments) if arguments.what in ("all", "base") else ""
     for name in LABELS if arguments.what == "all" else [arguments.what]:
-        old, new = update_pin(name, options.variables(arguments), region)
+        old, new = update_pin(name, options.variables(arguments), region, keep_major=arguments.what == "all")
         print(f"{LABELS[name]}: " + (f"{new} (unchanged)" if old == new else f"{old or 'none'} -> {new}"))
     return 0

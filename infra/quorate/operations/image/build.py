@@ -19,7 +19,7 @@ from quorate.operations.image.base import USER, base_disk, require_local_archite
 from quorate.operations.image.build_paths import AMI_BYTES, BuildPaths, NodeDisk, digest
 from quorate.operations.image.builder import caller_network, imds_v2_command
 from quorate.operations.image.bundle import make_bundle
-from quorate.operations.image.engine_versions import read_engine, require_tested_engine
+from quorate.operations.image.engine_versions import known_faults, read_engine, require_tested_engine
 from quorate.operations.image.leftovers import remove_leftovers
 from quorate.operations.image.packer import Packer
 from quorate.operations.image.pin import mismatched_pins
@@ -129,6 +129,8 @@ def _require_valid_pins(shop: Workshop, used: set[str], *, without_ssm_agent: bo
     source = shop.packer.vars_folder
     engine = read_engine(source)
     require_tested_engine(engine["engine_version"], engine["allow_untested_engine"])
+    if faults := known_faults(engine["engine_version"]):
+        shop.say(f"warning: {faults}. Run `quorate image pin engine`")
     for pin in mismatched_pins(source):
         if pin in used or (pin == "ssm-agent" and not without_ssm_agent):
             raise Failed(

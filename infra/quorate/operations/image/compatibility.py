@@ -10,12 +10,15 @@ from dataclasses import dataclass
 
 import boto3
 
+from quorate._version import __version__
 from quorate.contract.architectures import architecture_of
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.engines import AGENT_FIRST, TAG_ENGINE, is_downgrade, is_older
 from quorate.errors import Refused, Unknown
+from quorate.operations.cluster.managers.slots import current_report
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.image.amis import translate_image_errors
+from quorate.operations.image.engine_versions import major_version
 
 OLD_AGENT_ENGINE = "20.10.24"
 """Assumed for a manager whose AMI has no visible tag. Older releases could build no other engine."""
@@ -27,6 +30,8 @@ class ImageTraits:
 
     engine: str = ""
     architecture: str = ""
+    revision: str = ""
+    """The version or git revision of the Quorate that built it."""
 
 
 def read_traits(region: str, images: Collection[str]) -> dict[str, ImageTraits]:
@@ -40,7 +45,7 @@ def read_traits(region: str, images: Collection[str]) -> dict[str, ImageTraits]:
             for image in page["Images"]:
                 tags = {tag["Key"]: tag["Value"] for tag in image.get("Tags", [])}
                 traits[image["ImageId"]] = ImageTraits(
-                    tags.get(TAG_ENGINE, ""), image.get("Architecture", "")
+                    tags.get(TAG_ENGINE, ""), image.get("Architecture", ""), tags.get("quorate:git", "")
                 )
     return traits
 
@@ -89,6 +94,19 @@ def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
             "a new manager could neither replace them safely nor restore their backups",
             "Publish a fixed image with their engine. To roll back only a separate worker image, run "
             f"`quorate image roll-back worker --cluster {cluster}`",
+        )
+
+
+def require_same_versions(region: str, cluster: str, image: ImageTraits) -> None:
+    """Refuse to build an image with another Quorate version or major engine version than the managers'."""
+    report = current_report(RequestTable(cluster, region))
+    engines = {major_version(engine) for engine in report.manager_engines}
+    if report.agent != __version__ or engines != {major_version(image.engine)}:
+        raise Refused(
+            f"Quorate {__version__} with Docker Engine {image.engine}",
+            f"cluster {cluster} runs {report.agent or '0.1.0'} with {', '.join(report.manager_engines)}",
+            "--keep-versions allows only patches",
+            "Follow docs/operations/upgrades.md to change a version, or restore the requirements and pins",
         )
 
 

@@ -13,7 +13,7 @@ import zlib
 from collections.abc import Iterable
 from pathlib import Path
 
-from quorate.contract.engines import engine_release
+from quorate.contract.engines import engine_release, is_older
 from quorate.errors import Failed, Refused
 from quorate.operations.image.downloads import download
 from quorate.operations.image.platforms import DEFAULT_PLATFORM, Platform
@@ -25,6 +25,8 @@ TESTED_ENGINES = ("20.10.24", "26.1.5", "28.5.2")
 Images accept any release with one of these major versions. Drains depend on undocumented Swarm behaviour; see
 `quorate.swarm.state.start_first`.
 """
+MAINTAINED_ENGINE = "29.7.0"
+"""The earliest accepted release of the major version that Docker maintains. No test installs it."""
 PACKAGES = {"debian": "docker.io", "docker": "docker-ce"}
 REBUILD = re.compile(r"\+b\d+$")
 
@@ -67,7 +69,19 @@ def major_version(version: str) -> str:
 def is_tested(version: str, allowed: str = "") -> bool:
     """Return whether a package's major version is tested, or is the one that the user `allowed`."""
     major = major_version(version)
+    if major == major_version(MAINTAINED_ENGINE) and not known_faults(version):
+        return True
     return bool(major) and major in (*map(major_version, TESTED_ENGINES), allowed)
+
+
+def known_faults(version: str) -> str:
+    """Return a warning about an early release of the maintained engine, or an empty string."""
+    if major_version(version) != major_version(MAINTAINED_ENGINE) or not is_older(version, MAINTAINED_ENGINE):
+        return ""
+    return (
+        f"releases of Engine 29 before {MAINTAINED_ENGINE} can corrupt large Raft snapshots, or reject tasks "
+        "whose registry login has expired"
+    )
 
 
 def require_tested_engine(version: str, allowed: str = "") -> None:
@@ -77,8 +91,9 @@ def require_tested_engine(version: str, allowed: str = "") -> None:
         override = f', or set allow_untested_engine = "{major}" in the image variables' if major else ""
         raise Refused(
             f"engine_version {version!r:.60}",
-            f"must have a tested major version ({', '.join(map(major_version, TESTED_ENGINES))})",
-            "drains and manager replacements depend on undocumented Swarm behavior",
+            f"must have a tested major version ({', '.join(map(major_version, TESTED_ENGINES))}), "
+            f"or be a release of 29 from {MAINTAINED_ENGINE}",
+            known_faults(version) or "drains and manager replacements depend on undocumented Swarm behavior",
             f"Run `quorate image pin engine`{override}",
         )
 

@@ -11,8 +11,10 @@ from quorate.errors import Failed
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.downloads import download
 from quorate.operations.image.engine_versions import (
+    MAINTAINED_ENGINE,
     TESTED_ENGINES,
     is_tested,
+    major_version,
     offered_versions,
     package_indexes,
     read_engine,
@@ -67,20 +69,26 @@ def expected_engine(source: Path) -> str:
     engine = read_engine(source)
     if "engine" not in missing_pins(source):
         return engine["engine_version"]
-    return TESTED_ENGINES[-1] if engine["engine_source"] == "docker" else read_platform(source).engine
+    return MAINTAINED_ENGINE if engine["engine_source"] == "docker" else read_platform(source).engine
 
 
-def update_pin(pin: str, source: Path, region: str, *, keep_version: bool = False) -> tuple[str, str]:
+def update_pin(
+    pin: str, source: Path, region: str, *, keep_version: bool = False, keep_major: bool = False
+) -> tuple[str, str]:
     """Update one of PINS, and return its old and new value.
 
     With `keep_version`, a version that the user chose is kept, and only gets its checksum or containerd.
+    With `keep_major`, the engine stays on its major version, unless `allow_untested_engine` names another.
     """
     if pin == "base":
         return pin_base(ImageRegion.of(region), source)
     if pin == "engine":
         own = own_variables("engine", source) if keep_version else {}
         return pin_engine(
-            source, version=own.get("engine_version", ""), containerd=own.get("containerd_version", "")
+            source,
+            version=own.get("engine_version", ""),
+            containerd=own.get("containerd_version", ""),
+            keep_major=keep_major,
         )
     chosen = own_variables("access", source).get("ssm_agent_version", "")
     return pin_ssm_agent(source, chosen if keep_version else "")
@@ -106,6 +114,8 @@ def pin_engine(
     indexes: Mapping[str, Sequence[str]] | None = None,
     version: str = "",
     containerd: str = "",
+    *,
+    keep_major: bool = False,
 ) -> tuple[str, str]:
     """Pin the given versions, or else the latest allowed ones. Return the old and new engine version."""
     pinned = read_engine(vars_folder)
@@ -119,6 +129,13 @@ def pin_engine(
             f"only on {', '.join(TESTED_ENGINES)}; the pin remains {before}. To use another major version, "
             "set allow_untested_engine"
         )
+    if keep_major and "engine" not in missing_pins(vars_folder):
+        majors = (major_version(before), pinned["allow_untested_engine"])
+        if not (tested := [version for version in tested if major_version(version) in majors]):
+            raise Failed(
+                f"{source} offers no supported release of Engine {majors[0]}; the pin remains {before}. To "
+                "change the major version, run `quorate image pin engine`"
+            )
 
     def choose(name: str, chosen: str, available: Sequence[str], latest: str) -> str:
         if chosen in available:

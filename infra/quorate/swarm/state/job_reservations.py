@@ -13,8 +13,7 @@ from quorate.contract.engines import engine_release
 from quorate.swarm.state.services import Raw, ServiceTask
 from quorate.swarm.state.snapshot import Node
 
-_FIXED_RELEASE = (30,)
-"""SwarmKit has had the fix since June 2026, during Engine 29. Every release of 29 counts as affected."""
+_FIXED_RELEASE = (29, 6)
 _COUNTED = ("NanoCPUs", "MemoryBytes")
 
 

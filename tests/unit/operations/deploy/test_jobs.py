@@ -56,8 +56,8 @@ def test_deploy_drops_a_jobs_resource_reservations_with_a_note_and_keeps_its_lim
     ("wanted", "versions", "dropped"),
     [
         (spec("Replicated"), ["26.1.5"], False),
-        (spec(), ["30.0.0"], False),
-        (spec(), ["30.0.0", "28.5.2"], True),
+        (spec(), ["29.6.0"], False),
+        (spec(), ["29.6.0", "29.5.3"], True),
         (spec(), ["dev"], True),
     ],
 )

@@ -160,6 +160,19 @@ def test_pinning_the_docker_ce_version_also_pins_its_containerd_version(
     assert mismatched_pins(folder) == []
 
 
+@pytest.mark.parametrize(("keep_major", "expected"), [(True, "5:28.5.2-1"), (False, "5:29.7.2-1")])
+def test_a_routine_pin_keeps_the_engines_major_version(source, folder, keep_major, expected):
+    offered = [("docker-ce", "5:28.5.2-1"), ("docker-ce", "5:29.7.2-1"), ("containerd.io", "2.1.9-1")]
+    index = "\n".join(f"Package: {name}\nVersion: {version}\n" for name, version in offered)
+    (folder.parent / "source/list.gz").write_bytes(gzip.compress(index.encode()))
+    pins = {"engine_source": "docker", "engine_version": "5:28.4.0-1", "containerd_version": "1.7.9-1"}
+    write_variables("engine", folder, pins)
+
+    _, pinned = pin_engine(folder, {"docker": [source.partition("{")[0] + "list.gz"]}, keep_major=keep_major)
+
+    assert pinned == expected
+
+
 def test_the_ssm_agent_package_is_downloaded_for_the_images_architecture(source, folder, tmp_path):
     (tmp_path / "source/3.3.1.0/arm64.deb").write_bytes(b"arm")
     write_variables("base", folder, {"architecture": "arm64"})

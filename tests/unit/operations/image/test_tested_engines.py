@@ -6,6 +6,7 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -47,3 +48,23 @@ def test_the_untested_engine_override_allows_only_the_named_major_version():
     require_tested_engine("5:29.5.2-1", "29")
     with pytest.raises(Refused, match='allow_untested_engine = "27"'):
         require_tested_engine("5:27.5.1-1", "29")
+
+
+def test_engine_29_needs_the_override_only_before_29_7():
+    for version in ("5:29.7.0-1", "5:29.10.1-1"):
+        require_tested_engine(version)
+    with pytest.raises(Refused, match="Raft snapshots"):
+        require_tested_engine("5:29.6.2-1")
+    with pytest.raises(Refused):
+        require_tested_engine("5:30.0.0-1")
+
+
+@pytest.mark.parametrize(("version", "warnings"), [("29.6.2", 1), ("29.7.2", 0)])
+def test_an_early_pin_of_engine_29_starts_to_build_with_a_warning(version, warnings, tmp_path, monkeypatch):
+    variables, lines = Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars")), []
+    write_variables("engine", variables, {"engine_version": version, "allow_untested_engine": "29"})
+    monkeypatch.setattr(BuildPaths, "one_build", Mock(side_effect=InterruptedError))
+    shop = Workshop(BuildPaths(tmp_path / "images"), Packer(vars_folder=variables), lines.append)
+    with pytest.raises(InterruptedError):
+        build_ami(shop, "worker")
+    assert sum(line.startswith("warning:") for line in lines) == warnings
