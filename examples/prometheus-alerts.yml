@@ -137,3 +137,10 @@ groups:
         annotations:
           summary: A durable volume's file system is damaged or read-only. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-file-system-is-damaged
+      - alert: QuorateOldImage
+        expr: min by (cluster) (quorate_image_age_days) > 45
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A node lacks recent security updates. First run `quorate cluster status`.
+          runbook: docs/operations/upgrades.md#patch-the-nodes

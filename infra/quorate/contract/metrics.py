@@ -31,6 +31,7 @@ class Metric(StrEnum):
     FAILED_JOBS = "FailedJobs"
     VOLUME_DISK_PERCENT = "VolumeDiskPercent"
     DAMAGED_VOLUMES = "DamagedVolumes"
+    IMAGE_AGE_DAYS = "ImageAgeDays"
 
     @property
     def series(self) -> str:
@@ -57,6 +58,7 @@ DESCRIPTIONS = {
     Metric.FAILED_JOBS: "Scheduled jobs whose last run failed, was missed or cannot start",
     Metric.VOLUME_DISK_PERCENT: "Highest percentage of space or inodes used on a durable volume",
     Metric.DAMAGED_VOLUMES: "Durable volumes whose file system is damaged or read-only",
+    Metric.IMAGE_AGE_DAYS: "Age of the oldest node image in days",
 }
 VOLUME_METRICS = frozenset(
     {
@@ -69,6 +71,8 @@ VOLUME_METRICS = frozenset(
 """Published only with `durableVolumes`."""
 VOLUME_FULL_PERCENT = 85
 """`status` and an alarm report a durable volume that is fuller than this."""
+MAX_IMAGE_AGE_DAYS = 45
+"""`status` and an alarm report an older node image. It allows for monthly patching, two weeks late."""
 
 
 def namespace(cluster: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from quorate.contract.metrics import VOLUME_FULL_PERCENT, VOLUME_METRICS, Metric
+from quorate.contract.metrics import MAX_IMAGE_AGE_DAYS, VOLUME_FULL_PERCENT, VOLUME_METRICS, Metric
 from quorate.layout import Goal, tolerance
 from quorate.settings.schema.cluster import Settings
 
@@ -180,6 +180,14 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             Metric.DAMAGED_VOLUMES,
             "A durable volume's file system is damaged or read-only",
             "monitoring.md#a-file-system-is-damaged",
+        ),
+        Alarm(
+            "old-image",
+            Metric.IMAGE_AGE_DAYS,
+            "A node lacks recent security updates",
+            "upgrades.md#patch-the-nodes",
+            threshold=MAX_IMAGE_AGE_DAYS,
+            periods=1,
         ),
     ]
     return [alarm for alarm in alarms if applies.get(alarm.metric, True)]

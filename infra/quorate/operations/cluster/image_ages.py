@@ -2,25 +2,23 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import datetime
 from typing import Any
 
 from boto3.session import Session
 
 from quorate.aws_pages import all_pages
+from quorate.contract.metrics import MAX_IMAGE_AGE_DAYS
 from quorate.contract.reports import ReportedWarning
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.instances import describe_instances
 from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+from quorate.swarm.state.image_age import age_days, build_time
 
 OLD_IMAGE = "old-image"
-MAX_AGE_DAYS = 45  # a monthly routine, and two weeks of slack
-_BUILD_TIME = re.compile(r"quorate-[a-z]+-(\d{8}T\d{6}Z)")
+MAX_AGE_DAYS = MAX_IMAGE_AGE_DAYS
 
 
 @dataclass(frozen=True)
@@ -50,12 +48,12 @@ def image_ages(session: Session, instances: Iterable[str], now: float) -> tuple[
     with translate_aws_errors("ec2 DescribeImages"):
         filters: Any = [{"Name": "image-id", "Values": sorted(users)}]
         images = all_pages(ec2).describe_images(Filters=filters, IncludeDeprecated=True)["Images"]
-    build_times = {image["ImageId"]: _build_time(image) for image in images}
+    build_times = {image["ImageId"]: build_time(image) for image in images}
     ages = []
     for image, nodes in users.items():
         built = build_times.get(image)
         since = built or min(node["LaunchTime"] for node in nodes)
-        days = max(0, int((now - since.timestamp()) // 86400))
+        days = age_days(since, now)
         ages.append(ImageAge(image, days, bool(built), tuple(sorted(node["InstanceId"] for node in nodes))))
     return tuple(sorted(ages, key=lambda age: (-age.age_days, age.image)))
 
@@ -67,16 +65,8 @@ def old_image_warnings(ages: Iterable[ImageAge]) -> list[ReportedWarning]:
             OLD_IMAGE,
             age.image,
             f"{age.description} (limit: {MAX_AGE_DAYS}), so it lacks recent security updates. "
-            "See docs/operations/upgrades.md#patch-the-nodes-every-month",
+            "See docs/operations/upgrades.md#patch-the-nodes",
         )
         for age in ages
         if age.age_days > MAX_AGE_DAYS
     ]
-
-
-def _build_time(image: Mapping[str, Any]) -> datetime | None:
-    """Prefer the time in the name: a copy has a new creation date, and a shared image has no tags."""
-    named = _BUILD_TIME.fullmatch(image.get("Name", ""))
-    with suppress(ValueError):
-        return datetime.fromisoformat(named[1] if named else image.get("CreationDate", ""))
-    return None

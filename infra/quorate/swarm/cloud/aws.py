@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
+from datetime import datetime
 from functools import cache
 from typing import Any
 
@@ -22,6 +23,7 @@ from quorate.swarm.cloud.errors import Denied, failure_of, require_field
 from quorate.swarm.cloud.instance_lookup import describe_existing
 from quorate.swarm.cloud.recent_reads import RecentReads
 from quorate.swarm.cloud.table import ItemCalls
+from quorate.swarm.state.image_age import build_time
 from quorate.swarm.state.pool_size import failed_launch
 from quorate.swarm.state.registry_login import RegistryLogin, read_login
 from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
@@ -278,12 +280,30 @@ class Aws(ItemCalls):
         return found
 
     def _describe(self, **arguments: Any) -> list[Instance]:
+        return [read_instance(raw) for raw in self._descriptions(**arguments)]
+
+    def _descriptions(self, **arguments: Any) -> list[Any]:
         return [
-            read_instance(raw)
+            raw
             for page in self._pages("ec2", "describe_instances", arguments)
             for reservation in require_field(page, "Reservations", "ec2 describe_instances")
             for raw in reservation["Instances"]
         ]
+
+    def image_build_times(self, ids: Iterable[str]) -> dict[str, datetime]:
+        """Return when each instance's image was built, or its launch time if the image is gone."""
+        times = {}
+        for batch in _batches(sorted(ids), FILTER_VALUES):
+            instances = describe_existing(lambda part: self._descriptions(InstanceIds=part), list(batch))
+            used = [{"Name": "image-id", "Values": sorted({raw["ImageId"] for raw in instances})}]
+            pages = self._pages("ec2", "describe_images", {"Filters": used, "IncludeDeprecated": True})
+            built = {
+                image["ImageId"]: build_time(image)
+                for page in (pages if instances else ())
+                for image in require_field(page, "Images", "ec2 describe_images")
+            }
+            times |= {raw["InstanceId"]: built.get(raw["ImageId"]) or raw["LaunchTime"] for raw in instances}
+        return times
 
     def interrupted(self, ids: Iterable[str]) -> frozenset[str]:
         """Return the Spot Instances among `ids` that EC2 is reclaiming.

@@ -4,6 +4,7 @@ import json
 import os
 import time
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from threading import Event, Thread
 from types import SimpleNamespace
@@ -19,7 +20,7 @@ from quorate.agent.steward.monitoring import probes
 from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
 from quorate.agent.steward.monitoring.publisher import Publisher
 from quorate.contract.backups import BACKUP_STATUS_ITEM, BackupStatus
-from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_ZONE
 from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.contract.plan import read_plan, write_plan
 from quorate.errors import Unknown
@@ -223,3 +224,22 @@ def test_corrupt_and_stale_metrics_are_not_served_to_prometheus(tmp_path):
     assert MetricsFile(tmp_path).read().splitlines()[2:] == ["quorate_quorum_margin{} 2.0"]
     os.utime(path, (0, 0))
     assert not MetricsFile(tmp_path).read()
+
+
+def image_age(node, *instances):
+    workers = [Node(name, "", "worker", labels={LABEL_INSTANCE: name}) for name in instances]
+    node.now += 60
+    node.monitor.leads(observed(workers=workers))
+    return published(node).get(Metric.IMAGE_AGE_DAYS)
+
+
+def test_the_oldest_image_is_published_and_a_failed_lookup_cannot_clear_its_alarm(node):
+    lookup, now = node.aws.image_build_times, datetime.now(UTC)
+    lookup.return_value = {"i-old": now - timedelta(days=46), "i-new": now - timedelta(days=2)}
+    assert image_age(node, "i-old", "i-new") == image_age(node, "i-old", "i-new") == 46
+    lookup.assert_called_once()
+
+    lookup.side_effect = Unknown("throttled")
+    assert image_age(node, "i-old", "i-new", "i-unknown") == 46
+    assert image_age(node, "i-new", "i-unknown") is None
+    assert image_age(node, "i-new") == 2

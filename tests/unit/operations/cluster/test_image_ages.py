@@ -11,6 +11,8 @@ from quorate.errors import Unknown
 from quorate.operations.cluster import image_ages as ages_module
 from quorate.operations.cluster.image_ages import image_ages
 from quorate.operations.cluster.pools import group_states
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.state.image_age import age_days
 
 from .test_cluster_commands import CLUSTER, REGION, _aws, cluster
 
@@ -45,6 +47,8 @@ def test_status_dates_an_ami_by_its_build_time_or_else_its_creation_or_launch_ti
         f"image {custom} on 1 node is 45 days old",
         f"image {deleted} on 1 node is at least 45 days old",
     } == {age.description for age in ages}
+    times = Aws(REGION).image_build_times(instances)
+    assert [age_days(times[instance], now) for instance in instances] == [46, 46, 45, 45]
     assert "oldest image 46 days old" in shown(state)
     assert [(warning.code, warning.subject) for warning in state.warnings] == [("old-image", copied)]
     assert image_ages(boto3.Session(region_name=REGION), [], now) == ()

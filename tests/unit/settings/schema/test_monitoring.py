@@ -66,6 +66,7 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
         "manager-memory",
         "crash-loop",
         "job-failed",
+        "old-image",
     }
 
 

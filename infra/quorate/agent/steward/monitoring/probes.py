@@ -1,21 +1,23 @@
-"""Reads the metrics that a pass does not observe: failed launches, backups, disks and memory."""
+"""Reads the metrics that a pass does not observe: failed launches, backups, images, disks and memory."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from quorate.agent.disk_usage import disk_percent
 from quorate.agent.journal import Journal
 from quorate.agent.steward.monitoring.health import LeaderPass
 from quorate.contract.backups import BackupStatus
-from quorate.contract.metrics import DISK_PATH, MEMORY_PATH, Metric
+from quorate.contract.metrics import DISK_PATH, MAX_IMAGE_AGE_DAYS, MEMORY_PATH, Metric
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.errors import Unknown
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
+from quorate.swarm.state.image_age import age_days
 from quorate.swarm.state.snapshot import Node, Snapshot
 
 LAUNCH_HISTORY_SECONDS = 86400.0  # how far back a new leader looks; Auto Scaling retries ever less often
@@ -34,6 +36,7 @@ class Probes:
     _full_at: dict[str, float] = field(default_factory=dict)
     _backup: BackupStatus = field(default_factory=BackupStatus)
     _backups_since: float | None = None
+    _built: dict[str, datetime] = field(default_factory=dict)
 
     def read(self, latest: LeaderPass) -> dict[Metric, float]:
         values = _usage_metrics(latest)
@@ -42,7 +45,21 @@ class Probes:
                 values[Metric.FAILED_LAUNCHES] = self._failed_launches(latest.snapshot)
         except Unknown as error:
             self.journal.warning(f"cannot count failed launches: {error}", once="launch metric")
+        values |= self._image_age(latest.snapshot)
         return values | (self._backup_metrics() if latest.plan.backup else {})
+
+    def _image_age(self, snapshot: Snapshot) -> dict[Metric, float]:
+        """Look up each instance once. While that fails, the known images can only raise the alarm."""
+        instances = {node.instance for node in snapshot.nodes if node.instance and not node.down}
+        self._built = {instance: at for instance, at in self._built.items() if instance in instances}
+        try:
+            if new := instances - self._built.keys():
+                self._built |= self.aws.image_build_times(new)
+        except Unknown as error:
+            self.journal.warning(f"cannot read the age of the node images: {error}", once="image metric")
+        days = max((age_days(built, self.clock()) for built in self._built.values()), default=0)
+        known = days > MAX_IMAGE_AGE_DAYS or instances == self._built.keys()
+        return {Metric.IMAGE_AGE_DAYS: days} if known else {}
 
     def _failed_launches(self, snapshot: Snapshot) -> int:
         failing = 0
