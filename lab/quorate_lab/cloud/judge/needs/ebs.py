@@ -18,7 +18,8 @@ _Pairs = list[tuple[str, str | list[str]]]
 
 _RESOURCE_TAGS = ("aws:ResourceTag/", "ec2:ResourceTag/")
 _KNOWN = (*(f"{prefix}*" for prefix in _RESOURCE_TAGS), "aws:RequestTag/*", "aws:TagKeys", "ec2:CreateAction")
-_KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance"}
+_IMAGE_CALLS = ("DeregisterImage", "DescribeImageAttribute", "ModifyImageAttribute")
+_KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance", "ami": "image"}
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
@@ -35,8 +36,8 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
             if call.action == "AttachVolume":
                 needed += _on_key(call, call.account.disk_key(call.region, volume), "CreateGrant", "Decrypt")
             return needed or None
-        case "ModifyVolume" | "DeleteVolume" | "DeleteSnapshot":
-            return [_on_existing(call, volume or call.text("SnapshotId") or "")]
+        case action if action in {"ModifyVolume", "DeleteVolume", "DeleteSnapshot", *_IMAGE_CALLS}:
+            return [_on_existing(call, volume or call.text("SnapshotId") or call.text("ImageId") or "")]
         case "CreateTags" | "DeleteTags":
             pairs = _request_tags(_tags(call.parameters, "Tag."))
             return [_on_existing(call, resource, pairs) for resource in call.texts("ResourceId")] or None
@@ -105,7 +106,7 @@ def _key_arn(call: JudgedCall, key_id: str | None) -> str | None:
 
 def _arn(call: JudgedCall, kind: str, resource_id: str) -> str:
     arn = call.arn("ec2", f"{kind}/{resource_id}")
-    return arn.replace(f":{call.account.id}:", "::") if kind == "snapshot" else arn
+    return arn.replace(f":{call.account.id}:", "::") if kind in {"image", "snapshot"} else arn
 
 
 def _tags(parameters: Mapping[str, str], prefix: str) -> dict[str, str | None]:

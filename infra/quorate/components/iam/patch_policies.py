@@ -1,0 +1,95 @@
+"""The permissions of the weekly patch workflow: an operator's, and those to build, publish and prune images.
+
+Packer's Amazon plugin gives its instance, volume, security group and temporary AMI the build's tags as it
+creates them. The role cannot pass a role to that instance.
+"""
+
+from __future__ import annotations
+
+import json
+
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.backup_policies import BackupBucket
+from quorate.components.iam.policies import IMAGE_PARAMETER, operator_policy
+from quorate.components.iam.statements import PolicyStatement, allow, merge_describes
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.settings import Settings
+
+_IMAGE_TAG, _BUILD_TAG = f"{TAG_PREFIX}image", f"{TAG_PREFIX}build"
+_DESCRIBED = "ImageAttribute InstanceStatus InstanceTypeOfferings KeyPairs LaunchTemplates Regions"
+_DESCRIBED += " SecurityGroups Snapshots Subnets Volumes Vpcs"
+
+
+def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) -> list[PolicyStatement]:
+    """Return the statements of the role's inline policy."""
+    return merge_describes(
+        [
+            *json.loads(operator_policy(arns, settings, bucket))["Statement"],
+            *_builder(arns),
+            *_images(arns, settings),
+            *_publishing(arns, settings),
+            allow("Describe", [f"ec2:Describe{name}" for name in _DESCRIBED.split()], "*"),
+        ]
+    )
+
+
+def _builder(arns: Arns) -> list[PolicyStatement]:
+    def ec2(*kinds: str) -> list[str]:
+        return [f"{arns.regional('ec2')}:{kind}/*" for kind in kinds]
+
+    creating = ["ec2:CreateSecurityGroup", "ec2:RunInstances"]
+    using = [
+        "ec2:AuthorizeSecurityGroupIngress",
+        "ec2:CreateImage",
+        "ec2:DeleteSecurityGroup",
+        "ec2:DeleteVolume",
+        "ec2:ModifyInstanceAttribute",
+        "ec2:ModifyInstanceMetadataOptions",
+        "ec2:RunInstances",
+        "ec2:StopInstances",
+        "ec2:TerminateInstances",
+    ]
+    own, key = ec2("instance", "security-group", "volume"), f"{arns.regional('ec2')}:key-pair/packer_*"
+    inputs = [*ec2("network-interface", "subnet", "vpc"), _any_owner(arns, "image")]
+    tagged_by = ["CopyImage", "CreateImage", "CreateKeyPair", "CreateSecurityGroup", "RunInstances"]
+    return [
+        allow("CreateBuilder", creating, own, Null={f"aws:RequestTag/{_BUILD_TAG}": "false"}),
+        allow("BuilderInputs", creating, inputs),
+        allow("BuilderKey", ["ec2:CreateKeyPair", "ec2:DeleteKeyPair", "ec2:RunInstances"], key),
+        allow("UseBuilder", using, own, Null={f"aws:ResourceTag/{_BUILD_TAG}": "false"}),
+        allow("TagAtCreation", ["ec2:CreateTags"], "*", StringEquals={"ec2:CreateAction": tagged_by}),
+    ]
+
+
+def _images(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    images, snapshots = _any_owner(arns, "image"), _any_owner(arns, "snapshot")
+    own = {f"aws:ResourceTag/{_IMAGE_TAG}": "false"}
+    managing = ["ec2:CreateTags", "ec2:DeleteSnapshot", "ec2:DeregisterImage", "ec2:ModifyImageAttribute"]
+    # The snapshots of an encrypted copy have no tags until Packer adds them.
+    untagged = {f"aws:ResourceTag/{tag}": "true" for tag in ("Name", TAG_CLUSTER, TAG_DATA_OF)}
+    key_uses = ["kms:CreateGrant", "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKey*", "kms:ReEncrypt*"]
+    keys = allow("ImageKeys", key_uses, settings.image_keys, StringLike={"kms:ViaService": "ec2.*"})
+    return [
+        allow("CreateImages", ["ec2:CopyImage", "ec2:CreateImage"], [images, snapshots]),
+        allow("TagCopies", ["ec2:CreateTags"], snapshots, Null=untagged),
+        allow("ManageImages", managing, [images, snapshots], Null=own),
+        *([keys] if settings.image_keys else []),
+    ]
+
+
+def _publishing(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    """Allow writing the cluster's image parameters. `prune` reads those of both roles."""
+    matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
+    own = {arns.parameter(match[1]) for match in matches if match}
+    siblings = {f"{arn.rpartition('/')[0]}/{role}" for arn in own for role in ("manager", "worker")}
+    statements = [
+        allow("ReadVersions", ["ssm:GetParameter", "ssm:GetParameterHistory"], sorted(own | siblings)),
+        allow("Publish", ["ssm:LabelParameterVersion", "ssm:PutParameter"], sorted(own)),
+    ]
+    return statements if own else []
+
+
+def _any_owner(arns: Arns, kind: str) -> str:
+    """Match any account, because the ARN of an image or snapshot usually has none."""
+    return f"arn:{arns.region.partition}:ec2:{arns.region.name}:*:{kind}/*"
