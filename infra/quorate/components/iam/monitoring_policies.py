@@ -9,11 +9,14 @@ from quorate.settings import Settings
 
 
 def manager_monitoring(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Allow only the cluster's namespace. The action does not support resource-level permissions."""
+    """Allow only the cluster's namespace. These actions do not support resource-level permissions."""
     if not settings.monitoring:
         return []
     own = {"cloudwatch:namespace": namespace(arns.naming.cluster)}
-    return [allow("Metrics", ["cloudwatch:PutMetricData"], "*", StringEquals=own)]
+    return [
+        allow("Metrics", ["cloudwatch:PutMetricData"], "*", StringEquals=own),
+        allow("ImageAge", ["ec2:DescribeImages"], "*"),
+    ]
 
 
 def operator_monitoring(arns: Arns, settings: Settings) -> list[PolicyStatement]:

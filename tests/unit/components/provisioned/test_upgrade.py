@@ -44,15 +44,21 @@ CHANGED_SINCE_0_1_0 = {
     "update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"],
 }
 """The file system's item, flow log and node permissions, rule descriptions, and AZRebalance's suspension."""
-NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "worker-disk"]
+NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "old-image", "worker-disk"]
 CHANGED_SINCE_0_2_0 = {
     "create": [*(f"monitoring-{name}" for name in NEW_ALARMS), "rendezvous-efs"],
     "update": ["identity-manager", "monitoring"],
 }
 """New alarms, which the dashboard shows, the file system's item, and the permission for the node list."""
 CHANGED_SINCE_0_3_0 = {
-    "create": ["monitoring-volume-damaged", "monitoring-volume-disk"],
-    "update": [*2 * ["durable-volumes"], "monitoring", "monitoring-snapshot-overdue", "rendezvous-plan"],
+    "create": ["monitoring-old-image", "monitoring-volume-damaged", "monitoring-volume-disk"],
+    "update": [
+        *2 * ["durable-volumes"],
+        "identity-manager",
+        "monitoring",
+        "monitoring-snapshot-overdue",
+        "rendezvous-plan",
+    ],
 }
 """New alarms, the permissions of managers and of the snapshot role, and the plan's volume settings."""
 CHANGES = {
