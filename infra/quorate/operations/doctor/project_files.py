@@ -114,7 +114,9 @@ def check_image_variables(source: Path, region: str | None) -> Check:
     fix = f"Edit {source}"
     try:
         variables = {concern: read_variables(concern, source) for concern in CONCERNS}
-        require_tested_engine(variables["engine"]["engine_version"])
+        require_tested_engine(
+            variables["engine"]["engine_version"], variables["engine"]["allow_untested_engine"]
+        )
     except QuorateError as error:
         return Check("image variables", Status.FAILED, str(error), fix)
     built_in = own_variables("region", source).get("region", region)
