@@ -110,11 +110,20 @@ def test_mounted_files_become_configs_and_stored_variables_replace_dotenv(tmp_pa
     overlay = "services: {web: {x-quorate: {drop_mounts: [/app/]}}}"
     compose = f"services: {{web: {{image: web, volumes: {mounts}}}}}"
     draft = draft_of(tmp_path, compose, overlay, dotenv=tmp_path / "kept")
-    assert translate(draft) == []
+    assert [finding.code for finding in translate(draft)] == ["ignored-key"] * 3
     assert delivered(draft, "configs") == {"/etc/site/a": "a", "/etc/site/b": "run"}
     assert delivered(draft, "secrets") == {"/app/.env": "A=2"}
     assert [entry["mode"] for entry in draft.services["web"]["configs"]] == [0o555, 0o444]
-    assert draft.services["web"]["volumes"] == [{"type": "tmpfs", "target": "/etc/site"}]
+    assert draft.services["web"]["volumes"] == [{"type": "tmpfs", "target": "/etc/site", "read_only": False}]
+
+
+def test_a_small_web_root_is_delivered_and_rejects_writes(tmp_path):
+    write(tmp_path, {"site/index.php": "page"})
+    mount = {"type": "bind", "source": str(tmp_path / "site"), "target": "/var/www/html"}
+    draft = draft_of(tmp_path, "", model={"services": {"web": {"volumes": [mount]}}})
+    translate(draft)
+    assert delivered(draft, "configs") == {"/var/www/html/index.php": "page"}
+    assert draft.services["web"]["volumes"][0]["read_only"]
 
 
 def test_all_findings_are_located_and_the_rest_can_still_be_checked(tmp_path):

@@ -16,6 +16,7 @@ CONFIGURATION_PATH = re.compile(
     r"/etc/|/docker-entrypoint|\.d(/|$)|./(conf|configs?|pipeline|provisioning)(/|$)|/(init|initdb|scripts)$"
 )
 """Container directories that programs only read, even if the mount is writable."""
+WEB_ROOT = re.compile(r"/(html|htdocs)/?$")
 _PLACEHOLDERS = frozenset({".DS_Store", ".gitignore", ".gitkeep", ".keep"})
 
 
@@ -39,7 +40,8 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
     paths = list(islice(_walk(source), MAX_FILES + 1)) if source.is_dir() else [source]
     if len(paths) > MAX_FILES:
         raise ValueError(f"it has more than {MAX_FILES} files")
-    if source.is_dir() and not (read_only or (paths and CONFIGURATION_PATH.search(target))):
+    is_input = paths and (CONFIGURATION_PATH.search(target) or WEB_ROOT.search(target))
+    if source.is_dir() and not (read_only or is_input):
         raise ValueError("it is a writable directory, and writes to a copy would be lost")
     files = []
     for path in sorted(paths):

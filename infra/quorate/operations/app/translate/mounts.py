@@ -14,7 +14,7 @@ from docker.utils import parse_bytes
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.translate.mounted_files import MountedFile, read_mounted, repository_of
+from quorate.operations.app.translate.mounted_files import WEB_ROOT, MountedFile, read_mounted, repository_of
 from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding
 
@@ -42,6 +42,10 @@ def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Find
                 reason = error.strerror if isinstance(error, OSError) else error
                 cause = f"{name} cannot mount {os.path.relpath(source, root):.200} at {target:.200}: {reason}"
                 yield sources.finding("unusable-mount", path, cause, _REMEDY)
+            else:
+                if not mount.get("read_only"):
+                    cause = f"{name} gets read-only copies at {target:.200}, and cannot store data there"
+                    yield sources.finding("ignored-key", path, cause)
             continue
         if mount["type"] == "bind" and str(source) != "/etc/localtime":
             cause = f"{name} mounts {source!s:.200} from whichever node runs it, not from this machine"
@@ -80,7 +84,9 @@ def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None
             _attach(draft, name, file)
     if source.is_dir():
         # As on the laptop, the mount hides the image's own files, such as a default configuration.
-        service["volumes"].append({"type": "tmpfs", "target": mount["target"]})
+        # An upload to a web root must fail, or it would be lost at the next restart.
+        read_only = read_only or bool(WEB_ROOT.search(mount["target"]))
+        service["volumes"].append({"type": "tmpfs", "target": mount["target"], "read_only": read_only})
 
 
 def _attach(draft: Draft, name: str, file: MountedFile) -> None:
