@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
+from quorate.docker_config import BUILD_HOST_VARIABLE
 from quorate.errors import Failed, Refused
 from quorate_lab import folder
 from quorate_lab.aws_services import AWS_SERVICES, RARE_SERVICES
@@ -30,6 +31,7 @@ from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.daemon.spawn import StartingDaemon, spawn
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.hosts import namespaces, sweep
+from quorate_lab.hosts.builder import builder_host
 from quorate_lab.hosts.engines import engine_root, install_engine, requested_engine
 from quorate_lab.hosts.example_images import EXAMPLE_IMAGES, push_example_image
 from quorate_lab.hosts.host import keep_logs, unit_environment
@@ -440,6 +442,7 @@ class Lab(DaemonClient):
         helper = [sys.executable, "-P", "-m", "quorate_lab.route_helper"]
         return {
             "PATH": os.pathsep.join([str(write_plugins(self.directory / "bin")), os.environ.get("PATH", "")]),
+            BUILD_HOST_VARIABLE: builder_host(self.names),
             "PULUMI_BACKEND_URL": f"file://{backend}",
             "PULUMI_CONFIG_PASSPHRASE": "",
             "PULUMI_SKIP_UPDATE_CHECK": "true",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from secrets import token_hex
@@ -20,6 +20,7 @@ from quorate_lab.cloud.control_paths import Control
 from quorate_lab.cloud.denials import CallDenial, Denials
 from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
+from quorate_lab.cloud.image_store import ImageStore
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
 from quorate_lab.cloud.principals import Credentials, IssuedCredentials, Judge, Principal, allow
 from quorate_lab.cloud.role_sessions import RoleSessions
@@ -170,11 +171,16 @@ class Cloud:
         """
         self._serve(listener, operator=False)
 
-    def serve_ecr(self, listener: socket.socket, images: str) -> None:
-        """Serve ECR pulls on a bound socket. `images` is the URL of the registry that stores the images."""
+    def serve_ecr(
+        self,
+        listener: socket.socket,
+        images: str,
+        connect: Callable[[tuple[str, int]], socket.socket] = socket.create_connection,
+    ) -> None:
+        """Serve ECR on a bound socket. `connect` reaches `images`, the URL of the registry behind it."""
         from quorate_lab.cloud.http_listener import Server
 
-        server = Server(listener, self.ecr.gate(images))
+        server = Server(listener, self.ecr.gate(ImageStore(images, connect, self._lock)))
         server.start()
         self._servers.append(server)
 

@@ -24,7 +24,7 @@ from typing import Any
 from quorate_lab.cloud import account_plan, calls, cbor, cloudwatch, s3
 from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.consistency import Consistency
-from quorate_lab.cloud.container_registry import ContainerRegistry
+from quorate_lab.cloud.container_registry import LAYER_PATH, ContainerRegistry
 from quorate_lab.cloud.denials import CallDenial, Denials
 from quorate_lab.cloud.faults import Fault, Faults
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
@@ -97,6 +97,8 @@ class RequestPipeline:
         """Serve the AWS APIs and the lab's control API (/quorate-lab) on loopback. Accepts any access key."""
         body = _body(environ)
         path = environ.get("PATH_INFO", "/")
+        if path.startswith(LAYER_PATH):
+            return _send(self._ecr.layer(path), start_response)
         if path.startswith(CONTROL_PATH):
             return _send(self._control(environ["REQUEST_METHOD"], path, body), start_response)
         if path.startswith(cbor.PATH):
@@ -172,6 +174,8 @@ class RequestPipeline:
     def _answer_without_moto(self, environ: dict[str, Any], call: Call) -> Answer | None:
         if call.service == "dlm":
             return self._lifecycle_policies.answer(call, environ.get("QUERY_STRING", ""))
+        if call.name == "ecr:GetDownloadUrlForLayer":
+            return self._ecr.layer_url(call, environ["HTTP_HOST"])
         if call.name == "ecr:GetAuthorizationToken":
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
         if call.name == "sts:AssumeRole":

@@ -7,6 +7,7 @@ security groups twice a second.
 from __future__ import annotations
 
 import logging
+import socket
 import threading
 import time
 from collections.abc import Mapping
@@ -21,6 +22,7 @@ from quorate_lab.daemon.outages import OutageController
 from quorate_lab.daemon.process import DaemonProcess
 from quorate_lab.daemon.session_channels import SessionChannels
 from quorate_lab.desired import read_documents
+from quorate_lab.hosts.builder import BUILDER_TRAFFIC, Builder
 from quorate_lab.hosts.dockerd import REGISTRY_PORT, storage_driver
 from quorate_lab.hosts.fabric import AWS_ADDRESS, METADATA_LISTENER, REGISTRY_ADDRESS, Fabric
 from quorate_lab.hosts.fork_server import ForkServer
@@ -28,7 +30,7 @@ from quorate_lab.hosts.host import Host
 from quorate_lab.hosts.host_disks import HostDisks
 from quorate_lab.hosts.inventory import Inventory
 from quorate_lab.hosts.names import Names
-from quorate_lab.hosts.namespaces import listen
+from quorate_lab.hosts.namespaces import inside, listen
 from quorate_lab.hosts.registry import Registry
 from quorate_lab.hosts.units import agent_environment
 from quorate_lab.packet_filter.enforcement import PacketFilters
@@ -59,7 +61,9 @@ class RunningLab:
         self.registry = Registry(names, self.fabric, say=log.warning)
         self.cloud: Cloud | None = None
         self.inventory: Inventory | None = None
-        self.filters = PacketFilters(self.fabric, ServicePorts(AWS_PORT, REGISTRY_PORT), say=log.warning)
+        self.builder = Builder(names, self.fabric, log.warning)
+        ports = ServicePorts(AWS_PORT, REGISTRY_PORT, (BUILDER_TRAFFIC,))
+        self.filters = PacketFilters(self.fabric, ports, say=log.warning)
         self.outages: OutageController | None = None
 
     def start(self) -> DaemonProcess:
@@ -67,12 +71,13 @@ class RunningLab:
         self.fabric.create()
         self.filters.install()
         self.registry.start()
+        self.builder.start()
         aws = self.fabric.listen(AWS_ADDRESS, AWS_PORT)
         self.cloud = cloud = self._start_cloud()
         cloud.serve(aws)
         aws.close()
         with self.fabric.listen(REGISTRY_ADDRESS, ECR_PORT) as ecr:
-            cloud.serve_ecr(ecr, f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}")
+            cloud.serve_ecr(ecr, f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}", self._connect)
         cloud.ebs.disks = disks = HostDisks(self.names, log.warning)
         self.inventory = Inventory(
             self.names,
@@ -97,6 +102,9 @@ class RunningLab:
         process.write(self.names.directory)
         log.info("started in %.2f s; AWS on 127.0.0.1:%d", time.monotonic() - self._began, cloud.port)
         return process
+
+    def _connect(self, address: tuple[str, int]) -> socket.socket:
+        return inside(self.fabric.netns, lambda: socket.create_connection(address))
 
     def _start_cloud(self) -> Cloud:
         """Start the simulated AWS, falling back to a free port if the requested one is in use."""

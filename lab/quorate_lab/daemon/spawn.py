@@ -16,6 +16,7 @@ from pathlib import Path
 from quorate.errors import Failed
 from quorate_lab.checkout import PYTHON_PATH
 from quorate_lab.daemon.process import DaemonProcess
+from quorate_lab.hosts.engines import CACHE_HOME
 from quorate_lab.hosts.fork_server import ForkServer
 from quorate_lab.hosts.names import LAB_VARIABLE, Names
 
@@ -37,6 +38,7 @@ def spawn(names: Names, port: int) -> StartingDaemon:
         "PATH": os.environ["PATH"],
         "LANG": "C.UTF-8",
         "PYTHONPATH": PYTHON_PATH,
+        "XDG_CACHE_HOME": str(CACHE_HOME),
         LAB_VARIABLE: names.lab_id,
     }
     arguments = ["--directory", str(names.directory), "--port", str(port)]

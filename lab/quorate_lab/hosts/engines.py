@@ -24,7 +24,8 @@ IMAGE_ENGINE = "26.1"
 """The engine of the default node image."""
 ENGINE_VARIABLE = "QUORATE_LAB_ENGINE"
 SOURCE = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian"
-CACHE = (Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/engines").resolve()
+CACHE_HOME = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").resolve()
+CACHE = (CACHE_HOME / "quorate/engines").resolve()
 
 
 def requested_engine() -> str | None:
@@ -53,7 +54,7 @@ def install_engine(image: Path, version: str) -> None:
     program = image / "usr/local/sbin/dockerd"
     program.parent.mkdir(parents=True, exist_ok=True)
     path = f"{root}/usr/sbin:{root}/usr/bin"
-    program.write_text(f'#!/bin/sh\nPATH={path}:$PATH\nexec dockerd "$@"\n')
+    program.write_text(f'#!/bin/sh\nPATH={path}:$PATH\nexec {root}/usr/sbin/dockerd "$@"\n')
     program.chmod(0o755)
 
 

@@ -34,6 +34,7 @@ from typing import Any, NoReturn
 
 from quorate.errors import Failed
 from quorate_lab.checkout import PYTHON_PATH
+from quorate_lab.hosts.engines import CACHE_HOME
 from quorate_lab.hosts.names import LAB_VARIABLE
 
 DAEMON = ("quorate_lab.daemon.__main__", "quorate_lab.cloud.preloaded")
@@ -82,6 +83,7 @@ class ForkServer:
                     "PATH": os.environ["PATH"],
                     "LANG": "C.UTF-8",
                     "PYTHONPATH": PYTHON_PATH,
+                    "XDG_CACHE_HOME": str(CACHE_HOME),
                     "ROOM": ROOM,
                     **(environment or {}),
                 },

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import json
 import os
+import re
 import shutil
 import subprocess
 import tarfile
@@ -117,7 +118,11 @@ def push_rootfs(docker_host: str, rootfs: IO[bytes], name: str, tag: str, change
     errors = [line["error"] for line in lines if "error" in line]
     if errors:
         raise Failed(f"image {name}: the registry rejected it: {errors[0]}")
-    return str(next(line["aux"]["Digest"] for line in lines if "aux" in line))
+    # With the containerd image store, only the last status line has the digest.
+    digests = re.findall(r"digest: (sha256:\w+)", " ".join(line.get("status", "") for line in lines))
+    if not digests:
+        raise Failed(f"image {name}: the engine at {docker_host} reported no digest for it")
+    return str(digests[-1])
 
 
 def busybox_rootfs(busybox: Path | None = None) -> bytes:

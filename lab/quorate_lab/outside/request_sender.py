@@ -12,10 +12,12 @@ import json
 import random
 import select
 import socket
+import ssl
 import sys
 import threading
 import time
 from dataclasses import dataclass, field
+from functools import cached_property
 from http.client import HTTPConnection, HTTPException
 from urllib.parse import urlsplit
 
@@ -35,6 +37,11 @@ class RequestSender:
     _addresses: list[str] = field(default_factory=list)
     _addresses_until: float = 0.0
     _output: threading.Lock = field(default_factory=threading.Lock)
+    certificates: str | None = None
+
+    @cached_property
+    def _tls(self) -> ssl.SSLContext | None:
+        return ssl.create_default_context(cadata=self.certificates) if self.url.startswith("https:") else None
 
     def send_all(self) -> None:
         """Send HTTP requests until standard input closes. The process then waits for those in flight."""
@@ -49,8 +56,13 @@ class RequestSender:
         parts, sent_at, address = urlsplit(self.url), time.time(), ""
         try:
             address = self._address_of(parts.hostname or "")
-            connection = HTTPConnection(address, parts.port or 80, timeout=self.timeout)
+            connection = HTTPConnection(
+                address, parts.port or (443 if self._tls else 80), timeout=self.timeout
+            )
             try:
+                if self._tls:
+                    connection.connect()
+                    connection.sock = self._tls.wrap_socket(connection.sock, server_hostname=parts.hostname)
                 path = parts._replace(scheme="", netloc="").geturl() or "/"
                 connection.request("GET", path, headers={"Host": parts.netloc, **self.headers})
                 response = connection.getresponse()

@@ -55,7 +55,8 @@ class SteadyLoad:
     """Sends `rate` HTTP requests per second from a subprocess during a `with` block.
 
     Entering waits for the first request to complete, and exiting waits for the last. `timeout` applies to
-    each socket operation of a request. `dns_seconds` is how long resolved addresses are cached.
+    each socket operation of a request. `dns_seconds` is how long resolved addresses are cached. An HTTPS
+    server is verified against the PEM `certificates`.
     """
 
     def __init__(
@@ -67,9 +68,10 @@ class SteadyLoad:
         headers: Mapping[str, str] | None = None,
         timeout: float = 10.0,
         dns_seconds: float = 0.0,
+        certificates: str | None = None,
     ) -> None:
         settings = {"url": url, "rate": rate, "timeout": timeout, "dns_seconds": dns_seconds}
-        settings["headers"] = dict(headers or {})
+        settings |= {"headers": dict(headers or {}), "certificates": certificates}
         self._argv = client.argv([sys.executable, "-I", "-S", str(SENDER), json.dumps(settings)])
         self._outcomes: list[dict[str, Any]] = []
 

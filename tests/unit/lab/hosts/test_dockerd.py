@@ -15,6 +15,7 @@ def test_lab_engine_settings_differ_from_the_image_only_where_unsupported() -> N
 
     assert {key for key in image.keys() | host.keys() if image.get(key) != host.get(key)} == {
         *("default-ulimits", "storage-driver", "exec-opts", "cgroup-parent", "insecure-registries"),
+        "registry-mirrors",
     }
 
 
