@@ -44,6 +44,7 @@ class LeaderCalls:
         self._open = ExitStack()
         self._engine: StackEngine | None = None
         self.docker_host = ""
+        self.connection: _Connection | None = None
 
     def ask(self, call: Callable[[StackEngine], T]) -> T:
         """Return the result of `call`. It may be retried, so it must read before it writes.
@@ -84,7 +85,8 @@ class LeaderCalls:
 
     def _connected(self) -> StackEngine:
         if self._engine is None:
-            self.docker_host = self._open.enter_context(self._connect()).docker_host
+            self.connection = self._open.enter_context(self._connect())
+            self.docker_host = self.connection.docker_host
             self._engine = StackEngine(self.docker_host, CALL_SECONDS)
             self._open.callback(self._engine.close)
         return self._engine

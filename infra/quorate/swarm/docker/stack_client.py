@@ -46,6 +46,14 @@ class StackEngine(Engine):
     def api_version(self) -> str:
         return str(self._call("engine version", lambda api: api.api_version))
 
+    def architecture(self) -> str:
+        """Return the node's architecture as images spell it, such as amd64."""
+        return str(self._call("engine version", lambda api: api.version())["Arch"])
+
+    def image_config(self, image: str) -> Raw:
+        """Return the container defaults of an image that this node has."""
+        return dict(self._call("image inspect", lambda api: api.inspect_image(image)).get("Config") or {})
+
     def forward(self, url: str, login: str) -> tuple[int, Any]:
         """Send a GET request for the Docker CLI, and return the status and body. Registries can be slow."""
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache, partial
 
 from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
@@ -18,6 +18,7 @@ from quorate.errors import QuorateError, Unknown
 from quorate.operations.cluster.access.node_engine import node_engine
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.read.pool_growth import read_offers
+from quorate.operations.deploy.read.registry_access import RegistryAccess
 from quorate.operations.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
 from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
@@ -64,6 +65,7 @@ class ClusterReaders:
     read_report: Callable[[], Report | None] = lambda: None
     inspect_tasks: Callable[[str, Sequence[str]], Mapping[str, Raw]] | None = None
     """Takes a hostname and task IDs, and returns each task's container, which is empty if it is gone."""
+    registry: RegistryAccess = field(default_factory=RegistryAccess, compare=False)
 
 
 def cluster_readers(table: RequestTable) -> ClusterReaders:

@@ -22,6 +22,7 @@ from urllib.parse import parse_qs, unquote, urlsplit
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.read.compose import stack_deploy
+from quorate.operations.deploy.read.registry_access import RegistryAccess
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.operations.docker_cli import api_override
 from quorate.swarm.docker.stack_client import StackEngine
@@ -38,9 +39,10 @@ def convert(
     options: Sequence[str],
     variables: Mapping[str, str],
     meanwhile: Callable[[], None],
+    registry: RegistryAccess | None = None,
 ) -> StackSpecs:
     """Return the specs for these files without changing the swarm. `meanwhile` is called every second."""
-    recorder = _Recorder(engine)
+    recorder = _Recorder(engine, registry)
     with _serving(recorder) as host:
         try:
             variables = {**variables, **api_override(recorder.api_version)}
@@ -60,7 +62,8 @@ def convert(
 
 
 class _Recorder:
-    def __init__(self, engine: StackEngine) -> None:
+    def __init__(self, engine: StackEngine, registry: RegistryAccess | None = None) -> None:
+        self._registry = registry or RegistryAccess()
         self.api_version = engine.api_version()
         self.written: dict[str, dict[str, Raw]] = {"service": {}, "network": {}, "config": {}, "secret": {}}
         self.logins: dict[str, str] = {}
@@ -86,11 +89,7 @@ class _Recorder:
             case "GET", "configs" | "secrets", *_:
                 return HTTPStatus.NOT_FOUND, {"message": "not found"}
             case "GET", "distribution", *image, "json":
-                status, result = self._forward(url, login)
-                if status != HTTPStatus.OK:
-                    message = " ".join(str(result.get("message", "")).split())
-                    self.lookup_errors[unquote("/".join(image))] = f"{status} {message:.200}"
-                return status, result
+                return self._look_up(unquote("/".join(image)), url, login)
             case "GET", *_:
                 return self._forward(url, login)
             case "POST", kinds, *_, "create" | "update" if kinds[:-1] in self.written:
@@ -105,6 +104,15 @@ class _Recorder:
                     "Quorate, or use `quorate cluster docker -- stack deploy`"
                 )
         return HTTPStatus.OK, result
+
+    def _look_up(self, image: str, url: str, login: str) -> tuple[int, Any]:
+        if self._registry.is_built(image):
+            return HTTPStatus.NOT_FOUND, {"message": "not looked up"}
+        status, result = self._forward(url, self._registry.login(image) or login)
+        if status != HTTPStatus.OK:
+            message = " ".join(str(result.get("message", "")).split())
+            self.lookup_errors[image] = f"{status} {message:.200}"
+        return status, result
 
 
 @contextmanager

@@ -1,0 +1,1 @@
+"""Build an application's images with BuildKit, and keep them in ECR. Start with images.py."""

@@ -1,0 +1,118 @@
+"""Run `docker buildx bake` on the `build` sections of Compose's model.
+
+bake could read the Compose files itself, but it would take their variables from `.env`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from quorate.errors import Failed
+from quorate.operations.app.build.repositories import repository_path
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.draft import Draft
+from quorate.operations.masking import SecretMask
+from quorate.operations.programs import run_logged
+
+_COPIED = (
+    *("context", "dockerfile", "dockerfile_inline", "target", "args", "labels", "network"),
+    *("cache_from", "cache_to", "no_cache", "pull", "shm_size"),
+)
+_CONVERTED = ("additional_contexts", "secrets", "ssh")
+_REPLACED = ("platforms", "tags", "provenance", "sbom")
+_STEP = re.compile(r"#\d+ (\[[^\]]*\d+/\d+\] .*|pushing(?= layer))")
+_LOG_LINES = 25
+_REMEDIES = {
+    r"^(docker: .*(not a docker|unknown) command|unknown flag)": (
+        "Install Docker Buildx 0.13 or later: https://docs.docker.com/go/buildx/"
+    ),
+    r"connect to the [Dd]ocker (daemon|API)": "Start Docker on this machine, or set QUORATE_BUILD_HOST",
+    r"exec format error": (
+        "The builder may be unable to run programs for the nodes' architecture. Enable emulation "
+        "(https://docs.docker.com/build/building/multi-platform/), or set QUORATE_BUILD_HOST"
+    ),
+    r"failed to push": "Check the connection to ECR, and your permission to push",
+    r"": "Correct the error above, and deploy again",
+}
+
+
+def unsupported_keys(build: Model) -> list[str]:
+    known = {*_COPIED, *_CONVERTED, *_REPLACED}
+    return [key for key, value in build.items() if value and key not in known and not key.startswith("x-")]
+
+
+def bake_target(draft: Draft, name: str, sources: Mapping[str, str]) -> Model:
+    """Return a service's `build` in bake's spelling. `sources` resolves references to other services."""
+    build = _map_text(draft.model["services"][name]["build"], lambda text: text.replace("$$", "$"))
+    target = {key.replace("_", "-"): build[key] for key in _COPIED if build.get(key)}
+    target["args"] = {key: value for key, value in target.get("args", {}).items() if value is not None}
+    target["secret"] = [_secret(draft, secret) for secret in build.get("secrets", ())]
+    target["ssh"] = [key.replace(": ", "=", 1) for key in build.get("ssh", ())]
+    aliases = {f"service:{service}": f"target:{_target_name(source)}" for service, source in sources.items()}
+    contexts = build.get("additional_contexts", {})
+    return target | {"contexts": {key: aliases.get(path, path) for key, path in contexts.items()}}
+
+
+def bake(
+    draft: Draft, targets: Mapping[str, Model], environment: Mapping[str, str], say: Callable[[str], None]
+) -> None:
+    """Build and push the targets, which are keyed by service. Raises Failed."""
+    file, log = draft.folder / "bake.json", draft.folder / "build.log"
+    named = {_target_name(name): target for name, target in targets.items()}
+    file.write_text(json.dumps({"target": _map_text(named, _as_template)}))
+    # BuildKit prints each step with its arguments expanded.
+    mask = SecretMask(value.encode() for target in targets.values() for value in target["args"].values())
+    shown: set[str] = set()
+
+    def new_step(line: str) -> str | None:
+        if not (step := _STEP.match(line)) or step[1] in shown:
+            return None
+        shown.add(step[1])
+        return f"{mask(step[1]):.200}"
+
+    # An attestation has a timestamp, which would give every build a new digest.
+    options = [f"--file={file}", "--provenance=false", "--progress=plain", "--push"]
+    command = ["docker", "buildx", "bake", *options, *named]
+    if run_logged(command, log, cwd=draft.application.root, env=environment, say=say, progress=new_step):
+        lines = list(filter(None, log.read_text().splitlines()))
+        for line in lines[-_LOG_LINES:]:
+            say(f"{mask(line):.1000}")
+        remedy = next(text for sign, text in _REMEDIES.items() if re.search(sign, "\n".join(lines)))
+        raise Failed(f"the build failed, and no service was changed. {remedy}")
+
+
+def _secret(draft: Draft, reference: Model) -> str:
+    name = reference["source"]
+    source, file = draft.model["secrets"][name], draft.folder / f"build-secret-{_target_name(name)}"
+    if "file" in source:
+        file = Path(source["file"].replace("$$", "$"))
+    elif source.get("environment") in draft.variables:
+        file.write_text(draft.variables[source["environment"]], "utf-8", "surrogateescape")
+    else:
+        raise Failed(f"build secret {name} has no value. Give it a `file`, or set its `environment` variable")
+    if file == draft.application.root / ".env":
+        file = draft.dotenv or file
+    fields = (f"id={reference.get('target', name).removeprefix('/run/secrets/')}", f"src={file}")
+    return ",".join('"{}"'.format(text.replace('"', '""')) for text in fields)
+
+
+def _target_name(service: str) -> str:
+    """bake accepts no dots."""
+    return repository_path(service.replace(".", "/"))
+
+
+def _as_template(text: str) -> str:
+    """bake reads every string as an HCL template, in which $ and % are special."""
+    return re.sub(r"[$%]", r'${"\g<0>"}', text)
+
+
+def _map_text(value: Any, convert: Callable[[str], str]) -> Any:
+    if isinstance(value, dict):
+        return {convert(key): _map_text(item, convert) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_map_text(item, convert) for item in value]
+    return convert(value) if isinstance(value, str) else value

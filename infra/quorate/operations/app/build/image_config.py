@@ -1,0 +1,41 @@
+"""Read an image's own health check, which Swarm does not report."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+from quorate.errors import QuorateError
+from quorate.operations.app.build.plan import UNBUILT_TAG
+from quorate.operations.app.build.repositories import Repositories
+from quorate.operations.app.draft import Draft
+from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
+from quorate.operations.cluster.verify.probe_engine import ProbeEngine
+from quorate.operations.cluster.verify.registry_check import exact_reference
+from quorate.swarm.docker.stack_client import REGISTRY_SECONDS, StackEngine
+from quorate.swarm.state.services import Raw
+
+
+def has_health_check(draft: Draft, name: str) -> bool | None:
+    """Return None if the service's image is not built yet, or cannot be read."""
+    image = draft.services[name]["image"]
+    if image.endswith(UNBUILT_TAG):
+        return None
+    try:
+        in_ecr = Repositories(draft).configuration(image)
+        config = in_ecr["config"] if in_ecr else _pulled_config(draft, exact_reference(image))
+    except QuorateError:
+        return None
+    return ((config.get("Healthcheck") or {}).get("Test") or ["NONE"])[0] != "NONE"
+
+
+def _pulled_config(draft: Draft, image: str) -> Raw:
+    """Pull on a node that runs tasks: it has the cluster's mirror and proxy, and may have the layers."""
+    nodes = draft.ask(StackEngine.nodes)
+    node = min(nodes, key=lambda node: (node.state != "ready", node.availability != "active", node.hostname))
+    with (
+        engine_tunnel(draft.table.session, named_node(node.hostname, running_nodes(draft.table))) as tunnel,
+        closing(ProbeEngine(tunnel.docker_host, REGISTRY_SECONDS)) as engine,
+    ):
+        engine.pull_image(image, draft.readers.registry.login(image), REGISTRY_SECONDS)
+        return engine.image_config(image)

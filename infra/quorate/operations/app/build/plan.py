@@ -1,0 +1,78 @@
+"""Decide what to build, and report what stands in the way. Nothing here builds or pushes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from quorate.operations.app.build.bake import unsupported_keys
+from quorate.operations.app.build.repositories import repository_path
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.draft import Draft
+from quorate.operations.deploy.findings import Finding
+
+UNBUILT_TAG = ":to-be-built"
+
+
+def image_sources(draft: Draft) -> dict[str, str]:
+    """Map each service that runs a built image to the service whose `build` produces it.
+
+    Equal builds share one image, so that it is uploaded once. A server lends it its name.
+    """
+    services: dict[str, Model] = draft.model.get("services", {})
+    built = [name for name in services if services[name].get("build")]
+    built.sort(key=lambda name: (not services[name].get("ports"), name))
+    sources = {
+        name: next(other for other in built if services[other]["build"] == services[name]["build"])
+        for name in built
+    }
+    by_image = {
+        image.removesuffix(":latest"): sources[name]
+        for name in reversed(built)
+        for image in (
+            # Compose names an image after its project, which on a laptop is the directory.
+            *([services[name]["image"]] if services[name].get("image") else _default_names(draft, name)),
+            *services[name]["build"].get("tags", ()),
+        )
+    }
+    for name, service in services.items():
+        if source := by_image.get(service.get("image", "").removesuffix(":latest")):
+            sources.setdefault(name, source)
+    return sources
+
+
+def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterator[Finding]:
+    """Give the built services the `images` from `build_images`, or before that a placeholder.
+
+    Only a build shows whether the source has changed, so the checks must assume that it has.
+    """
+    sources = {name: source for name, source in image_sources(draft).items() if name in draft.services}
+    stack, cluster, names = draft.application.stack, draft.table.cluster, ", ".join(sorted(sources))
+    for name, source in sources.items():
+        draft.services[name]["image"] = (
+            images[name] if images else repository_path(stack, source) + UNBUILT_TAG
+        )
+    if sources and not images:
+        if not (plan := draft.table.plan()) or not plan.ecr_registry:
+            cause = (
+                f"cluster {cluster} cannot pull the image of {names} from ECR, because it does not set `ecr`"
+            )
+            remedy = "In its project, run `pulumi config set quorate:ecr true`, then `quorate up`"
+            yield Finding("ecr-disabled", stack, cause, remedy)
+        if running := ", ".join(sorted(sources.keys() & draft.running.keys())):
+            cause = f"this assumes a new image for {running}. If the source is unchanged, the image stays"
+            yield Finding("image-not-built", stack, cause)
+    for source in sorted(set(sources.values())):
+        yield from _build_findings(draft, source)
+
+
+def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
+    build, service = draft.model["services"][name]["build"], draft.application.service(name)
+    for key in unsupported_keys(build):
+        yield Finding("ignored-setting", service, f"{name} is built without build.{key}", "Remove the key")
+
+
+def _default_names(draft: Draft, service: str) -> list[str]:
+    application = draft.application
+    return [
+        f"{name}-{service}".lower() for name in (application.root.name, application.name, application.stack)
+    ]

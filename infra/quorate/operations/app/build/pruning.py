@@ -1,0 +1,62 @@
+"""Delete old images that nothing uses. A lifecycle rule cannot do that, because ECR does not know the swarm.
+
+Another deployment may have pushed an image that no service names yet. Each push therefore adds a tag with its
+time, and only old tags are deleted, never digests. An image that is pushed again meanwhile keeps its new tag,
+and so survives.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+import time
+from collections.abc import Callable
+
+from quorate.errors import QuorateError
+from quorate.operations.app.build.repositories import Repositories
+from quorate.operations.app.draft import Draft
+from quorate.operations.deploy.revisions import LABEL_REVISION_OF, read_revisions
+from quorate.plurals import counted
+from quorate.swarm.docker.stack_client import StackEngine
+
+_TAG = re.compile(r"pushed-(\d{10})-[0-9a-f]{8}")
+_GRACE_SECONDS = 2 * 86400
+"""Longer than a build and the longest --timeout together."""
+
+
+def new_tag() -> str:
+    return f"pushed-{time.time():.0f}-{secrets.token_hex(4)}"
+
+
+def prune_images(draft: Draft, say: Callable[[str, str], None]) -> None:
+    """Delete the stack's unused images. A failure is only reported, because the release has succeeded."""
+    stack, references = draft.application.stack, ""
+    try:
+        ecr = Repositories(draft)
+        for name in ecr.names() if ecr.registry else ():
+            tags = ecr.tags(name)
+            if not (old := list(filter(_is_old, tags))):
+                continue
+            references = references or draft.ask(_references)
+            # A used image keeps only its latest tag, because ECR limits their number.
+            kept = {tags[tag]: tag for tag in sorted(filter(_TAG.fullmatch, tags)) if tags[tag] in references}
+            if unused := [tag for tag in old if tag not in kept.values() and tag not in references]:
+                ecr.delete_tags(name, unused)
+                if deleted := set(tags.values()) - set(ecr.tags(name).values()):
+                    say(stack, f"deleted {counted(len(deleted), 'unused image')} from {name}")
+    except QuorateError as error:
+        say(stack, f"warning: old images were not deleted: {error}")
+
+
+def _is_old(tag: str) -> bool:
+    return bool((match := _TAG.fullmatch(tag)) and int(match[1]) < time.time() - _GRACE_SECONDS)
+
+
+def _references(engine: StackEngine) -> str:
+    """Return a text that names every image of any stack's services, their previous specs and revisions."""
+    labels = (config["Spec"].get("Labels") or {} for config in engine.objects("config").values())
+    stacks = {own[LABEL_REVISION_OF] for own in labels if LABEL_REVISION_OF in own}
+    revisions = [revision.specs for stack in stacks for revision in read_revisions(engine, stack)]
+    # Services are read last, because a concurrent rollback turns a revision into services.
+    return json.dumps([revisions, engine.objects("service")])

@@ -1,0 +1,54 @@
+"""Give new tasks an ECR token from the start. The steward would add one only after they were rejected.
+
+The user's own token can push, so this one comes from the leader, whose role can only pull.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import cached_property
+
+from quorate.errors import Unknown
+from quorate.operations.app.build.plan import UNBUILT_TAG
+from quorate.operations.app.build.repositories import repository_path
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.node_checks import is_simulated
+from quorate.operations.cluster.verify.registry_check import ecr_login
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.read.registry_access import RegistryAccess
+
+_READ_ENDPOINT = "grep ^AWS_ENDPOINT_URL= /etc/quorate/environment"
+
+
+@dataclass
+class PullAccess(RegistryAccess):
+    """Requests the token when it is first needed."""
+
+    table: RequestTable
+    leader: LeaderCalls
+    say: Callable[[str, str], None]
+
+    def login(self, image: str) -> str:
+        return self._token if self._registry and image.startswith(f"{self._registry}/") else ""
+
+    def is_built(self, image: str) -> bool:
+        prefix = f"{self._registry}/{repository_path(self.table.cluster)}/"
+        return image.endswith(UNBUILT_TAG) or (image.startswith(prefix) and "@" in image)
+
+    @cached_property
+    def _registry(self) -> str:
+        return plan.ecr_registry if (plan := self.table.plan()) else ""
+
+    @cached_property
+    def _token(self) -> str:
+        tunnel = self.leader.ask(lambda _: self.leader.connection)
+        assert isinstance(tunnel, EngineTunnel)
+        try:
+            setting = tunnel.run(_READ_ENDPOINT, b"").decode() if is_simulated(self.table) else ""
+            endpoint = setting.strip().partition("=")[2]
+            return ecr_login(tunnel, self._registry, self.table.session.region_name, endpoint)
+        except Unknown as error:
+            self.say(self.table.cluster, f"warning: new tasks must wait for the steward's ECR token: {error}")
+            return ""

@@ -1,0 +1,119 @@
+"""The ECR repositories of a stack, which are named CLUSTER/STACK/SERVICE."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from http.client import HTTPException
+from typing import Any
+from urllib.request import urlopen
+
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.errors import Unknown
+from quorate.operations.app.draft import Draft
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.swarm.state.registry_login import RegistryLogin, read_login
+from quorate.swarm.state.services import Raw
+
+_COMPONENT = re.compile(r"[a-z0-9]+(?:[._-][a-z0-9]+)*")
+_MAX_BATCH = 100
+
+
+def repository_path(*names: str) -> str:
+    """Join names for ECR. One that it would reject, such as `Web`, gets a suffix that keeps it distinct."""
+    return "/".join(
+        name
+        if _COMPONENT.fullmatch(name)
+        else "-".join(
+            [*re.findall(r"[a-z0-9]+", name.lower()), hashlib.sha256(name.encode()).hexdigest()[:8]]
+        )
+        for name in names
+    )
+
+
+class Repositories:
+    """Calls ECR with the user's credentials. Methods raise Unknown. Without `ecr`, `registry` is empty."""
+
+    def __init__(self, draft: Draft) -> None:
+        plan = draft.table.plan()
+        self.registry = plan.ecr_registry if plan else ""
+        self._cluster, self._stack = draft.table.cluster, draft.application.stack
+        self._ecr: Any = draft.table.session.client("ecr", config=CALLS)
+
+    def login(self) -> RegistryLogin:
+        with translate_aws_errors("ecr GetAuthorizationToken"):
+            return read_login(self.registry, self._ecr.get_authorization_token(), time.time())
+
+    def ensure(self, service: str) -> str:
+        """Create a service's repository if it is missing, and return its address."""
+        name, errors = repository_path(self._cluster, self._stack, service), self._ecr.exceptions
+        tags = [
+            {"Key": TAG_CLUSTER, "Value": self._cluster},
+            {"Key": f"{TAG_PREFIX}stack", "Value": self._stack},
+        ]
+        with (
+            translate_aws_errors(f"ECR repository {name}"),
+            suppress(errors.RepositoryAlreadyExistsException),
+        ):
+            try:
+                self._ecr.describe_repositories(repositoryNames=[name])
+            except errors.RepositoryNotFoundException:
+                self._ecr.create_repository(repositoryName=name, tags=tags)
+        return f"{self.registry}/{name}"
+
+    def names(self) -> list[str]:
+        """Return the stack's repositories, including those of removed services."""
+        prefix = f"{repository_path(self._cluster, self._stack)}/"
+        with translate_aws_errors("ecr DescribeRepositories"):
+            pages = self._ecr.get_paginator("describe_repositories").paginate()
+            return [name for name in pages.search("repositories[].repositoryName") if name.startswith(prefix)]
+
+    def tags(self, name: str) -> dict[str, str]:
+        """Return the digest of each tag."""
+        with translate_aws_errors(f"ecr ListImages in {name}"):
+            images = self._ecr.get_paginator("list_images").paginate(repositoryName=name).search("imageIds")
+            return {image["imageTag"]: image["imageDigest"] for image in images if "imageTag" in image}
+
+    def resolve(self, address: str, tag: str) -> str:
+        """Return a pushed image by digest. Docker's default builder can report the image's ID instead."""
+        name = address.partition("/")[2]
+        with translate_aws_errors(f"ecr BatchGetImage in {name}"):
+            for image in self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageTag": tag}])[
+                "images"
+            ]:
+                return f"{address}@{image['imageId']['imageDigest']}"
+        raise Unknown(f"the build has finished, but ECR does not have {name}:{tag}. Deploy again")
+
+    def delete_tags(self, name: str, tags: Sequence[str]) -> None:
+        """ECR deletes an image together with its last tag."""
+        with translate_aws_errors(f"ecr BatchDeleteImage in {name}"):
+            for start in range(0, len(tags), _MAX_BATCH):
+                ids = [{"imageTag": tag} for tag in tags[start : start + _MAX_BATCH]]
+                self._ecr.batch_delete_image(repositoryName=name, imageIds=ids)
+
+    def configuration(self, image: str) -> Raw | None:
+        """Return the OCI configuration of REPOSITORY@DIGEST, or None if this registry has no such image."""
+        if not (match := re.fullmatch(rf"{re.escape(self.registry)}/([^:@]+)[^@]*@(.+)", image)):
+            return None
+        name, digest = match.groups()
+        try:
+            with (
+                translate_aws_errors(f"image {image}"),
+                suppress(self._ecr.exceptions.RepositoryNotFoundException),
+            ):
+                response = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageDigest": digest}])
+                for found in response["images"]:
+                    if blob := json.loads(found["imageManifest"]).get("config"):
+                        link = self._ecr.get_download_url_for_layer(
+                            repositoryName=name, layerDigest=blob["digest"]
+                        )
+                        with urlopen(link["downloadUrl"], timeout=30) as content:  # noqa: S310 - from AWS
+                            return dict(json.load(content))
+        except (OSError, HTTPException, ValueError) as error:
+            raise Unknown(f"cannot download the configuration of {image}: {error}. Deploy again") from error
+        return None
