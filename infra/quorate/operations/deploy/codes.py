@@ -8,6 +8,8 @@ NOTES = frozenset(
         "check-skipped",
         "former-migration",
         "ignored-key",
+        "image-has-dotenv",
+        "image-not-built",
         "image-unchecked",
         "job-recreated",
         "job-reservations",
@@ -91,6 +93,7 @@ FORCEABLE_PROBLEMS = frozenset(
 
 PROBLEMS = FORCEABLE_PROBLEMS | {
     "content-changed",
+    "ecr-disabled",
     "host-in-use",
     "host-not-covered",
     "ingress-conflict",

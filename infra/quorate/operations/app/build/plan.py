@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 
 from quorate.operations.app.build.bake import unsupported_keys
 from quorate.operations.app.build.repositories import repository_path
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.overlay.image_contents import paths_in_image
+from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.deploy.findings import Finding
 
 UNBUILT_TAG = ":to-be-built"
@@ -69,6 +72,12 @@ def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
     build, service = draft.model["services"][name]["build"], draft.application.service(name)
     for key in unsupported_keys(build):
         yield Finding("ignored-setting", service, f"{name} is built without build.{key}", "Remove the key")
+    context = Path(unescaped(build.get("context", "")))
+    for file in sorted({draft.application.root / ".env", context / ".env"}):
+        if file.is_file() and (paths := paths_in_image(build, file)):
+            cause = f"the image of {name} contains {paths[0]}, which anyone who can pull it can read"
+            remedy = f"Add {file.relative_to(context)} to {context / '.dockerignore'}"
+            yield Finding("image-has-dotenv", service, cause, remedy)
 
 
 def _default_names(draft: Draft, service: str) -> list[str]:

@@ -31,19 +31,23 @@ class _Stage:
 
 def image_contains(build: Model, source: Path, target: str) -> bool:
     """Return whether the image has the repository's `source` at `target`."""
+    return PurePosixPath(target) in paths_in_image(build, source)
+
+
+def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
+    """Return where the image has the repository's `source`."""
     context = Path(unescaped(build.get("context", "")))
     if not (source.is_relative_to(context) and source.exists()):
-        return False
+        return []
     dockerfile = context / unescaped(build.get("dockerfile", "Dockerfile"))
     ignored = (_read(Path(f"{dockerfile}.dockerignore")) or _read(context / ".dockerignore")).splitlines()
     patterns = [line.strip() for line in ignored if line.strip() and not line.startswith("#")]
     if source != context and PatternMatcher(patterns).matches(str(source.relative_to(context))):
-        return False
+        return []
     stage = _final_stage(unescaped(build.get("dockerfile_inline", "")) or _read(dockerfile), build, context)
-    return any(
-        source.is_relative_to(origin) and place / source.relative_to(origin) == PurePosixPath(target)
-        for origin, place in stage.copies
-    )
+    return [
+        place / source.relative_to(origin) for origin, place in stage.copies if source.is_relative_to(origin)
+    ]
 
 
 def _read(file: Path) -> str:

@@ -14,8 +14,9 @@ from quorate.operations.deploy.plan.migration_volumes import database_services
 from quorate.operations.deploy.plan.planner import StackPlan
 from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview
 from quorate.operations.deploy.read.request import DeployRequest
-from quorate.operations.deploy.stack_specs import StackSpecs
+from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import SwarmService
 
 _DATA_LOSSES = {
     "anonymous-volume": "an anonymous volume of {} is deleted",
@@ -58,8 +59,22 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
         return prepared
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
     return replace(
-        prepared, order=write_order(wanted, context.live, first={*found.pins, *found.volume_zones})
+        prepared,
+        specs=_with_logins(request, plan),
+        order=write_order(wanted, context.live, first={*found.pins, *found.volume_zones}),
     )
+
+
+def _with_logins(request: DeployRequest, plan: StackPlan) -> StackSpecs:
+    """Add the cluster's credentials only where tasks start anyway: new ones can make Swarm repeat a task."""
+    starting = {*plan.replaced, *plan.resumed, *plan.migrations}
+    logins = dict(plan.specs.logins)
+    for name, spec in plan.specs.services.items():
+        if name in starting or name not in plan.current or SwarmService(name, 0, spec).is_job:
+            logins[name] = request.readers.registry.login(container_of(spec).get("Image", "")) or logins.get(
+                name, ""
+            )
+    return replace(plan.specs, logins=logins)
 
 
 def _migrate_emptied_databases(found: DeployPreview, context: Context) -> DeployPreview:

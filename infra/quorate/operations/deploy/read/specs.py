@@ -101,4 +101,8 @@ def _running_with_role(request: DeployRequest, specs: StackSpecs) -> dict[str, R
 def _convert(request: DeployRequest, files: ComposeFiles) -> StackSpecs:
     options = ["--with-registry-auth"] * files.with_registry_auth
     run = partial(convert, stack=request.stack, files=files.names, options=options, variables=files.variables)
-    return request.ask(lambda engine: run(engine, meanwhile=partial(request.meanwhile, engine)))
+    return request.ask(
+        lambda engine: run(
+            engine, meanwhile=partial(request.meanwhile, engine), registry=request.readers.registry
+        )
+    )
