@@ -7,19 +7,25 @@ import json
 import sys
 from collections.abc import Callable, Sequence
 from contextlib import closing
-from dataclasses import asdict, replace
+from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, refusal_text, schedule_lines
+from quorate.cli.cluster.render.deploy_outcome import (
+    outcome_document,
+    print_logs,
+    require_converged,
+    revision_document,
+)
 from quorate.cli.command import (
     Parser,
     printable,
 )
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
-from quorate.operations.deploy.findings import Finding, InvalidFiles, Level, RefusalPolicy
+from quorate.operations.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 
 if TYPE_CHECKING:
     from quorate.operations.deploy.deploy_stack import DeployOutcome, StackDeploy
@@ -73,14 +79,7 @@ def parser() -> Parser:
     parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
     parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
     parser.add_argument("--strict", action="store_true", help="Refuse hazards instead of warning about them")
-    parser.add_argument(
-        "--delete-volumes",
-        nargs="*",
-        action="extend",
-        metavar="NAME",
-        help="Permanently delete the anonymous volumes of the stopped tasks: those named as SERVICE:/PATH, "
-        "or all of them if you give no name",
-    )
+    add_delete_volumes(parser)
     parser.add_argument(
         "--with-registry-auth", action="store_true", help="Send your `docker login` credentials to the nodes"
     )
@@ -98,6 +97,27 @@ def parser() -> Parser:
     )
     common.add_timeout(parser, "Time to wait for the services to converge")
     return parser
+
+
+def add_delete_volumes(parser: Parser) -> None:
+    parser.add_argument(
+        "--delete-volumes",
+        nargs="*",
+        action="extend",
+        metavar="NAME",
+        help="Permanently delete the anonymous volumes of the stopped tasks: those named as SERVICE:/PATH, "
+        "or all of them if you give no name",
+    )
+
+
+def volumes_to_delete(arguments: argparse.Namespace) -> Sequence[str]:
+    """Return the patterns of --delete-volumes."""
+    for name in arguments.delete_volumes or ():
+        if ":" not in name and "*" not in name:
+            raise UsageError(
+                f"invalid --delete-volumes {name!r:.80}: expected SERVICE:/PATH. Put files before the option"
+            )
+    return ["*"] if arguments.delete_volumes == [] else arguments.delete_volumes or ()
 
 
 def run(argv: Sequence[str]) -> int:
@@ -118,11 +138,7 @@ def deploy(arguments: argparse.Namespace) -> int:
         raise UsageError("--env-file and --content-names apply only to Compose files, not to revisions")
     if arguments.rerun and not arguments.files:
         raise UsageError("--rerun requires Compose files, because a rollback runs no migration")
-    for name in arguments.delete_volumes or ():
-        if ":" not in name and "*" not in name:
-            raise UsageError(
-                f"invalid --delete-volumes {name!r:.80}: expected SERVICE:/PATH. Put files before the option"
-            )
+    delete_volumes = volumes_to_delete(arguments)
     check_files(arguments.files or ())  # before the slow imports
     source = _read_files(arguments) if arguments.files else arguments.revision
 
@@ -154,9 +170,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     output.print_event,
                     readers=cluster_readers(table),
                     rerun=arguments.rerun or (),
-                    delete_volumes=["*"]
-                    if arguments.delete_volumes == []
-                    else arguments.delete_volumes or (),
+                    delete_volumes=delete_volumes,
                     origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),
                 ),
                 arguments,
@@ -200,8 +214,8 @@ def _execute(
             job.run(lambda preview: _approve(preview, arguments, names))
             outcome.services = with_probe_output(outcome.services, partial(probe, mask=outcome.mask))
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
-            _print_logs(outcome)
-            _require_converged(outcome, arguments)
+            print_logs(outcome)
+            require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
     except QuorateError as raised:
         error = raised
     except KeyboardInterrupt:
@@ -212,7 +226,7 @@ def _execute(
         raise KeyboardInterrupt(left if outcome.written else "No service was changed") from None
     back = _undo_command(outcome, arguments)
     if arguments.json:
-        print(json.dumps(_document(arguments.stack, outcome, back, error)))
+        print(json.dumps(outcome_document(arguments.stack, outcome, back, error)))
     else:
         if error is None and not arguments.check:
             print(f"{arguments.stack}: all services have converged (revision {outcome.revision})")
@@ -250,38 +264,10 @@ def _print(lines: Sequence[str], arguments: argparse.Namespace, names: Callable[
         print(printable(names(line)), file=sys.stderr if arguments.json else sys.stdout, flush=True)
 
 
-def _print_logs(outcome: DeployOutcome) -> None:
-    for name, lines in outcome.logs.items():
-        output.print_event(name, "last log lines:" if lines else "no log lines")
-        for line in lines:
-            print(f"    {printable(line)}", file=sys.stderr, flush=True)
-
-
-def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
-    from quorate.operations.deploy.follow.convergence import progress_text
-
-    short = [progress for progress in outcome.services if progress.state != "converged"]
-    held = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
-    if not short and held:
-        raise Failed(
-            f"timed out after {arguments.timeout:g} s. {held}Run the command again, or increase --timeout"
-        )
-    if not short:
-        return
-    migrations = outcome.preview.migrations if outcome.preview else {}
-    first = min(short, key=lambda progress: (progress.state != "failed", progress.service not in migrations))
-    result = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
-    others = ", ".join(progress.service for progress in short if progress is not first)
-    tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", first.service])
-    logs = common.suggest(arguments, "logs", first.service)
-    subject, advice = first.service, f"See `{tasks}` and `{logs}`"
-    if first.service in migrations:
-        fix = "Fix it and deploy again" if first.state == "failed" else "It continues; deploy again to finish"
-        subject, advice = f"migration {subject}", f"{fix}. See `{logs}`"
-    raise Failed(
-        f"{subject} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
-        f"{held}{advice}"
-    )
+def _where_to_look(arguments: argparse.Namespace, service: str, is_migration: bool) -> str:
+    tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", service])
+    logs = common.suggest(arguments, "logs", service)
+    return f"See `{logs}`" if is_migration else f"See `{tasks}` and `{logs}`"
 
 
 def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str | None:
@@ -296,65 +282,14 @@ def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str 
     return None
 
 
-def _document(
-    stack: str, outcome: DeployOutcome, back: str | None, error: QuorateError | None
-) -> dict[str, Any]:
-    preview = outcome.preview
-    findings = [*preview.findings, *outcome.findings] if preview else []
-    problems = sorted(
-        (found for found in findings if found.level is Level.PROBLEM), key=lambda found: found.forceable
-    )
-    return {
-        "schema": 1,
-        "stack": stack,
-        "error": error and str(error),
-        "written": outcome.written,
-        "revision": outcome.revision,
-        "changes": preview and [asdict(change) for change in preview.changes],
-        "unplaced": preview and [outcome.to_json() for outcome in preview.unplaced],
-        "zone_loss": preview
-        and {zone: [progress.to_json() for progress in short] for zone, short in preview.zone_loss.items()},
-        "services": [asdict(progress) for progress in outcome.services],
-        "former_revision": outcome.former and outcome.former.number,
-        "way_back": back,
-        "findings": preview and [finding.to_json() for finding in findings],
-        "warnings": preview and [finding.message for finding in findings if finding not in problems],
-        "problems": preview
-        and [{"code": found.code, "subject": found.subject, "message": found.message} for found in problems],
-        "growth": preview and dict(preview.growth),
-        "pins": preview and dict(preview.pins),
-        "new_volumes": preview and [asdict(volume) for volume in preview.new_volumes],
-        "volume_zones": preview and dict(preview.volume_zones),
-        "migrations": preview and dict(preview.migrations),
-        "migration_reasons": preview and dict(preview.migration_reasons),
-        "dependencies": preview and dict(preview.dependencies),
-        "not_updated": list(outcome.not_updated),
-        "logs": outcome.logs,
-    }
-
-
 def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) -> None:
-    from quorate.operations.deploy.plan.preview import IMAGE
-    from quorate.swarm.state.stacks import by_path
-
-    listed = []
-    for revision in revisions:
-        images = {name: by_path(spec).get(IMAGE, "") for name, spec in sorted(revision.specs.items())}
-        listed.append(
-            {
-                "revision": revision.number,
-                "created": revision.created,
-                "converged": revision.converged,
-                "deployed_by": revision.origin.deployed_by or None,
-                "commit": revision.origin.commit or None,
-                "images": images,
-            }
-        )
+    listed = [revision_document(revision) for revision in revisions]
+    for revision, document in zip(revisions, listed, strict=True):
         if not arguments.json:
             state = "converged" if revision.converged else "not seen to converge"
             origin = filter(None, (revision.origin.deployed_by, revision.origin.commit))
             print(printable("  ".join([str(revision.number), revision.created, state, *origin])))
-            print("".join(f"    {name}  {image}\n" for name, image in images.items()), end="")
+            print("".join(f"    {name}  {image}\n" for name, image in document["images"].items()), end="")
     if arguments.json:
         print(json.dumps(listed))
     elif not revisions:
