@@ -38,6 +38,11 @@ class Application:
     def stack(self) -> str:
         return f"{self.name}-{self.env}" if self.env else self.name
 
+    @property
+    def owner(self) -> str:
+        """Identifies the project and the environment, because two of those can have the same stack name."""
+        return f"{self.project}/{self.env}" if self.env else self.project
+
     def service(self, name: str) -> str:
         """Return the swarm's name for a service of the Compose file."""
         return f"{self.stack}_{name}"

@@ -16,7 +16,7 @@ LABEL_PROJECT = "quorate.app.project"
 def claim_stack(draft: Draft) -> Iterator[Finding]:
     """Label the services with their project, and report a stack that it does not own."""
     for name in draft.services:
-        draft.labels(name)[LABEL_PROJECT] = _owner(draft.application)
+        draft.labels(name)[LABEL_PROJECT] = draft.application.owner
     yield from _foreign(draft.application, draft.running.values())
 
 
@@ -26,15 +26,11 @@ def require_owner(application: Application, specs: Iterable[Raw]) -> None:
         raise Failed(finding.message)
 
 
-def _owner(application: Application) -> str:
-    return f"{application.project}/{application.env}" if application.env else application.project
-
-
 def _foreign(application: Application, specs: Iterable[Raw]) -> Iterator[Finding]:
     stack, rename = application.stack, f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}"
     owners = {(spec.get("Labels") or {}).get(LABEL_PROJECT, "") for spec in specs}
-    if others := owners - {"", _owner(application)}:
-        cause = f"stack {stack} belongs to project {min(others):.100}, and this is {_owner(application)}"
+    if others := owners - {"", application.owner}:
+        cause = f"stack {stack} belongs to project {min(others):.100}, and this is {application.owner}"
         remedy = f"{rename}, or correct {EXTENSION}.project if both are the same application"
         yield Finding("stack-owned", stack, cause, remedy)
     elif owners == {""}:

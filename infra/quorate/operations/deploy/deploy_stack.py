@@ -6,7 +6,7 @@ Every step is idempotent, so a deployment can resume after an interruption or a 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -112,8 +112,11 @@ class StackDeploy:
     delete_volumes: Sequence[str] = field(default=(), kw_only=True)
     origin: Origin = field(default=Origin(), kw_only=True)
     migrate_for_images: bool = field(default=False, kw_only=True)
-    review: Callable[[ServiceProgress], ServiceProgress] | None = field(default=None, kw_only=True)
-    """A last test of each service once all have converged. With it, `logs` covers every failed service."""
+    review: Callable[[], Mapping[str, str]] | None = field(default=None, kw_only=True)
+    """A last test once all services have converged, which returns a reason for each that fails it.
+
+    With a review, the outcome has the logs of all failed services.
+    """
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -300,7 +303,11 @@ class StackDeploy:
         record(converged=False)
         self._follow(rollout)
         if self.review and not rollout.waiting and all(p.state == "converged" for p in rollout.services):
-            rollout.services = [*map(self.review, rollout.services)]
+            reasons = self.review()
+            rollout.services = [
+                replace(p, state="failed", reason=reasons[p.service]) if p.service in reasons else p
+                for p in rollout.services
+            ]
         states = {progress.state for progress in rollout.services}
         if rollout.waiting or states - {"converged"}:
             self.outcome.logs = rollout.migration_logs(self.leader.docker_host, servers=bool(self.review))

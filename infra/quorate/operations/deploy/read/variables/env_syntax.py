@@ -7,7 +7,12 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from quorate.operations.deploy.read.variables.interpolation import MAX_CHARACTERS, InvalidValue, compose_value
+from quorate.operations.deploy.read.variables.interpolation import (
+    MAX_CHARACTERS,
+    InvalidValue,
+    OnUnset,
+    compose_value,
+)
 
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
 _COMPOSE_NAME = re.compile(r"[\w.\[\]-]+")
@@ -43,15 +48,15 @@ class Statement:
     text: str
     is_valid: bool
 
-    def compose_value(self, variables: Mapping[str, str]) -> str | None:
+    def compose_value(self, variables: Mapping[str, str], on_unset: OnUnset = lambda *_: None) -> str | None:
         """Return None if the variable stays as it is. Raises InvalidValue if Compose refuses the value."""
         if not self.separator:
             return variables.get(self.key)
         if self.quote == "'":
             return re.sub(r"(?s)\\.", lambda escape: "'" if escape[0] == r"\'" else escape[0], self.text)
         if self.quote:
-            return compose_value(_ESCAPE.sub(_unescape, self.text), variables)
-        return compose_value(self.text.lstrip(_BLANKS).partition(" #")[0].rstrip(), variables)
+            return compose_value(_ESCAPE.sub(_unescape, self.text), variables, on_unset)
+        return compose_value(self.text.lstrip(_BLANKS).partition(" #")[0].rstrip(), variables, on_unset)
 
 
 def statements(text: str) -> Iterator[Statement]:

@@ -1,0 +1,1 @@
+"""`quorate variables`: manage the stored variables of an application."""

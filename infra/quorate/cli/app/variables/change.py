@@ -1,0 +1,78 @@
+"""Apply and report changes to the stored variables. No value is ever printed."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Mapping
+from contextlib import suppress
+
+from quorate.cli.app import common
+from quorate.cli.command import nearest, on_interrupt
+from quorate.errors import EXIT_SUCCESS, Failed, Unknown
+from quorate.operations.app.application import Application
+from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
+from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
+from quorate.operations.app.variables.usage import released_names
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.state.services import Raw
+
+
+def change_variables(arguments: argparse.Namespace, wanted: Mapping[str, str | None]) -> int:
+    """Store each value, or unset its name if it is None."""
+    for name, value in wanted.items():
+        check_variable(name, value or "")
+    application, table = common.open_application(arguments)
+    store = VariableStore(table, application)
+    before = store.read()
+    _validate(application, table, before, wanted)
+    actions = {name: _action(before, name, value) for name, value in sorted(wanted.items())}
+    if not before.in_use and not arguments.check:
+        store.claim()
+    with on_interrupt("Run the same command again before you deploy"):
+        for name, action in actions.items():
+            if action != "unchanged" and not arguments.check:
+                store.unset(name) if (value := wanted[name]) is None else store.write(name, value)
+            if not arguments.json:
+                print(f"{name}: {'would be ' * arguments.check}{action}", flush=True)
+    if arguments.json:
+        print(
+            json.dumps(
+                {"schema": 1, "stack": application.stack, "check": arguments.check, "changes": actions}
+            )
+        )
+    elif not arguments.check:
+        if not before.in_use:
+            print(f"From now on, {application.stack} uses only stored variables, and not .env.")
+        print(f"To apply them: {common.suggest(arguments, 'deploy')}")
+    return EXIT_SUCCESS
+
+
+def _validate(
+    application: Application, table: RequestTable, before: StoredVariables, wanted: Mapping[str, str | None]
+) -> None:
+    def specs() -> list[Raw]:
+        with common.open_leader(table) as leader:
+            found = leader.ask(lambda engine: engine.stack(application.stack)).services
+        return [service.spec for service in found if LABEL_PROJECT in service.labels]
+
+    running: list[Raw] = []
+    if not before.in_use:
+        with suppress(Unknown):  # Variables can be stored before the cluster exists.
+            running = specs() if table.report() else []
+        require_owner(application, running)
+    for name in {name for name in wanted if wanted[name] is None} - before.values.keys() - before.unset:
+        if name not in (released := released_names(running or specs())):
+            raise Failed(
+                f"{name} is neither stored nor part of the running release"
+                f"{nearest(name, {*before.values, *released})}. If the files need it, store an empty value "
+                f"with `quorate variables set {name}=`"
+            )
+
+
+def _action(before: StoredVariables, name: str, value: str | None) -> str:
+    if value is None:
+        return "unchanged" if name in before.unset else "unset"
+    if name not in before.values:
+        return "added"
+    return "unchanged" if before.values[name] == value else "changed"

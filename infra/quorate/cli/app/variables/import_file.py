@@ -1,0 +1,36 @@
+"""`quorate variables import`: store the variables of an env file."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from pathlib import Path
+
+from quorate.cli.app import common
+from quorate.cli.cluster.common import add_check
+from quorate.cli.command import Parser
+from quorate.errors import UsageError
+
+DESCRIPTION = """\
+Store the variables of an env file, with the values that Docker Compose reads.
+Stored variables that the file lacks are kept."""
+EXAMPLES = """\
+quorate variables import .env --check
+quorate variables import staging.env --env staging"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("variables import", DESCRIPTION, EXAMPLES)
+    parser.add_argument("file", metavar="FILE", type=Path, help="File with NAME=VALUE lines")
+    add_check(parser)
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    from quorate.cli.app.variables.change import change_variables
+    from quorate.operations.app.variables.dotenv import read_dotenv
+
+    if not (values := read_dotenv(arguments.file, os.environ, strict=True)):
+        raise UsageError(f"{str(arguments.file)!r:.200} has no variables: expected NAME=VALUE lines")
+    return change_variables(arguments, values)

@@ -1,0 +1,7 @@
+"""An application's variables, which come from `.env` until any are stored in Parameter Store.
+
+store.py    read and write the stored variables
+dotenv.py   read and write env files, and replace `.env` for Docker Compose
+resolve.py  let Docker Compose read the files with the right variables
+usage.py    record which names a release uses, and report the missing ones
+"""

@@ -1,0 +1,66 @@
+"""Read and write env files with Docker Compose's syntax, and give Compose another `.env`."""
+
+from __future__ import annotations
+
+import re
+from collections import ChainMap
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.errors import UsageError
+from quorate.operations.deploy.read.env_files import read_env_text
+from quorate.operations.deploy.read.variables.env_syntax import Statement, compose_assignments
+
+DOTENV = ".env"
+
+
+def read_dotenv(file: Path, shell: Mapping[str, str], *, strict: bool = False) -> dict[str, str]:
+    """Return the values that Docker Compose reads from a file. Raises UsageError, which quotes none.
+
+    With `strict`, a reference to an unset variable is an error: it is usually a $ in a password.
+    """
+    values: dict[str, str] = {}
+    text = read_env_text(str(file), "env file")
+    known = ChainMap(dict(shell), values)
+    for statement, value in compose_assignments(text, known):
+        if value is None or (strict and _has_unset_reference(statement, known)):
+            raise UsageError(
+                f"invalid env file {str(file)!r:.200}, line {statement.line}: expected NAME=VALUE, with "
+                "matching quotes and no unset variable. Put a value that contains $ in single quotes"
+            )
+        values[statement.key] = value
+    return values
+
+
+def view_with_dotenv(root: Path, values: Mapping[str, str], folder: Path) -> Path:
+    """Return a directory in `folder` that looks like `root`, except that its `.env` has these values.
+
+    Compose has no option that replaces an `env_file`. The view consists of symbolic links. It includes the
+    parents of `root`, so that each relative path resolves to `folder` followed by the real path.
+    """
+    view = folder / root.relative_to(root.anchor)
+    view.mkdir(parents=True)
+    text = "".join(f"{name}={_quoted(value)}\n" for name, value in values.items())
+    (view / DOTENV).write_text(text, encoding="utf-8")
+    for real, copy in zip((root, *root.parents), (view, *view.parents), strict=False):
+        with suppress(PermissionError):
+            for entry in real.iterdir():
+                with suppress(FileExistsError):
+                    (copy / entry.name).symlink_to(entry)
+    return view
+
+
+def _has_unset_reference(statement: Statement, known: Mapping[str, str]) -> bool:
+    unset: list[str] = []
+    statement.compose_value(known, lambda name, _braced: unset.append(name))
+    return bool(unset)
+
+
+def _quoted(value: str) -> str:
+    """Use the plainest form, because an application that mounts the file has a parser of its own."""
+    if re.fullmatch(r"[\w@%+=:,./-]*", value, re.ASCII):
+        return value
+    if not re.search(r"['\\\r\n]", value):
+        return f"'{value}'"
+    return '"{}"'.format(re.sub(r'([\\"$])', r"\\\1", value).replace("\n", r"\n").replace("\r", r"\r"))

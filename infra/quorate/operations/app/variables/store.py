@@ -1,0 +1,117 @@
+"""Keep a stack's variables in Parameter Store, each as a SecureString."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from botocore.config import Config
+
+from quorate.errors import Failed, UsageError
+from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.read.variables.env_syntax import NAME
+
+MAX_VALUE_BYTES = 4096
+"""The limit of a standard parameter, which is free."""
+_LONGEST_NAME = 200
+_UNSET = "quorate:unset"
+"""The value that records an intended removal."""
+_OWNER = "0-project"
+"""The parameter that names the project. No variable starts with a digit."""
+_PATIENT = Config(retries={"mode": "standard", "total_max_attempts": 10})
+"""Parameter Store accepts only a few writes per second."""
+
+
+@dataclass(frozen=True)
+class StoredVariables:
+    """`unset` names the variables that were removed on purpose."""
+
+    values: Mapping[str, str] = field(default_factory=dict, repr=False)
+    unset: frozenset[str] = frozenset()
+
+    @property
+    def in_use(self) -> bool:
+        """Whether they replace `.env`. Removing the last one must not bring a laptop's values back."""
+        return bool(self.values or self.unset)
+
+
+class VariableStore:
+    """One stack's variables. All methods raise Unknown if an AWS call fails, and are safe to repeat."""
+
+    def __init__(self, table: RequestTable, application: Application) -> None:
+        self._owner = application.owner
+        self._path = f"/quorate/{table.cluster}/variables/{application.stack}"
+        self._ssm = table.session.client("ssm", config=CALLS.merge(_PATIENT))
+
+    def read(self) -> StoredVariables:
+        """Raises Failed if another project has stored them."""
+        with translate_aws_errors(f"ssm GetParametersByPath {self._path}"):
+            pages = self._ssm.get_paginator("get_parameters_by_path")
+            found = {
+                parameter["Name"].rpartition("/")[2]: parameter["Value"]
+                for page in pages.paginate(Path=self._path, WithDecryption=True)
+                for parameter in page["Parameters"]
+            }
+        if (owner := found.pop(_OWNER, self._owner)) != self._owner:
+            raise Failed(
+                f"the variables in {self._path} belong to project {owner:.100}, and this is {self._owner}. "
+                f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}, or correct {EXTENSION}.project if both "
+                "are the same application"
+            )
+        unset = frozenset(name for name, text in found.items() if text == _UNSET)
+        return StoredVariables({name: _decode(found[name]) for name in sorted(found.keys() - unset)}, unset)
+
+    def claim(self) -> None:
+        """Record the project. Call it before the first write."""
+        self._put(_OWNER, self._owner)
+
+    def write(self, name: str, value: str) -> None:
+        check_variable(name, value)
+        self._put(name, _encode(value))
+
+    def unset(self, name: str) -> None:
+        """Record that a release may go without a variable. The parameter's history keeps its value."""
+        self._put(name, _UNSET)
+
+    def _put(self, name: str, text: str) -> None:
+        with translate_aws_errors(f"ssm PutParameter {self._path}/{name}"):
+            self._ssm.put_parameter(
+                Name=f"{self._path}/{name}", Value=text, Type="SecureString", Overwrite=True
+            )
+
+
+def check_variable(name: str, value: str = "") -> None:
+    """Raise UsageError unless a variable can be stored. It omits an invalid name, which may be a value."""
+    if len(name) > _LONGEST_NAME or not NAME.fullmatch(name):
+        raise UsageError(
+            f"invalid variable name: expected up to {_LONGEST_NAME} letters, digits, underscores, dots and "
+            "hyphens, starting with a letter or an underscore, such as DATABASE_URL"
+        )
+    if re.search("[\0\ud800-\udfff]", value[: MAX_VALUE_BYTES + 1]):
+        raise UsageError(
+            f"the value of {name} is not UTF-8 text without NUL. Encode it, for example as Base64"
+        )
+    if len(_encode(value[: MAX_VALUE_BYTES + 1]).encode()) > MAX_VALUE_BYTES:
+        raise UsageError(
+            f"the value of {name} exceeds {MAX_VALUE_BYTES} bytes, the limit of Parameter Store. Keep it in "
+            "Secrets Manager, and mount it as a secret with the label quorate.source"
+        )
+
+
+def _encode(value: str) -> str:
+    """Parameter Store refuses an empty value and {{...}}, so those are stored as JSON strings."""
+    if value.strip() and value != _UNSET and "{{" not in value and not value.startswith('"'):
+        return value
+    return json.dumps(value, ensure_ascii=False).replace("{", r"\u007b")
+
+
+def _decode(text: str) -> str:
+    with suppress(ValueError):
+        return str(json.loads(text)) if text.startswith('"') else text
+    return text
