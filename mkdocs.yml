@@ -41,6 +41,14 @@ nav:
       - start/local.md
       - start/aws.md
       - start/https.md
+  - Applications:
+      - apps/releases.md
+      - apps/compose.md
+      - apps/builds.md
+      - apps/domains.md
+      - apps/variables.md
+      - apps/commands.md
+      - apps/ci.md
   - Concepts:
       - concepts/architecture.md
       - concepts/quorum.md

@@ -12,13 +12,13 @@ provides the same two functions, so groups nest.
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from importlib import import_module
 
 from quorate.cli.command import Parser, nearest, new_parser
 from quorate.errors import EXIT_SUCCESS, EXIT_USAGE, UsageError
 
-COMMON_OPTIONS = ("--cluster", "--region", "--stack", "--directory", "--prefix", "--timeout")
+COMMON_OPTIONS = ("--cluster", "--region", "--stack", "--directory", "--prefix", "--timeout", "--env")
 COMMON_FLAGS = ("--json", "--check", "--verbose", "-v")
 """Options, with and without a value, that may also precede any subcommand that accepts them."""
 
@@ -35,18 +35,25 @@ class Subcommand:
 
 
 class Group:
-    """A command that consists of subcommands, such as `quorate cluster`."""
+    """A command that consists of subcommands, such as `quorate cluster`.
+
+    If `subcommands` is a mapping, its keys are the headings under which the help lists them.
+    """
 
     def __init__(
         self,
         program: str,
         description: str,
-        subcommands: Sequence[Subcommand],
+        subcommands: Sequence[Subcommand] | Mapping[str, Sequence[Subcommand]],
         examples: str,
         notes: str = "",
     ) -> None:
         self.program = program
         self.description = description
+        self._sections: Mapping[str, Sequence[Subcommand]] = {}
+        if isinstance(subcommands, Mapping):
+            self._sections = subcommands
+            subcommands = [subcommand for section in subcommands.values() for subcommand in section]
         self.subcommands = subcommands
         self.examples = examples
         self.notes = notes
@@ -80,6 +87,12 @@ class Group:
             if load:
                 child = import_module(subcommand.module).parser()
                 children.choices.update(dict.fromkeys((subcommand.name, *subcommand.aliases), child))
+        if self._sections:
+            parser._action_groups.pop()  # argparse has only one list of subcommands.
+            lines = [self.description]
+            for heading, section in self._sections.items():
+                lines += ["", f"{heading}:", *(f"  {entry.name:<12}{entry.summary}" for entry in section)]
+            parser.description = "\n".join(lines)
         return parser
 
     def _find(self, name: str) -> Subcommand:

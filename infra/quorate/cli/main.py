@@ -13,17 +13,38 @@ from quorate.cli.group import Group, Subcommand, split_common_options
 COMMANDS = Group(
     "quorate",
     "Run Docker Swarm clusters on AWS that keep their quorum when a zone fails.",
-    [
-        Subcommand("init", "quorate.cli.init", "Create a project for a new cluster"),
-        Subcommand("doctor", "quorate.cli.doctor", "Check tools, credentials and the AWS account"),
-        Subcommand("layout", "quorate.cli.quorum_layout", "Plan and verify manager layouts"),
-        Subcommand("cluster", "quorate.cli.cluster.main", "Operate a running cluster"),
-        Subcommand("image", "quorate.cli.image", "Build and publish node images"),
-        Subcommand("stack", "quorate.cli.stack.main", "Repair the state of a Pulumi stack"),
-        Subcommand("lab", "quorate.cli.lab_extra", "Run a cluster on this machine, without AWS"),
-        Subcommand("completion", "quorate.cli.completion", "Print a shell completion script"),
-    ],
+    {
+        "release an application": [
+            Subcommand("init", "quorate.cli.init", "Prepare an application, or a project for a new cluster"),
+            Subcommand("deploy", "quorate.cli.app.deploy", "Build the application and release it"),
+            Subcommand("variables", "quorate.cli.app.variables.main", "Store the application's variables"),
+            Subcommand("history", "quorate.cli.app.history", "List the application's releases"),
+            Subcommand("rollback", "quorate.cli.app.rollback", "Restore an earlier release"),
+        ],
+        "work with its services": [
+            Subcommand("ps", "quorate.cli.app.ps", "List the application's services"),
+            Subcommand("logs", "quorate.cli.app.logs", "Show the output of services"),
+            Subcommand("exec", "quorate.cli.app.execute", "Run a command in a running task"),
+            Subcommand("run", "quorate.cli.app.run", "Run a command in a one-off task, or start a job"),
+            Subcommand("restart", "quorate.cli.app.restart", "Replace the tasks of services"),
+            Subcommand("scale", "quorate.cli.app.scale", "Set the replica counts of services"),
+            Subcommand("remove", "quorate.cli.app.remove", "Remove the application and keep its data"),
+        ],
+        "operate a cluster": [
+            Subcommand("cluster", "quorate.cli.cluster.main", "Operate a running cluster"),
+            Subcommand("layout", "quorate.cli.quorum_layout", "Plan and verify manager layouts"),
+            Subcommand("image", "quorate.cli.image", "Build and publish node images"),
+            Subcommand("stack", "quorate.cli.stack.main", "Repair the state of a Pulumi stack"),
+        ],
+        "set up this machine": [
+            Subcommand("doctor", "quorate.cli.doctor", "Check tools, credentials and the AWS account"),
+            Subcommand("lab", "quorate.cli.lab_extra", "Run a cluster on this machine, without AWS"),
+            Subcommand("completion", "quorate.cli.completion", "Print a shell completion script"),
+        ],
+    },
     examples="""\
+quorate init . --cluster mine-prod --region eu-central-1
+quorate deploy
 quorate init mine --region eu-central-1
 quorate layout check 2,2,1
 quorate cluster status""",

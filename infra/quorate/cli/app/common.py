@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 from quorate.cli import command, output
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser
+from quorate.errors import UsageError
+from quorate.operations.deploy.codes import HAZARDS, PROBLEMS
 
 if TYPE_CHECKING:
     from quorate.operations.app.application import Application
@@ -27,6 +29,29 @@ def new_parser(
     if with_json:
         parser.add_argument("--json", action="store_true", help="Print the result as JSON")
     return parser
+
+
+def add_release_options(parser: Parser) -> None:
+    """Add the options that `deploy` and `rollback` share."""
+    from quorate.cli.cluster.deploy import add_delete_volumes
+
+    cluster_common.add_check(parser)
+    parser.add_argument(
+        "--allow", action="append", type=_hazard, metavar="CODE", help="Accept a reported hazard (repeatable)"
+    )
+    add_delete_volumes(parser)
+    cluster_common.add_timeout(parser, "Time to wait for the services to converge")
+
+
+def _hazard(code: str) -> str:
+    if code in PROBLEMS:
+        raise UsageError(f"invalid --allow {code}: it cannot run or would delete data. Follow its remedy")
+    if code not in HAZARDS:
+        raise UsageError(
+            f"invalid --allow {code!r:.80}{command.nearest(code, HAZARDS)}: expected the code of a hazard, "
+            "which `quorate deploy --check` prints in brackets"
+        )
+    return code
 
 
 def open_application(arguments: argparse.Namespace) -> tuple[Application, RequestTable]:

@@ -1,0 +1,53 @@
+"""`quorate history`: list the releases of an application."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+
+from quorate.cli import output
+from quorate.cli.app import common
+from quorate.cli.command import Parser
+from quorate.errors import EXIT_SUCCESS
+
+DESCRIPTION = "List the stored releases, with who deployed each and from which commit."
+EXAMPLES = """\
+quorate history
+quorate history --env staging --json"""
+
+
+def parser() -> Parser:
+    return common.new_parser("history", DESCRIPTION, EXAMPLES)
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    from quorate.cli.cluster.render.deploy_outcome import revision_document
+    from quorate.operations.app.rollback import is_running
+    from quorate.operations.deploy.revisions import read_revisions
+
+    application, table = common.open_application(arguments)
+    stack = application.stack
+    with common.open_leader(table) as leader:
+        revisions, state = leader.ask(lambda engine: (read_revisions(engine, stack), engine.stack(stack)))
+    current = max((revision.number for revision in revisions if is_running(revision, state)), default=None)
+    if arguments.json:
+        listed = [revision_document(revision) for revision in revisions]
+        print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))
+    elif not revisions:
+        print(f"{stack} has no releases. Run `{common.suggest(arguments, 'deploy')}`")
+    else:
+        rows = [["REVISION", "DEPLOYED", "RESULT", "COMMIT", "BY"]]
+        for revision in revisions:
+            commit, _, dirty = revision.origin.commit.partition("-")
+            rows.append(
+                [
+                    f"{revision.number}{' (current)' * (revision.number == current)}",
+                    revision.created,
+                    "good" if revision.converged else "not completed",
+                    f"{commit:.8}{dirty and '-dirty'}" or "-",
+                    revision.origin.deployed_by.rpartition(":")[2] or "-",
+                ]
+            )
+        print("\n".join(output.table(rows)))
+    return EXIT_SUCCESS

@@ -1,0 +1,70 @@
+"""The steps that turn Docker Compose's model into a stack file with safe defaults."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import partial
+
+from quorate.errors import UsageError
+from quorate.operations.app.application import Application
+from quorate.operations.app.build.image_config import has_health_check
+from quorate.operations.app.build.plan import plan_images
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.ownership import claim_stack
+from quorate.operations.app.routes import add_readiness, plan_routes
+from quorate.operations.app.storage import assign_storage
+from quorate.operations.app.translate import translate
+from quorate.operations.app.translate.sources import Sources
+from quorate.operations.app.update_order import choose_update_order
+from quorate.operations.app.variables.resolve import Resolved
+from quorate.operations.app.variables.usage import track_variables
+from quorate.operations.deploy.findings import Finding, InvalidFiles
+from quorate.operations.deploy.read.files import ComposeFiles, read_files
+
+_UNPRINTABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
+"""JSON leaves these as they are, but YAML refuses or folds them."""
+
+
+def run_steps(draft: Draft, resolved: Resolved, images: Mapping[str, str] | None) -> list[Finding]:
+    """Fill the draft's document, and return the findings. `images` is None before the build."""
+    steps = (
+        translate,
+        assign_storage,
+        claim_stack,
+        partial(track_variables, resolved=resolved),
+        partial(plan_images, images=images),
+        plan_routes,
+        choose_update_order,
+        partial(add_readiness, has_health_check=partial(has_health_check, draft)),
+    )
+    return [finding for step in steps for finding in step(draft)]
+
+
+def stack_files(draft: Draft) -> ComposeFiles:
+    """Write the document, and read it as the pipeline's input. Raises InvalidFiles if Docker rejects it."""
+    file = draft.folder / "stack.yaml"
+    # JSON's surrogate pairs are not valid YAML.
+    text = json.dumps(draft.document, indent=1, ensure_ascii=False)
+    file.write_text(_UNPRINTABLE.sub(lambda found: f"\\u{ord(found[0]):04x}", text), encoding="utf-8")
+    try:
+        return replace(read_files(draft.application.stack, [str(file)]), content_names=True)
+    except InvalidFiles:
+        raise
+    except UsageError as error:
+        cause = str(error).replace(str(file), draft.application.files[0].name).partition(". Reproduce")[0]
+        raise InvalidFiles([Finding("invalid-file", draft.application.stack, cause)]) from None
+
+
+def for_user(application: Application, findings: Iterable[Finding]) -> list[Finding]:
+    """Adapt the pipeline's findings, which refer to the generated file, to the user's files."""
+    sources, adapted = Sources(application), []
+    for finding in findings:
+        # `assign_storage` reports local data unless the user has chosen it.
+        if finding.code != "local-data":
+            name = application.short_name(finding.subject)
+            file, line = sources.locate("services", name) if finding.file else ("", 0)
+            adapted.append(replace(finding, file=file, line=line))
+    return adapted

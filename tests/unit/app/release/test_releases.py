@@ -1,0 +1,166 @@
+"""`quorate deploy`, `rollback` and `history`, from their arguments to their exit codes."""
+
+import shlex
+
+import pytest
+
+from quorate.operations.app import release
+from quorate.operations.app.routes import RouteCheck
+
+from ....memory_swarm.cluster import IMAGE, service
+
+pytestmark = pytest.mark.slow
+
+MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
+CRASH = "echo no module named redis >&2; exit 3"
+DATA = {"volumes": {"data": {"driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/"}}}}
+
+
+def migrated(version, web="sleep 99999", migrate="true"):
+    return {"migrate": service(version, migrate), "web": service(version, web, depends_on=MIGRATED)}
+
+
+def test_a_failed_release_prints_its_log_and_restores_the_previous_one(shop):
+    shop.given(migrated("1"))
+    shop.swarm.writes.clear()
+
+    result = shop.release({**migrated("2", CRASH), "added": service("2")})
+
+    assert (result.code, shop.running()) == (1, ["web 1"]), result.output
+    assert "no module named redis" in result.stderr
+    assert "Migration migrate has run, and its changes stay applied" in result.stderr
+    assert shop.runs("shop_migrate") == ["1 complete", "2 complete"]
+    assert shop.swarm.writes.count(("create", "config", "quorate-lock.shop")) == 1
+
+
+def test_no_rollback_prints_a_command_that_restores_the_release(shop):
+    shop.given({"web": service("1")})
+
+    result = shop.release({"web": service("2", CRASH)}, "--no-rollback", "--json")
+
+    assert result.code == 1 and "web 1" not in shop.running()
+    shop.succeed(*shlex.split(result.document["way_back"])[1:])
+    assert shop.running() == ["web 1"]
+
+
+def test_nothing_is_rolled_back_while_a_migration_runs(shop):
+    shop.given({**migrated("1"), "other": service("1")})
+
+    result = shop.release({**migrated("2", migrate="sleep 300"), "other": service("2")}, "--timeout", "60")
+
+    assert (result.code, shop.running()) == (1, ["migrate 2", "other 2", "web 1"])
+    assert "a migration is still running. To roll back: quorate rollback 1" in result.stderr
+
+
+def test_a_stateful_service_is_downgraded_only_with_consent(shop):
+    shop.given({"db": service("1", volumes=["data:/data"]), "web": service("1")}, **DATA)
+    upgraded = service("2", volumes=["data:/data"], image=f"{IMAGE}7")
+
+    result = shop.release({"db": upgraded, "web": service("2", CRASH)}, "--json", **DATA)
+
+    assert (result.code, shop.run("rollback").code) == (1, 1)
+    assert "db 2" in shop.running()
+    shop.succeed(*shlex.split(result.document["way_back"])[1:])
+    assert shop.running() == ["db 1", "web 1"]
+
+
+@pytest.fixture
+def failing_versions(shop, monkeypatch):
+    """The versions of `web` whose URL responds with 500."""
+    versions = set()
+
+    def verify(*_):
+        answer = ("failed", 500) if shop.environment("shop_web")["VERSION"] in versions else ("ok", 200)
+        return [RouteCheck("https://shop.example.com", "shop_web", *answer)]
+
+    monkeypatch.setattr(release, "verify_routes", verify)
+    return versions
+
+
+def test_a_release_that_answers_500_is_rolled_back_and_never_restored(shop, failing_versions):
+    assert shop.given({"web": service("1")}).stdout.endswith("https://shop.example.com\n")
+    failing_versions.add("2")
+
+    assert (shop.release({"web": service("2")}).code, shop.running()) == (1, ["web 1"])
+
+    assert "no earlier good release" in shop.run("rollback").stderr
+
+
+def test_an_unchanged_release_that_fails_does_not_restore_an_older_one(shop, failing_versions):
+    shop.given({"web": service("1")})
+    shop.given({"web": service("2")})
+    failing_versions.add("2")
+
+    assert (shop.run("deploy").code, shop.running()) == (1, ["web 2"])
+
+
+def test_repeated_rollbacks_go_further_back(shop):
+    for version in "123":
+        shop.given(migrated(version))
+
+    for version in "21":
+        shop.succeed("rollback")
+        assert shop.running() == [f"web {version}"]
+
+    assert (shop.run("rollback").code, shop.running()) == (1, ["web 1"])
+    history = shop.succeed("history", "--json").document
+    assert history["current"] == history["revisions"][-1]["revision"]
+
+
+def test_a_migration_runs_for_a_dependents_new_image_only(shop):
+    services = migrated("1")
+    shop.given(services)
+    services["web"]["environment"]["OTHER"] = "changed"
+    shop.given(services)
+    assert len(shop.runs("shop_migrate")) == 1
+
+    services["web"]["image"] = f"{IMAGE}2"
+
+    assert "because shop_web has a new image" in shop.given(services).stdout
+    assert len(shop.runs("shop_migrate")) == 2
+
+
+def test_a_deleted_service_is_removed_and_the_others_keep_their_tasks(shop):
+    shop.given({"web": service(), "old": service()})
+    shop.given({"web": service()})
+    assert (shop.names("service"), shop.runs("shop_web")) == (["shop_web"], ["1 running"])
+
+
+def test_another_project_cannot_change_the_stack(shop):
+    shop.given({"web": service("1")})
+    shop.write({"web": service("2")}, project="theirs")
+    for command in ("deploy --allow stack-adopted", "rollback 1", "variables set A=b"):
+        result = shop.run(*command.split())
+        assert result.code == 1 and "belongs to project ours" in result.output
+    assert shop.running() == ["web 1"]
+
+
+def test_a_hazard_is_refused_until_it_is_allowed(shop):
+    shop.deploy(shop.file({"web": service("1")}))
+    shop.swarm.writes.clear()
+
+    assert "--allow stack-adopted" in shop.release({"web": service("2")}).stderr
+    shop.succeed("deploy", "--check", "--allow", "stack-adopted")
+    assert not shop.swarm.writes
+
+    shop.succeed("deploy", "--allow", "stack-adopted")
+    assert shop.running() == ["web 2"]
+
+
+def test_only_stateless_servers_start_first(shop):
+    calls = {"API": "http://api/v1", "CACHE_HOST": "cache", "DB": "postgres://worker:1234@db:5432/beat"}
+    services = {name: service() for name in ("api", "cache", "worker", "beat")}
+    services["db"] = service(volumes=["data:/data"])
+    services["search"] = service(expose=[9200])
+    services["chosen"] = service(deploy={"update_config": {"order": "start-first"}})
+    services["web"] = service(
+        healthcheck={"test": "true", "interval": "1s"},
+        environment=calls,
+        depends_on=["worker", "search"],
+        deploy={"labels": {"quorate.port": "80"}},
+    )
+    shop.given(services, **DATA)
+
+    specs = shop.engine.stack("shop").specs
+    first = {name for name in services if specs[f"shop_{name}"]["UpdateConfig"]["Order"] == "start-first"}
+    assert first == {"api", "cache", "search", "chosen", "web"}
