@@ -25,6 +25,9 @@ _SCOPE = re.compile(
 _WITHOUT_TARGET = frozenset({"autoscaling", "ec2", "elasticloadbalancing", "iam", "sts"})
 """Services of the query protocols, which have no target header."""
 
+WEB_IDENTITY = "AssumeRoleWithWebIdentity"
+"""The only action that needs no signature."""
+
 _QUERY_READS = ("Describe", "Get", "List", "Lookup", "Simulate", "Search", "BatchGet", "Query", "Scan")
 
 
@@ -58,10 +61,13 @@ class Call:
 
 
 def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
-    """Parse the AWS call in a signed HTTP request. Return None if the request is unsigned."""
+    """Parse the AWS call in an HTTP request. Return None if it lacks a signature that it needs."""
     scope = _SCOPE.match(environ.get("HTTP_AUTHORIZATION", ""))
     if scope is None:
-        return None
+        form = dict(parse_qsl(body.decode("utf-8", "replace")))
+        if form.get("Action") != WEB_IDENTITY:
+            return None
+        return Call("sts", WEB_IDENTITY, "us-east-1", "", "query", parameters=form, body=body)
     service = scope["service"].lower()
     if service == "monitoring":
         service = "cloudwatch"  # as in policies

@@ -1,4 +1,4 @@
-"""Answer STS's AssumeRole for callers whose permissions the lab evaluates. The judge checks the trust policy.
+"""Issue STS sessions for web identities, roles and users. The judge checks the trust policy.
 
 moto's sessions never expire and have no duration limit. Source: the documentation of `DurationSeconds` in
 botocore's STS model.
@@ -34,12 +34,16 @@ class RoleSessions:
         from moto.sts.models import sts_backends
 
         from quorate_lab.cloud.judge.account_state import AccountState
+        from quorate_lab.cloud.judge.web_identity import web_identity_error
 
         account, caller = AccountState(), self._issued.principal(call.access_key_id)
         arn, name = call.parameters["RoleArn"], call.parameters["RoleSessionName"]
         roles = iam_backends[account.id][account.partition].roles.values()
         role = next((role for role in roles if role.arn == arn), None)
-        if role is None or not (caller.is_role or account.user(call.access_key_id)):
+        federated = call.action == calls.WEB_IDENTITY
+        if federated and (refusal := web_identity_error(call, account)):
+            return refusal
+        if role is None or not (federated or caller.is_role or account.user(call.access_key_id)):
             return None
         seconds = int(call.parameters.get("DurationSeconds", DEFAULT_SECONDS))
         exceeded = ""
@@ -66,17 +70,17 @@ class RoleSessions:
         self._issued.record_session(
             credentials, Principal(session.access_key_id, None, role.name, name, origin)
         )
-        return Answer(200, _response(credentials, session).encode(), "text/xml")
+        return Answer(200, _response(call.action, credentials, session).encode(), "text/xml")
 
 
-def _response(credentials: Credentials, session: Any) -> str:
+def _response(action: str, credentials: Credentials, session: Any) -> str:
     return (
-        '<AssumeRoleResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleResult><Credentials>'
+        f'<{action}Response xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><{action}Result><Credentials>'
         f"<AccessKeyId>{credentials.access_key_id}</AccessKeyId>"
         f"<SecretAccessKey>{escape(credentials.secret_access_key)}</SecretAccessKey>"
         f"<SessionToken>{escape(credentials.token)}</SessionToken>"
         f"<Expiration>{credentials.expiration:%Y-%m-%dT%H:%M:%SZ}</Expiration></Credentials>"
         f"<AssumedRoleUser><AssumedRoleId>{escape(session.user_id)}</AssumedRoleId>"
-        f"<Arn>{escape(session.arn)}</Arn></AssumedRoleUser></AssumeRoleResult>"
-        f"<ResponseMetadata><RequestId>{uuid4()}</RequestId></ResponseMetadata></AssumeRoleResponse>"
+        f"<Arn>{escape(session.arn)}</Arn></AssumedRoleUser></{action}Result>"
+        f"<ResponseMetadata><RequestId>{uuid4()}</RequestId></ResponseMetadata></{action}Response>"
     )

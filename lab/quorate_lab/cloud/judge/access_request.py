@@ -23,6 +23,8 @@ class AccessRequest:
     resource: str | None
     context: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     known: frozenset[str] = frozenset()
+    granted: bool = False
+    """Whether AWS's own resource policy allows the request, so that only a Deny can stop it."""
 
     def tells(self, key: str) -> bool:
         """Return whether the lab knows if this IAM request has the given condition key."""

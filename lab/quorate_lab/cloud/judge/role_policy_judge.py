@@ -91,6 +91,8 @@ class RolePolicyJudge:
             common_keys |= {"aws:sourcevpc": (endpoint.vpc_id,), "aws:sourcevpce": (endpoint.id,)}
         for request in access_requests(call, self._account, common_keys):
             result = self._evaluate(role, caller, call, request)
+            if request.granted and result.kind is not EvalDecision.EXPLICIT:
+                continue
             if result.allowed:
                 result = _within_limits(role, endpoint, caller, request)
             if not result.allowed:

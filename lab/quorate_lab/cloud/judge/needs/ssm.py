@@ -2,10 +2,12 @@
 
 Source: "How AWS Systems Manager Parameter Store uses AWS KMS". Standard parameters use Encrypt, advanced
 parameters use a data key, and the encryption context contains PARAMETER_ARN. Any principal in the account can
-use the AWS managed key (alias/aws/ssm) through SSM.
+use the AWS managed key (alias/aws/ssm) through SSM, unless a policy denies it.
 """
 
 from __future__ import annotations
+
+from dataclasses import replace
 
 from quorate_lab.cloud.judge.access_request import AccessRequest
 from quorate_lab.cloud.judge.account_state import StoredParameter
@@ -71,10 +73,15 @@ def _named(call: JudgedCall, names: list[str | None]) -> list[AccessRequest]:
 
 def _decryption(call: JudgedCall, parameter: StoredParameter) -> list[AccessRequest]:
     """Return the KMS permission to decrypt an SSM parameter, or an empty list if it is not needed."""
-    if call.parameters.get("WithDecryption") is not True or not parameter.secure or parameter.key_id is None:
+    if call.parameters.get("WithDecryption") is not True or not parameter.secure:
         return []
     encryption = {"PARAMETER_ARN": _arn(call, parameter.name)}
-    return [kms.use_key(call, "Decrypt", parameter.key_id, encryption, via="ssm")]
+    request = kms.use_key(call, "Decrypt", parameter.key_id, encryption, via="ssm")
+    return [
+        request
+        if parameter.key_id
+        else replace(request, resource=call.arn("kms", "key/aws-ssm"), granted=True)
+    ]
 
 
 def _put(call: JudgedCall) -> list[AccessRequest]:
