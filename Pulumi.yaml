@@ -68,7 +68,8 @@ config:
     type: string
     description: >-
       How nodes reach AWS and the internet: a NAT gateway in each zone (per-zone), one shared NAT gateway (single),
-      or VPC endpoints with no internet access (endpoints). It must be one of per-zone, single, endpoints.
+      VPC endpoints with no internet access (endpoints), or a public address on each node, with no open port
+      (public). It must be one of per-zone, single, endpoints, public.
     default: "per-zone"
   ingress:
     type: array
@@ -77,7 +78,7 @@ config:
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
       outside the cluster. See docs/guides/ingress.md. It must be a list of at most 20 listeners {name, port,
-      protocol, target, pools, from, health, certificate, clientAddress, domain, hostedZone}.
+      protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone}.
     default: []
   deregistrationDelay:
     type: integer
@@ -314,4 +315,10 @@ config:
       IAM roles that services select with the label quorate.aws-role. Only nodes launched after you add the first
       role serve credentials. It must be a map of at most 100 names to objects {policies, statements}; a name has
       up to 32 lowercase letters, digits, - and _, and starts with a letter.
+    default: {}
+  github:
+    type: object
+    description: >-
+      Creates the roles for a repository's GitHub Actions workflows. See docs/apps/ci.md. It must be an object
+      {repository, branch, environment, ownerId, repositoryId, secrets}.
     default: {}

@@ -92,6 +92,7 @@ def inventory(boto: Callable[[str], Any]) -> Callable[[], dict[str, int]]:
             "security groups": mine,
             "rules": [rule for rule in rules if rule["GroupId"] in mine],
             "roles": roles,
+            "identity providers": iam.list_open_id_connect_providers()["OpenIDConnectProviderList"],
             "role policies": [p for r in roles for p in iam.list_role_policies(RoleName=r)["PolicyNames"]],
             "profiles": iam.list_instance_profiles()["InstanceProfiles"],
             "profile roles": [

@@ -19,6 +19,8 @@ def with_every_type(boto: Callable[[str], Any]) -> dict[str, str]:
     return {
         "quorate__backup": "true",
         "quorate__durableVolumes": "true",
+        "quorate__ecr": "true",
+        "quorate__github": json.dumps({"repository": "example/shop", "ownerId": 1, "repositoryId": 2}),
         "quorate__efs": "true",
         "quorate__flowLogs": "cloudwatch",
         "quorate__ingress": json.dumps(

@@ -13,6 +13,7 @@ Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
     backups.py    the backup bucket and its key
     monitoring.py alarms, their topic and the dashboard
     efs.py        the shared file system
+    github.py     the roles of GitHub Actions workflows
     logs.py       the log groups
 """
 

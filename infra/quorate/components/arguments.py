@@ -152,6 +152,17 @@ class ServiceRoleArgs(TypedDict, total=False):
     statements: Sequence[Mapping[str, Any]]
 
 
+class GitHubArgs(TypedDict, total=False):
+    """The repository whose workflows may deploy."""
+
+    repository: Required[str]
+    branch: str
+    environment: str
+    owner_id: int
+    repository_id: int
+    secrets: Sequence[str]
+
+
 class ClusterArgs(TypedDict, total=False):
     """A cluster. `zones` and `image` are required unless a `Settings` object provides them."""
 
@@ -201,3 +212,4 @@ class ClusterArgs(TypedDict, total=False):
     logs: bool | LogArgs
     durable_volumes: bool | DurableVolumesArgs
     service_roles: Mapping[str, ServiceRoleArgs]
+    github: GitHubArgs

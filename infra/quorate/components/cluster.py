@@ -16,13 +16,19 @@ from quorate.components.destroy_commands import destroy_commands
 from quorate.components.durable_volumes import DurableVolumes
 from quorate.components.dynamodb import TableAndToken
 from quorate.components.efs import SharedFileSystem
+from quorate.components.github import declare_github_roles
 from quorate.components.iam import policies
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import recovery_policy
+from quorate.components.iam.deploy_policies import deploy_statements
+from quorate.components.iam.patch_policies import patch_policies
 from quorate.components.iam.roles import Identity, VpcOnly
+from quorate.components.iam.statements import policy_document
 from quorate.components.ingress.load_balancer import IngressBalancers
 from quorate.components.ingress.target_groups import declare_target_groups, planned_listeners
 from quorate.components.logs import declare_log_groups
+from quorate.components.lookup.github_provider import must_declare_provider
+from quorate.components.lookup.invokes import using_provider
 from quorate.components.lookup.records import stack_records
 from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
 from quorate.components.monitoring import Monitoring
@@ -94,14 +100,19 @@ class Cluster(pulumi.ComponentResource):
             checked = check_arguments(name, settings, region, existing_vpc, opts=opts, arguments=args)
             # Earlier versions required `region`, and their resources have no prefix.
             prefix = stack_records().declare(name, prefer_unprefixed=region is not None)
+            naming = Naming(name, checked.settings.tags, prefix, checked.outputs)
+            with using_provider(opts):
+                with_provider = bool(checked.settings.github) and must_declare_provider(
+                    Arns(naming, checked.region)
+                )
         except QuorateError as error:
             refuse(str(error))
         super().__init__("quorate:components:Cluster", name, None, opts)
-        self._declare(checked, Naming(name, checked.settings.tags, prefix, checked.outputs))
+        self._declare(checked, naming, with_provider=with_provider)
         stack_records().export(name, self.exports)
         self.register_outputs(self.exports)
 
-    def _declare(self, checked: CheckedSettings, naming: Naming) -> None:
+    def _declare(self, checked: CheckedSettings, naming: Naming, *, with_provider: bool) -> None:
         region, existing_vpc = checked.region, checked.vpc
         # Outputs keep the configured zone order. No resource depends on that order.
         listed, settings = checked.settings, checked.settings.in_order_of_zone_ids()
@@ -231,6 +242,7 @@ class Cluster(pulumi.ComponentResource):
             **_service_role_exports(identity),
             **_awslogs_exports(checked.deployed.awslogs_policies),
             **_access_exports(Arns(naming, region), settings, backups),
+            **_github_exports(self, Arns(naming, region), settings, backups, with_provider=with_provider),
             "destroy": destroy_commands(
                 naming,
                 region.name,
@@ -303,6 +315,21 @@ def _service_role_exports(identity: Identity) -> dict[str, Any]:
 def _awslogs_exports(pools: tuple[str, ...] | None) -> dict[str, Any]:
     """Return the record with which the next update protects nodes that use the awslogs driver."""
     return {} if pools is None else {"awslogs": {"policies": list(pools)}}
+
+
+def _github_exports(
+    parent: pulumi.Resource, arns: Arns, settings: Settings, backups: Backups | None, *, with_provider: bool
+) -> dict[str, Any]:
+    if settings.github is None:
+        return {}
+    patch = partial(patch_policies, arns, settings)
+    documents: dict[str, pulumi.Input[str]] = {
+        "deploy": policy_document(deploy_statements(arns, settings)),
+        "patch": backups.bucket.apply(patch).apply(policy_document)
+        if backups
+        else policy_document(patch(None)),
+    }
+    return {"github": declare_github_roles(parent, settings, arns, documents, with_provider=with_provider)}
 
 
 def _access_exports(arns: Arns, settings: Settings, backups: Backups | None) -> dict[str, Any]:

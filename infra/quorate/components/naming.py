@@ -43,6 +43,10 @@ class Naming(ClusterNames):
         """Return the IAM name of one of `serviceRoles`."""
         return fit_role_name(f"{self.cluster}-service-{name}")
 
+    def github_role(self, purpose: str) -> str:
+        """Return the IAM name of a workflow's role; `purpose` is deploy or patch."""
+        return fit_role_name(self.role(f"github-{purpose}"))
+
     @property
     def service_role_pattern(self) -> str:
         """An IAM wildcard that matches every `service_role`, even a truncated one."""

@@ -63,7 +63,14 @@ def _image(aws: AwsClients, arguments: Values) -> Values:
 
 def _role(aws: AwsClients, arguments: Values) -> Values:
     role = aws.call("iam", "get_role", RoleName=arguments["name"])["Role"]
-    return {"id": role["RoleName"], "name": role["RoleName"], "arn": role["Arn"]}
+    tags = {tag["Key"]: tag["Value"] for tag in role.get("Tags", ())}
+    return {"id": role["RoleName"], "name": role["RoleName"], "arn": role["Arn"], "tags": tags}
+
+
+def _identity_provider(aws: AwsClients, arguments: Values) -> Values:
+    arn = arguments["arn"]
+    found = aws.call("iam", "get_open_id_connect_provider", OpenIDConnectProviderArn=arn)
+    return {"id": arn, "arn": arn, "clientIdLists": found["ClientIDList"]}
 
 
 def _quota(aws: AwsClients, arguments: Values) -> Values:
@@ -87,6 +94,7 @@ FUNCTIONS: Final = {
     ),
     "aws:ec2/getInstanceType:getInstanceType": (_instance_type, frozenset({"instanceType"})),
     "aws:ec2/getAmi:getAmi": (_image, frozenset({"filters", "includeDeprecated"})),
+    "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider": (_identity_provider, frozenset({"arn"})),
     "aws:iam/getRole:getRole": (_role, frozenset({"name"})),
     "aws:servicequotas/getServiceQuota:getServiceQuota": (_quota, frozenset({"serviceCode", "quotaCode"})),
 }

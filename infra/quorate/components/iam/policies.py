@@ -18,6 +18,7 @@ from quorate.components.iam.backup_policies import (
     operator_backups,
     worker_recovery,
 )
+from quorate.components.iam.deploy_policies import PULLS, deny_variables, operator_deployments
 from quorate.components.iam.ingress_policies import manager_ingress, operator_ingress
 from quorate.components.iam.log_policies import node_logs, operator_logs
 from quorate.components.iam.monitoring_policies import manager_monitoring, operator_monitoring
@@ -26,6 +27,7 @@ from quorate.components.iam.statements import (
     PolicyStatement,
     allow,
     allow_items,
+    compact,
     merge_describes,
     merge_items,
     policy_document,
@@ -74,7 +76,6 @@ SCALING = (
     "autoscaling:SetInstanceHealth",
     "autoscaling:TerminateInstanceInAutoScalingGroup",
 )
-PULLS = ("ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer")
 OWN_REPORT = f"{NODE_REPORT}${{ec2:SourceInstanceARN}}"
 """The calling instance's report item. A node cannot write another node's report."""
 IMAGE_PARAMETER = re.compile(r"resolve:ssm:([^:]+)(:.+)?")
@@ -121,6 +122,7 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
     """Return the inline policy of the workers of these pools."""
     arns = inputs.arns
     groups = [arns.naming.pool_group(pool) for pool in pools]
+    has_policies = any(pool.worker_policies for pool in inputs.settings.workers if pool.name in pools)
     return policy_document(
         [
             *_every_node(inputs),
@@ -130,6 +132,7 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
             allow("ReadToken", ["ssm:GetParameter"], arns.token_parameter),
             _token_key(arns, "OpenToken", ["kms:Decrypt"], inputs.token_key),
             *([_groups(arns, "Hooks", HOOK_ACTIONS, groups)] if groups else []),
+            *([deny_variables()] if has_policies else []),
         ]
     )
 
@@ -164,16 +167,19 @@ def manager_policy(inputs: RoleInputs) -> str:
         *manager_ingress(arns, inputs.settings),
         *manager_monitoring(arns, inputs.settings),
         *manager_service_roles(arns, inputs.settings),
+        *([deny_variables()] if inputs.settings.manager_policies else []),
         # These actions do not support resource-level permissions.
         allow("Look", DESCRIBES, "*"),
     ]
     return policy_document(merge_describes(merge_items(statements, arns.table)))
 
 
-def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None = None) -> str:
-    """Return the policy for `quorate cluster` and the Ansible inventory.
+def operator_policy(
+    arns: Arns, settings: Settings, bucket: BackupBucket | None = None, *, deploys: bool = True
+) -> str:
+    """Return the policy for `quorate cluster`, the application commands and the Ansible inventory.
 
-    `roll` also reads the image parameters, if there are any.
+    `roll` also reads the image parameters, if there are any. `deploys` adds image pushes and variables.
     """
     matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
     parameters = sorted({arns.parameter(match[1]) for match in matches if match})
@@ -203,12 +209,13 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
         *operator_logs(arns, settings),
         *operator_monitoring(arns, settings),
         *operator_volumes(arns, settings),
+        *(operator_deployments(arns, settings) if deploys else []),
         *image,
         *operator_sessions(arns, settings),
         # These actions do not support resource-level permissions.
         allow("Look", OPERATOR_DESCRIBES, "*"),
     ]
-    return policy_document(merge_describes(merge_items(statements, arns.table)))
+    return policy_document(compact(merge_items(statements, arns.table)))
 
 
 def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:

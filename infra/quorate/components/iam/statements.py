@@ -61,6 +61,15 @@ def merge_describes(statements: Sequence[PolicyStatement]) -> list[PolicyStateme
     ]
 
 
+def compact(statements: Sequence[PolicyStatement]) -> list[PolicyStatement]:
+    """Drop the Sids and merge the statements that differ only in their actions, which saves space."""
+    actions: dict[str, list[str]] = {}
+    for statement in statements:
+        scope = {key: value for key, value in statement.items() if key not in ("Sid", "Action")}
+        actions.setdefault(json.dumps(scope, sort_keys=True), []).extend(statement["Action"])
+    return [{**json.loads(scope), "Action": sorted(set(names))} for scope, names in actions.items()]
+
+
 def policy_document(statements: Sequence[PolicyStatement]) -> str:
     """Serialize a policy deterministically."""
     return json.dumps({"Version": "2012-10-17", "Statement": list(statements)}, sort_keys=True)

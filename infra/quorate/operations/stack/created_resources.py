@@ -94,6 +94,7 @@ class CreatedResources:
             ),
             "aws:route53/record:Record": lambda inputs: find_record(client("route53"), inputs),
             "aws:iam/role:Role": self._role,
+            "aws:iam/openIdConnectProvider:OpenIdConnectProvider": self._identity_provider,
             "aws:iam/policy:Policy": self._managed_policy,
             "aws:dlm/lifecyclePolicy:LifecyclePolicy": self._lifecycle_policy,
             "aws:iam/rolePolicy:RolePolicy": self._role_policy,
@@ -223,6 +224,11 @@ class CreatedResources:
         return [
             listener["ListenerArn"] for listener in found["Listeners"] if listener["Port"] == inputs["port"]
         ]
+
+    def _identity_provider(self, inputs: Mapping[str, Any]) -> list[str]:
+        listed = self._client("iam").list_open_id_connect_providers()["OpenIDConnectProviderList"]
+        issuer = inputs["url"].removeprefix("https://")
+        return [provider["Arn"] for provider in listed if provider["Arn"].partition("/")[2] == issuer]
 
     def _role(self, inputs: Mapping[str, Any]) -> list[str]:
         return [self._client("iam").get_role(RoleName=inputs["name"])["Role"]["RoleName"]]

@@ -42,6 +42,7 @@ from quorate.settings.schema.fields import (
     ZoneIdText,
     check_unique,
 )
+from quorate.settings.schema.github import GitHubSetting
 from quorate.settings.schema.ingress import CrossZoneSetting, DeregistrationDelaySetting, IngressSetting
 from quorate.settings.schema.logs import LogsSetting
 from quorate.settings.schema.metrics import MetricsFromSetting
@@ -436,6 +437,7 @@ class Settings(BaseModel):
     logs: LogsSetting = None
     durable_volumes: DurableVolumesSetting = None
     service_roles: ServiceRolesSetting = {}
+    github: GitHubSetting = None
 
     def image_for(self, role: str) -> str:
         """Return the image for `role`, which is manager or worker."""

@@ -102,6 +102,23 @@ def _public_nodes(settings: Settings) -> Iterator[Problem]:
             yield Problem(f"metricsFrom[{position}]", reader, "must be private with egress: public", reason)
 
 
+def _github(settings: Settings) -> Iterator[Problem]:
+    """github needs ecr and Session Manager, and either both IDs or neither."""
+    if settings.github is None:
+        return
+    if not settings.ecr:
+        yield Problem(
+            "ecr", False, "must be true with github", "nodes pull the images that the workflow builds"
+        )
+    if settings.access is Access.NONE:
+        reason = "the workflow reaches the cluster through Session Manager"
+        yield Problem("access", settings.access.value, "must be session-manager with github", reason)
+    if bool(settings.github.owner_id) != bool(settings.github.repository_id):
+        key = "repositoryId" if settings.github.owner_id else "ownerId"
+        reason = "GitHub's tokens contain both; remove the other one, and `quorate up` looks them up"
+        yield Problem(f"github.{key}", "(not set)", "must be set with the other ID", reason)
+
+
 def _sessions(settings: Settings) -> Iterator[Problem]:
     """sessionLog and sessionKey cannot be used with access: none."""
     for key, value in (("sessionLog", settings.session_log), ("sessionKey", settings.session_key)):
@@ -254,6 +271,7 @@ RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
     _egress,
     _public_nodes,
     _sessions,
+    _github,
     endpoint_problems,
     outbound_problems,
     flow_log_problems,

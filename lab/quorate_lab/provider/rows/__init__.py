@@ -24,6 +24,7 @@ from quorate_lab.provider.rows.elbv2_balancers import Listener, LoadBalancer
 from quorate_lab.provider.rows.elbv2_targets import Attachment, TargetGroup
 from quorate_lab.provider.rows.iam import InstanceProfile, Role, RolePolicy, RolePolicyAttachment
 from quorate_lab.provider.rows.iam_policies import ManagedPolicy
+from quorate_lab.provider.rows.iam_providers import OpenIdConnectProvider
 from quorate_lab.provider.rows.kms import Alias, Grant, Key
 from quorate_lab.provider.rows.logs import FlowLog, LogGroup
 from quorate_lab.provider.rows.monitoring import MONITORING_ROWS
@@ -51,6 +52,7 @@ _TYPES: tuple[type[ResourceType], ...] = (
     FileSystem,
     MountTarget,
     LifecyclePolicy,
+    OpenIdConnectProvider,
     Role,
     ManagedPolicy,
     RolePolicy,

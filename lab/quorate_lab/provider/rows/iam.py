@@ -45,6 +45,7 @@ class Role(ResourceType):
         "name": Property(Shape.TEXT, computed=True, replaces="aws_iam_role schema: name is ForceNew"),
         "description": Property(Shape.TEXT),
         "assumeRolePolicy": Property(Shape.JSON, required=True),
+        "maxSessionDuration": Property(Shape.WHOLE, default=3600),
         "permissionsBoundary": Property(Shape.TEXT),
         "tags": TAGS,
     }
@@ -62,6 +63,7 @@ class Role(ResourceType):
                 RoleName="name",
                 Description="description",
                 AssumeRolePolicyDocument="assumeRolePolicy",
+                MaxSessionDuration="maxSessionDuration",
                 PermissionsBoundary="permissionsBoundary",
             ),
         )["Role"]
@@ -84,6 +86,7 @@ class Role(ResourceType):
             "name": role["RoleName"],
             "description": role.get("Description"),
             "assumeRolePolicy": document(role["AssumeRolePolicyDocument"]),
+            "maxSessionDuration": role["MaxSessionDuration"],
             "permissionsBoundary": role.get("PermissionsBoundary", {}).get("PermissionsBoundaryArn", ""),
             "tags": tag_map(role.get("Tags")),
         }
@@ -100,6 +103,10 @@ class Role(ResourceType):
             aws.call(
                 "iam", "update_role_description", RoleName=id_, Description=change.new.get("description", "")
             )
+        if "maxSessionDuration" in change.names:
+            seconds = change.new.get("maxSessionDuration", 3600)
+            description = pick(change.new, Description="description")
+            aws.call("iam", "update_role", RoleName=id_, MaxSessionDuration=seconds, **description)
         if "permissionsBoundary" in change.names:
             if boundary := change.new.get("permissionsBoundary"):
                 aws.call("iam", "put_role_permissions_boundary", RoleName=id_, PermissionsBoundary=boundary)

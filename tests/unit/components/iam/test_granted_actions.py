@@ -122,6 +122,7 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
         needed.remove(action)
     # The calls of AWS's session-manager-plugin.
     needed |= {"ssmmessages:OpenDataChannel", "ssm:ResumeSession", "ssm:TerminateSession"}
+    needed |= {"ssm:GetParametersByPath", "ssm:PutParameter"}  # `quorate variables`
     always = {action for statement in operator_statements(deploy) for action in statement["Action"]}
     features = json.loads(stack.outputs["operatorPolicy"])
     assert always <= needed
@@ -145,7 +146,7 @@ def test_ingress_adds_permissions_to_managers_and_operators_but_not_workers(depl
     assert called() > OF_TARGETS
 
 
-def test_an_operator_may_read_the_ami_parameters_but_no_other_ssm_parameter(deploy: Any) -> None:
+def test_an_operator_may_read_only_the_ami_parameters_and_the_variables(deploy: Any) -> None:
     policy = deploy(image="resolve:ssm:/manager", workerImage="resolve:ssm:/worker:3").outputs[
         "operatorPolicy"
     ]
@@ -156,7 +157,7 @@ def test_an_operator_may_read_the_ami_parameters_but_no_other_ssm_parameter(depl
     ]
     assert [arn.rpartition(":")[2] for arn in read["Resource"]] == ["parameter/manager", "parameter/worker"]
     policy = deploy(workerImage="ami-12345678").outputs["operatorPolicy"]
-    assert "ssm:GetParameter" not in policy
+    assert re.findall(r':parameter(/[^"]*)', policy) == ["/quorate/quorate-lab/variables/*"]
 
 
 def test_dynamodb_permissions_cover_exactly_the_table_items_that_quorate_uses(deploy: Any) -> None:

@@ -26,6 +26,14 @@ DATABASE = {"to": "10.40.0.0/24", "port": 5432}
 SESSION_LOG = "arn:aws:logs:us-east-1:123456789012:log-group:sessions"
 READ_UPLOADS = {"Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::uploads/*"}
 SERVICE_ROLES = {"uploads": {"policies": [existing.policy], "statements": [READ_UPLOADS]}, "empty": {}}
+GITHUB = {
+    "repository": "example/shop",
+    "branch": "release",
+    "environment": "production",
+    "ownerId": 1,
+    "repositoryId": 2,
+    "secrets": ["arn:aws:secretsmanager:us-east-1:123456789012:secret:shop/*"],
+}
 
 EVERY_FEATURE = {
     "managers": 3,
@@ -65,6 +73,7 @@ EVERY_FEATURE = {
     "tags": {"team": "shop"},
     "logs": True,
     "serviceRoles": SERVICE_ROLES,
+    "github": GITHUB,
 }
 
 
@@ -129,6 +138,8 @@ CHANGES = {
         {"durableVolumes": {"key": existing.kms_key, "retention": "7d"}}, {"durableVolumes": True}
     ),
     "ecr": Change({"ecr": True}),
+    "github-settings": Change({"github": GITHUB}, {"ecr": True, "github": {"repository": "example/old"}}),
+    "github": Change({"github": GITHUB}, {"ecr": True}),
     "efs": Change({"efs": True}),
     "backup": Change({"backup": True}),
     "backup-settings": Change(

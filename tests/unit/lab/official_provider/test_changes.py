@@ -8,7 +8,7 @@ from pydantic import BaseModel
 from quorate.settings import Settings
 from quorate_lab.pulumi_engine import Action
 
-from .configurations import CHANGES, IMMUTABLE
+from .configurations import CHANGES, IMMUTABLE, SMALL
 
 
 @pytest.mark.part("official-provider")
@@ -25,6 +25,17 @@ def test_the_official_aws_provider_applies_and_reverts_each_setting(account, row
         changed.type.rpartition(":")[2] for changed in applied + reverted if changed.action is Action.REPLACE
     }
     assert replaced == set(change.replaces)
+
+
+@pytest.mark.part("official-provider")
+def test_the_official_aws_provider_creates_public_nodes_and_moves_them_behind_nat(account):
+    keys = SMALL | {"cluster": "public", "egress": "public"}
+    account.run("up", keys)
+    assert account.run("refresh", keys) == account.run("preview", keys) == []
+
+    changes = account.run("up", keys | {"egress": "per-zone"})
+
+    assert {change.action for change in changes} == {Action.CREATE, Action.UPDATE}
 
 
 def test_every_changeable_setting_is_tested_with_the_official_aws_provider():

@@ -335,6 +335,7 @@ aws.lb.Listener(
     protocol="TCP",
     default_actions=[{"type": "forward", "target_group_arn": targets.arn}],
 )
+aws.iam.OpenIdConnectProvider("ci", url="https://issuer.example", client_id_lists=["sts"], tags=tags("ci"))
 
 pulumi.export("vpc", network.vpc.id)
 pulumi.export("table", table.name)

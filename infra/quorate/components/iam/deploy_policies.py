@@ -1,0 +1,93 @@
+"""IAM statements for `quorate deploy` and `quorate variables`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.components.iam.access_policies import operator_sessions
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.statements import PolicyStatement, allow, allow_items
+from quorate.contract.durable_volumes import VOLUMES_ITEM
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.contract.items import INVENTORY_ITEM, PLAN_ITEM, REPORT_ITEM
+from quorate.contract.node_list import NODE_LIST_ITEM
+from quorate.contract.pool_scaling import hold_item
+from quorate.contract.repositories import repository_path
+from quorate.settings import Settings
+
+PULLS = ("ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer")
+_PUSHES = (
+    *("ecr:CreateRepository", "ecr:TagResource", "ecr:ListImages", "ecr:BatchDeleteImage"),
+    *("ecr:InitiateLayerUpload", "ecr:UploadLayerPart", "ecr:CompleteLayerUpload", "ecr:PutImage"),
+)
+_ITEMS = (
+    PLAN_ITEM,
+    REPORT_ITEM,
+    NODE_LIST_ITEM,
+    INVENTORY_ITEM,
+    VOLUMES_ITEM,
+    FILE_SYSTEM_ITEM,
+    hold_item("*"),
+)
+_FIND_NODES = ("autoscaling:DescribeAutoScalingGroups", "ec2:DescribeInstances")
+_FIND_CERTIFICATE = (
+    "acm:DescribeCertificate",
+    "elasticloadbalancing:DescribeListeners",
+    "elasticloadbalancing:DescribeLoadBalancers",
+)
+_SECRET_READS = {"secretsmanager": "GetSecretValue", "ssm": "GetParameter", "kms": "Decrypt"}
+
+
+def deploy_statements(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    """Return everything that `quorate deploy` needs. It writes neither to the table nor to variables."""
+    return [
+        allow_items("ReadItems", ["dynamodb:GetItem"], arns.table, _ITEMS),
+        *operator_sessions(arns, settings),
+        *_images(arns),
+        allow("Variables", ["ssm:GetParametersByPath"], _variables(arns)),
+        *_secrets(settings.github.secrets if settings.github else ()),
+        allow("Describe", [*_FIND_NODES, *(_FIND_CERTIFICATE if settings.ingress else ())], "*"),
+    ]
+
+
+def operator_deployments(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    """Allow operators to push images and to manage variables."""
+    actions = ["ssm:GetParametersByPath", "ssm:PutParameter"]
+    variables = allow("Variables", actions, _variables(arns))
+    return [variables, *(_images(arns) if settings.ecr else [])]
+
+
+def deny_variables() -> PolicyStatement:
+    """Keep variables from a node whose managed policies can read every parameter, as AWS's for SSM can.
+
+    Denying the parameters themselves would not stop a recursive read of a parent path.
+    """
+    context = {"kms:EncryptionContext:PARAMETER_ARN": "*:parameter/quorate/*/variables/*"}
+    return {
+        "Effect": "Deny",
+        "Action": ["kms:Decrypt"],
+        "Resource": "*",
+        "Condition": {"StringLike": context},
+    }
+
+
+def _variables(arns: Arns) -> str:
+    return arns.parameter(f"/quorate/{arns.naming.cluster}/variables/*")
+
+
+def _images(arns: Arns) -> list[PolicyStatement]:
+    repositories = f"{arns.regional('ecr')}:repository"
+    return [
+        allow("EcrLogin", ["ecr:GetAuthorizationToken"], "*"),
+        # A Dockerfile can use a base image from any repository.
+        allow("EcrPull", [*PULLS, "ecr:DescribeRepositories"], f"{repositories}/*"),
+        allow("EcrPush", _PUSHES, f"{repositories}/{repository_path(arns.naming.cluster)}/*"),
+    ]
+
+
+def _secrets(sources: Sequence[str]) -> list[PolicyStatement]:
+    return [
+        allow(action, [f"{service}:{action}"], resources)
+        for service, action in _SECRET_READS.items()
+        if (resources := [arn for arn in sources if arn.split(":")[2] == service])
+    ]

@@ -1,0 +1,20 @@
+"""The names of ECR repositories, which commands and policies must derive in the same way."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+
+_COMPONENT = re.compile(r"[a-z0-9]+(?:[._-][a-z0-9]+)*")
+
+
+def repository_path(*names: str) -> str:
+    """Join names for ECR. One that it would reject, such as `Web`, gets a suffix that keeps it distinct."""
+    return "/".join(
+        name
+        if _COMPONENT.fullmatch(name)
+        else "-".join(
+            [*re.findall(r"[a-z0-9]+", name.lower()), hashlib.sha256(name.encode()).hexdigest()[:8]]
+        )
+        for name in names
+    )

@@ -1,0 +1,114 @@
+"""Which tokens get the deploy role, what it allows, and who can read variables."""
+
+import pytest
+from botocore.exceptions import ClientError
+
+from quorate_lab.cloud.calls import Call
+from quorate_lab.cloud.judge.role_policy_judge import RolePolicyJudge
+from quorate_lab.cloud.principals import Principal
+
+from ....github_tokens import GITHUB, assume
+from ....provisioning.account import new_account, session
+from ....provisioning.optional_types import managed_policy
+from ....provisioning.running_cluster import delete_hooks
+
+SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "ecr": True, "egress": "public"}
+ROLE = "arn:aws:iam::123456789012:role/quorate-lab-github-deploy"
+URL = "https://token.actions.githubusercontent.com"
+VARIABLES = "/quorate/quorate-lab/variables/shop"
+PULL_REQUEST = "refs/pull/7/merge"
+
+
+@pytest.fixture
+def account(tmp_path):
+    with new_account(tmp_path, "in process") as made:
+        yield made
+
+
+def outcome(call, *arguments, **keywords):
+    try:
+        call(*arguments, **keywords)
+    except ClientError as error:
+        return error.response["Error"]["Code"]
+    return "allowed"
+
+
+def test_only_the_branch_gets_the_role_and_the_provider_outlives_the_stack(account, tmp_path):
+    def attempt(**claims):
+        return outcome(assume, account.aws("sts"), ROLE, **claims)
+
+    assert account.warned("up", **SMALL, github=GITHUB) == []
+
+    assert attempt() == attempt(repository="example/shop") == "allowed"
+    for claims in (
+        {"repository": "example@11/blog@23", "repository_id": "23"},
+        {"repository": "fork/shop", "repository_id": "24"},
+        {"repository": "example/shop", "repository_id": "25"},
+        {"ref": PULL_REQUEST},  # A fork's pull request runs in the name of the base repository.
+        {"ref": PULL_REQUEST, "repository": "example/shop"},
+        {"ref": "refs/heads/main-2"},
+        {"ref": "refs/tags/main"},
+        {"environment": "production"},
+    ):
+        assert attempt(**claims) == "AccessDenied", claims
+    assert attempt(aud="other") == attempt(iss="https://issuer.example") == "InvalidIdentityToken"
+    assert attempt(exp=1) == "ExpiredTokenException"
+    assert attempt(seconds=7201) == "ValidationError"
+
+    account.warned("up", **SMALL, github=GITHUB | {"environment": "production"})
+
+    assert "OpenIdConnectProvider" in (tmp_path / "state.json").read_text()
+    assert attempt(environment="production") == "allowed"
+    assert attempt() == attempt(environment="staging") == "AccessDenied"
+    assert attempt(environment="production", ref=PULL_REQUEST) == "AccessDenied"
+    delete_hooks(account.aws)
+    account.warned("destroy", **SMALL)
+    assert len(account.aws("iam").list_open_id_connect_providers()["OpenIDConnectProviderList"]) == 1
+
+
+def test_an_unusable_or_unreadable_provider_is_reported_before_any_change(account):
+    account.aws("iam").create_open_id_connect_provider(Url=URL, ClientIDList=["other"])
+    assert "add-client-id-to-open-id-connect-provider" in account.refused(**SMALL, github=GITHUB)[0]
+
+    account.deny("iam:GetOpenIDConnectProvider")
+    assert "could not read the identity provider" in account.refused(**SMALL, github=GITHUB)[0]
+
+
+def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(account):
+    account.aws("iam").create_open_id_connect_provider(Url=URL, ClientIDList=["other", "sts.amazonaws.com"])
+    for name in (f"{VARIABLES}/KEY", "/shop/key"):
+        account.aws("ssm").put_parameter(Name=name, Value="hidden", Type="SecureString")
+    broad = [managed_policy(account.aws, "parameters", "ssm:Get*")]
+    pool = {"name": "plain", "min": 0, "max": 1, "instanceTypes": ["t3.small"]}
+    pools = [pool, pool | {"name": "broad", "workerPolicies": broad}]
+    github = GITHUB | {"secrets": ["arn:aws:ssm:us-east-1:123456789012:parameter/shop/*"]}
+
+    account.warned("up", **SMALL, github=github, managerPolicies=broad, workers=pools)
+
+    assert [count for name, count in account.writes().items() if "OpenID" in name] == [1]
+    keys = {name.lower(): value for name, value in assume(account.aws("sts"), ROLE).items()}
+    ssm, ec2, iam, table = (
+        session().client(service, "us-east-1", endpoint_url=account.cloud.endpoint, **keys)
+        for service in ("ssm", "ec2", "iam", "dynamodb")
+    )
+    assert (
+        ssm.get_parameters_by_path(Path=VARIABLES, WithDecryption=True)["Parameters"][0]["Value"] == "hidden"
+    )
+    assert outcome(ssm.get_parameter, Name="/shop/key", WithDecryption=True) == "allowed"
+    assert {
+        outcome(ssm.get_parameters_by_path, Path="/quorate/other/variables/shop"),
+        outcome(ssm.get_parameter, Name="/quorate-lab/worker-token"),
+        outcome(ssm.put_parameter, Name=f"{VARIABLES}/KEY", Value="new", Overwrite=True),
+        outcome(table.put_item, TableName="quorate-lab", Item={"id": {"S": "plan"}}),
+        outcome(ec2.create_vpc, CidrBlock="10.0.0.0/16"),
+        outcome(iam.delete_role, RoleName="quorate-lab-worker"),
+    } <= {"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"}
+    for role in ("manager", "worker-plain", "worker-broad"):
+        assert not node_reads(role, "GetParameter", Name=f"{VARIABLES}/KEY")
+        assert not node_reads(role, "GetParametersByPath", Path="/quorate", Recursive=True)
+        assert node_reads(role, "GetParameter", Name="/shop/key") == (role != "worker-plain")
+
+
+def node_reads(role, action, **parameters):
+    call = Call("ssm", action, "us-east-1", "key", "json", parameters=parameters | {"WithDecryption": True})
+    return RolePolicyJudge()(Principal("key", "i-1", f"quorate-lab-{role}"), call) is None
