@@ -178,7 +178,7 @@ class RequestPipeline:
             return self._ecr.layer_url(call, environ["HTTP_HOST"])
         if call.name == "ecr:GetAuthorizationToken":
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
-        if call.name == "sts:AssumeRole":
+        if call.name in ("sts:AssumeRole", "sts:AssumeRoleWithWebIdentity"):
             return self._role_sessions.answer(call)
         correct = {"cloudwatch": cloudwatch.answer, "freetier": account_plan.answer, "s3": s3.answer}.get(
             call.service

@@ -25,7 +25,7 @@ def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) 
     """Return the statements of the role's inline policy."""
     return merge_describes(
         [
-            *json.loads(operator_policy(arns, settings, bucket))["Statement"],
+            *json.loads(operator_policy(arns, settings, bucket, deploys=False))["Statement"],
             *_builder(arns),
             *_images(arns, settings),
             *_publishing(arns, settings),
