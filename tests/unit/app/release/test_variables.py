@@ -113,7 +113,7 @@ def test_a_failed_release_prints_no_value(shop):
 
 
 @pytest.mark.parametrize(
-    "line", ["B='hunter22", "B=x$hunter22", "hunter22 x", "B=" + "hunter22" * 600], ids=len
+    "line", ["B='hunter22", "B=x$hunter22", "hunter22 x", "B=1\rC=hunter22", "B=" + "hunter22" * 600], ids=len
 )
 def test_an_invalid_file_stores_nothing_and_prints_no_value(shop, line):
     shop.write(WEB)

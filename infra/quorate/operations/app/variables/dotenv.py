@@ -22,6 +22,11 @@ def read_dotenv(file: Path, shell: Mapping[str, str], *, strict: bool = False) -
     """
     values: dict[str, str] = {}
     text = read_env_text(str(file), "env file")
+    if strict and re.search(r"\r(?!\n|$)", text):
+        raise UsageError(
+            f"invalid env file {str(file)!r:.200}: a line ends with a carriage return alone, which Docker "
+            "Compose reads as part of the value. Save the file with line feeds"
+        )
     known = ChainMap(dict(shell), values)
     for statement, value in compose_assignments(text, known):
         if value is None or (strict and _has_unset_reference(statement, known)):
