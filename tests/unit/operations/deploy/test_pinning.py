@@ -150,3 +150,16 @@ def test_deploy_does_not_pin_a_service_that_it_scales_from_two_replicas_to_one()
     swarm.store_copy("w2")
     found = plan(swarm, spec_of())
     assert (found.pins, found.problems) == ({}, [])
+
+
+def test_new_services_that_are_linked_by_a_third_are_pinned_together():
+    media, static = volume("media"), volume("static")
+    specs = spec_of("a", mounts=[media]), spec_of("b", mounts=[static]), spec_of("c", mounts=[media, static])
+    pins = plan(PinnedSwarm(), *specs).pins
+    assert pins["a"] == pins["b"] == pins["c"]
+
+
+def test_the_constrained_user_of_a_new_shared_volume_chooses_the_node():
+    pin = Pin("quorate.instance", "i-w2")
+    specs = spec_of("a"), spec_of("b", Placement={"Constraints": [pin.constraint]})
+    assert plan(PinnedSwarm(), *specs).pins == {"a": pin, "b": pin}

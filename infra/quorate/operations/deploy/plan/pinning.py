@@ -30,7 +30,7 @@ from quorate.swarm.state.homes import Home
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.pins import Pin, pin_of, starts_first, with_pin, with_pin_as_in
 from quorate.swarm.state.reruns import finished_slots
-from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.stacks import StackState
 
@@ -142,13 +142,13 @@ class _Planner:
 
         for service in (service for service in services if service.name in pins):
             now, _ = place(now, service, pins[service.name])
-        for service in homeless:
-            shared = [
-                pins[other.name]
-                for other in services
-                if other.name in pins and _share_a_volume(other, service)
-            ]
-            for pin in (*shared, None):
+        partners = {s.name: [other.name for other in services if _share_a_volume(other, s)] for s in homeless}
+        # The most constrained service chooses a node, and those that share its volumes follow it at once.
+        waiting = sorted(homeless, key=lambda service: -len(constraints_of(service.spec)))
+        while waiting:
+            service = next((s for s in waiting if pins.keys() & partners[s.name]), waiting[0])
+            waiting.remove(service)
+            for pin in (*(pins[name] for name in partners[service.name] if name in pins), None):
                 after, instance = place(now, service, pin)
                 if instance:
                     now = after
