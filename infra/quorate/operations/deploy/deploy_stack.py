@@ -194,8 +194,11 @@ class StackDeploy:
         try:
             self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
             self._lock = lock
+            self.leader.renewals.append(lock.renew)
             yield
         finally:
+            if lock.renew in self.leader.renewals:
+                self.leader.renewals.remove(lock.renew)
             self._lock = None
             with suppress(QuorateError):  # An unreleased lock expires.
                 self.leader.ask_once(lock.release)

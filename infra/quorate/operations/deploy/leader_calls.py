@@ -44,6 +44,8 @@ class LeaderCalls:
         self._open = ExitStack()
         self._engine: StackEngine | None = None
         self.docker_host = ""
+        self.renewals: list[Callable[[StackEngine], None]] = []
+        """These run before each call, so that a lock stays held whichever step uses the connection."""
         self.connection: _Connection | None = None
 
     def ask(self, call: Callable[[StackEngine], T]) -> T:
@@ -57,6 +59,8 @@ class LeaderCalls:
         deadline = None
         for _ in PAUSES.rounds():
             try:
+                for renew in self.renewals:
+                    renew(self._connected())
                 return call(self._connected())
             except (Unknown, EngineRefused) as error:
                 if isinstance(error, EngineRefused) and not _passes(error):
