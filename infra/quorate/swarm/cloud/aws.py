@@ -292,7 +292,7 @@ class Aws(ItemCalls):
 
     def image_build_times(self, ids: Iterable[str]) -> dict[str, datetime]:
         """Return when each instance's image was built, or its launch time if the image is gone."""
-        times = {}
+        times: dict[str, datetime] = {}
         for batch in _batches(sorted(ids), FILTER_VALUES):
             instances = describe_existing(lambda part: self._descriptions(InstanceIds=part), list(batch))
             used = [{"Name": "image-id", "Values": sorted({raw["ImageId"] for raw in instances})}]
