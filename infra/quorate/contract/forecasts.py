@@ -33,6 +33,8 @@ class ServiceForecast:
     tasks: int
     fate: str
     reason: str = ""
+    interruptible: bool = False
+    """Whether its label lets an unattended upgrade interrupt it."""
 
 
 @dataclass(frozen=True)

@@ -30,6 +30,7 @@ class MembershipCode(StrEnum):
     # Why it waits
     AWAITING_SUCCESSOR = "awaiting-successor"
     AWAITING_LOG = "awaiting-log"
+    SUCCESSOR_UNTESTED = "successor-untested"
     ROLE_CHANGING = "role-changing"
     QUEUED = "queued"
     DRAINING = "draining"
@@ -41,6 +42,7 @@ class MembershipCode(StrEnum):
 
     # Why it may need an operator
     ENGINE_DOWNGRADE = "engine-downgrade"
+    SUCCESSOR_REJECTED = "successor-rejected"
     TERMINATION_BLOCKED = "termination-blocked"
     LAUNCH_SUSPENDED = "launch-suspended"
     SLOT_CONFLICT = "slot-conflict"

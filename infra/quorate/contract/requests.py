@@ -65,6 +65,7 @@ class ReasonCode(StrEnum):
     OLD_AGENT = "old-agent"
     LAUNCH_FAILED = "launch-failed"
     BACKUP_FAILED = "backup-failed"
+    NODE_UNHEALTHY = "node-unhealthy"
 
 
 class RequestRefused(Refused):
@@ -107,6 +108,10 @@ class Request(Record):
     """The engine version of the image that new managers launch with, or empty if it is unknown."""
     renewed: float = 0.0
     """For a pool roll, the Unix time of its command's last heartbeat. Older commands send none."""
+    unattended: bool = False
+    """Services consent to interruptions by label, and a new manager is tested before its promotion."""
+    bake_seconds: float = 0.0
+    """How long that manager must be healthy."""
 
     _name = "request"
 
@@ -160,6 +165,10 @@ class RollProgress:
     launched: tuple[str, ...] = ()
     replaced: tuple[str, ...] = ()
     awaits_backup: bool = False
+    healthy_since: Mapping[str, float] = field(default_factory=dict)
+    """In an unattended request, the Unix time since which the successor has been healthy."""
+    approved: str = ""
+    """In an unattended request, the successor that may be promoted."""
 
 
 @dataclass(frozen=True)

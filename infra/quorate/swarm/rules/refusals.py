@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
 from quorate.contract.forecasts import ServiceForecast
+from quorate.contract.labels import LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
 from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.state.services import Leaving
@@ -39,11 +40,14 @@ def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> I
         Leaving.PINNED: "would stop while its node is drained",
     }
     for entry in services:
+        if request.unattended and entry.interruptible and entry.fate == Leaving.INTERRUPTED:
+            continue
         if entry.fate in effects and not request.interrupt:
+            next_step = "Pass --interrupt to allow that"
+            if request.unattended and entry.fate == Leaving.INTERRUPTED:
+                next_step = f"To allow that, give it the label {LABEL_MAINTENANCE}={MAINTENANCE_INTERRUPT}"
             reason = f"{effects[entry.fate]}, because {entry.reason}"
-            yield Obstacle(
-                ReasonCode.NEEDS_INTERRUPT, entry.service, reason, "Pass --interrupt to allow that"
-            )
+            yield Obstacle(ReasonCode.NEEDS_INTERRUPT, entry.service, reason, next_step)
 
 
 def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:

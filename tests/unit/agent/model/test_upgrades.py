@@ -211,3 +211,14 @@ def test_a_manager_roll_waits_for_the_backup_that_it_requested(start, failure, c
     answer = run_until(world)
     assert (answer.code, len(world.hosts)) == (code, hosts)
     assert ("quorate cluster replace" in answer.reason) == bool(failure)
+
+
+def test_an_unattended_replacement_promotes_the_successor_only_after_its_bake_time(start):
+    world = start((1,))
+    before = voters(world)
+    world.do(do="roll managers", kind="replace", unattended=True, bake_seconds=30.0)
+    run_until(world, lambda answer: answer.roll.healthy_since)
+    world.pass_by(25)
+    assert voters(world) == before
+    assert run_until(world).state == "done"
+    assert_upgraded(world)

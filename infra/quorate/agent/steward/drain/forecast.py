@@ -11,6 +11,7 @@ from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.contract.labels import LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
 from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes
 from quorate.placement.addresses import MAX_NEEDED_TO_MOVE
@@ -64,7 +65,8 @@ def forecast_services(
             fate, reason = _fate(service, outcomes.get(service.name), zones)
             if fate is Leaving.MOVES and (shortage := _address_shortage(now, service.id, nodes)):
                 fate, reason = Leaving.NOWHERE, shortage
-        forecasts.append(ServiceForecast(service.name, len(tasks_by_service[service.id]), fate, reason))
+        tasks, consent = len(tasks_by_service[service.id]), service.labels.get(LABEL_MAINTENANCE)
+        forecasts.append(ServiceForecast(service.name, tasks, fate, reason, consent == MAINTENANCE_INTERRUPT))
     return tuple(forecasts)
 
 

@@ -9,6 +9,7 @@ from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS, SLOW_
 from quorate.agent.steward.membership.join_data import joined_at
 from quorate.agent.steward.membership.labels import expected_labels, has_labels
 from quorate.agent.steward.membership.mixed_engines import newer_predecessor, prepare_promotion
+from quorate.agent.steward.membership.probation import holds_promotion
 from quorate.agent.steward.membership.remove_dead_nodes import gone_members, gone_twice, may_count_dead
 from quorate.agent.steward.state.actions import Demote, Promote
 from quorate.agent.steward.state.decision import Draft
@@ -275,7 +276,7 @@ def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]
                 Code.SLOT_CONFLICT,
             )
         node = _fit_node(view, slot, staying[0], draft) if len(staying) == 1 else None
-        if node is not None:
+        if node is not None and not holds_promotion(view, slot, staying[0].id, node, draft):
             fit.append((staying[0], node))
         elif not view.members_of_slot.get(slot.name):
             # The slot is empty, so a new node is expected soon.

@@ -47,7 +47,11 @@ def forecast_roll(
         if service.name in services and services[service.name].fate == Leaving.NOWHERE
     )
     refusals += service_refusals(
-        check, [ServiceForecast(service.name, 0, *fate_on_drain(service)) for service in nowhere]
+        check,
+        [
+            ServiceForecast(service.name, 0, *fate_on_drain(service), services[service.name].interruptible)
+            for service in nowhere
+        ],
     )
     blocked = {entry.service for entry in forecasts if entry.fate == Leaving.BLOCKED}
     # Services with restart limits are stopped by an update, so a paused update blocks them too.

@@ -7,10 +7,11 @@ demoted node in service until the operator replaces it again (see `drain/termina
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
+from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.plurals import counted
@@ -31,6 +32,8 @@ class Handover:
     obstacle: str = ""
     failed: bool = False
     counts: Mapping[str, int] = field(default_factory=dict)
+    on_successor: bool = False
+    """Whether the obstacle is on the new node, rather than in a task that has to move."""
 
 
 def check_handover(
@@ -51,13 +54,24 @@ def check_handover(
         return Handover(failure, True, counts)
     staying = [host for host in view.assignments if host.slot == answer.roll.slot and host.stays]
     new = list(filter(None, map(view.only_ready_node, staying)))
+    failed, waiting = check_global_services(view, old, new)
+    if request.unattended:
+        # Only now can it be a healthy target, because the proxy may be constrained to managers.
+        waiting += filter(None, (TargetsView(view).awaited.get(host.id) for host in staying))
+    # Postponing a drain that has begun would roll it back, so only a failure does that.
+    obstacles = failed or ([] if drain_until(old) else waiting)
+    return Handover("; ".join(obstacles), bool(failed), counts, on_successor=True)
+
+
+def check_global_services(view: ClusterView, old: Node, new: Sequence[Node]) -> tuple[list[str], list[str]]:
+    """Describe the old node's global services that failed on the new nodes, and those still starting."""
     workload, now = view.snapshot.workload, view.snapshot.utc
     required = global_health(workload, [old], now, successors={node.id for node in new}).required
     health = global_health(workload, new, now)
-    failed = [health.failed[name] for name in required if name in health.failed]
-    # Postponing a drain that has begun would roll it back, so only a failure does that.
-    waiting = [health.waiting[name] for name in required if name in health.waiting and not drain_until(old)]
-    return Handover("; ".join(failed or waiting), bool(failed), counts)
+    return (
+        [health.failed[name] for name in required if name in health.failed],
+        [health.waiting[name] for name in required if name in health.waiting],
+    )
 
 
 def _after_drain(

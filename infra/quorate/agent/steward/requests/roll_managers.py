@@ -14,6 +14,7 @@ from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
+from quorate.agent.steward.membership.probation import LABEL_REJECTED
 from quorate.agent.steward.membership.remove_dead_nodes import may_count_dead
 from quorate.agent.steward.requests.check_managers import (
     check_managers,
@@ -21,7 +22,7 @@ from quorate.agent.steward.requests.check_managers import (
     in_order,
     why_degraded,
 )
-from quorate.agent.steward.requests.hand_over_services import check_handover
+from quorate.agent.steward.requests.hand_over_services import check_global_services, check_handover
 from quorate.agent.steward.state.actions import Label, ReplaceManager, RequestBackup
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
@@ -78,7 +79,9 @@ class ManagerRoll:
             answer = replace(answer, counts=handover.counts)
             if handover.obstacle:
                 self.moves.postponed.add(demoted.id)
-                return self._keep(answer, demoted, handover.obstacle, failed=handover.failed)
+                answer = self._keep(answer, demoted, handover.obstacle, failed=handover.failed)
+                unhealthy = self.request.unattended and handover.on_successor and answer.state == FAILED
+                return replace(answer, code=ReasonCode.NODE_UNHEALTHY) if unhealthy else answer
         return self._advance(answer)
 
     def _demoted_node(self, response: StewardAnswer) -> Node | None:
@@ -212,12 +215,44 @@ class ManagerRoll:
         if not staying:
             text = f"waiting for {roll.slot} to launch a successor"
         elif staying[0] in self.view.nodes_labelled:
+            if self.request.unattended and roll.approved != staying[0]:
+                return self._test_successor(response, staying[0])
             return self._wait(
                 response, roll.current, f"waiting for {staying[0]} to be promoted and hold the log"
             )
         else:
             text = f"waiting for {staying[0]} to join"
         return self._wait(response, roll.current, text, ReasonCode.LAUNCH_FAILED)
+
+    def _test_successor(self, response: StewardAnswer, instance: str) -> StewardAnswer:
+        """Approve a successor after the bake time, or reject it. See `membership/probation.py`."""
+        view, roll, now = self.view, response.roll, self.view.snapshot.utc
+        node = max(view.nodes_labelled[instance], key=lambda node: node.ready)
+        failed, waiting = self._successor_problems(roll.slot, node)
+        if LABEL_REJECTED in node.labels:
+            reason = f"{instance} is not promoted: {'; '.join(failed or waiting) or 'it was unhealthy'}"
+            return self._stop(response, ReasonCode.NODE_UNHEALTHY, reason)
+        if failed or waiting:
+            if failed or now >= response.until:
+                self.draft.do(Label(node.id, {LABEL_REJECTED: self.request.id}))
+            response = replace(response, roll=replace(roll, healthy_since={}))
+            return _noted(view, response, instance, f"waiting: {'; '.join(failed or waiting)}")
+        since = roll.healthy_since.get(instance, now)
+        if now - since >= self.request.bake_seconds:
+            return self._next_step(response, replace(roll, approved=instance))
+        response = replace(response, roll=replace(roll, healthy_since={instance: since}))
+        text = f"is promoted if it stays healthy for {self.request.bake_seconds:.0f} s"
+        return _noted(view, response, instance, text)
+
+    def _successor_problems(self, slot: str, node: Node) -> tuple[list[str], list[str]]:
+        if not node.ready:
+            return [], [f"{node.hostname_or_id} is not ready"]
+        old = next((other for other in self.view.members_of_slot.get(slot, ()) if other != node), None)
+        if old is None or not self.view.plan.managers_schedulable:
+            return [], []
+        if not self.view.snapshot.workload_known:
+            return [], ["the steward cannot read services and tasks"]
+        return check_global_services(self.view, old, [node])
 
     def _unfinished(self, roll: RollProgress, new: str | None) -> str:
         view = self.view
@@ -234,7 +269,7 @@ class ManagerRoll:
 
     def _next_step(self, response: StewardAnswer, roll: RollProgress) -> StewardAnswer:
         """Restart the timeout, which applies to each step."""
-        seconds = self.request.seconds + leaving_seconds(self.view.plan)
+        seconds = self.request.seconds + self.request.bake_seconds + leaving_seconds(self.view.plan)
         return replace(response, roll=roll, counts={}, until=self.view.snapshot.utc + seconds)
 
     def _wait(

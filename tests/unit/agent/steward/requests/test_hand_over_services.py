@@ -133,3 +133,16 @@ def test_the_drain_timeout_of_a_stalled_manager_replacement_starts_when_it_resum
     roll.tasks = task(PROXY, "b1x"), task(web, "b1")
     roll.submit("second")
     assert roll.step() == {Pause}
+
+
+def test_an_unattended_replacement_blames_the_successor_only_for_a_global_service():
+    for service, code in ((PROXY, "node-unhealthy"), (DB, "task-failed")):
+        roll = Replacement(
+            task(service, "b1"), task(service, "b1x", "rejected" if service is PROXY else "new")
+        )
+        roll.services, roll.request = (service,), replace(roll.request, unattended=True)
+        roll.step()
+        if service is DB:
+            roll.tasks = (task(DB, "b1x", "rejected"),)
+        roll.step(), roll.step()
+        assert roll.answer.code == code

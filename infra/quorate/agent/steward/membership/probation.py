@@ -1,0 +1,36 @@
+"""Holds back the promotion of a manager's successor until an unattended upgrade has tested it.
+
+`requests/roll_managers.py` approves or rejects the successor. The quorum comes first: nothing is held back
+once the predecessor stops voting.
+"""
+
+from __future__ import annotations
+
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.labels import LABEL_PREFIX
+from quorate.contract.membership_codes import MembershipCode
+from quorate.contract.plan import PlannedSlot
+from quorate.swarm.state.snapshot import Node
+
+LABEL_REJECTED = f"{LABEL_PREFIX}rejected"
+"""Marks a successor that failed its test, because that outlasts the request. The value is the request ID."""
+
+
+def holds_promotion(view: ClusterView, slot: PlannedSlot, instance: str, node: Node, draft: Draft) -> bool:
+    """Return whether the slot's eligible node must not be promoted now, and report why."""
+    if not view.held(slot):
+        return False
+    if LABEL_REJECTED in node.labels:
+        text = (
+            f"{instance} is not promoted, because it was unhealthy after it joined. Run "
+            "`quorate cluster upgrade --unattended` to roll back its image and replace it"
+        )
+        draft.refuses(slot.name, text, MembershipCode.SUCCESSOR_REJECTED)
+        return True
+    requests = view.snapshot.requests
+    progress = requests.progress if requests and requests.open and requests.open.unattended else None
+    if progress is None or progress.roll.slot != slot.name or progress.roll.approved == instance:
+        return False
+    draft.waits(slot.name, f"{instance} is tested before its promotion", MembershipCode.SUCCESSOR_UNTESTED)
+    return True
