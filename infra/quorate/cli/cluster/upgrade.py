@@ -12,10 +12,16 @@ from quorate.cli.command import Parser
 DESCRIPTION = """\
 Replace every node that has an outdated image or launch template: first the
 managers, then each pool. Nothing changes if a check of any of these rolls
-fails. Publish the new images before you run this command."""
+fails. Publish the new images before you run this command.
+
+With --unattended, wait for a healthy cluster, take a backup, and test the
+images on new nodes first. Nodes are skipped if they hold local data, or if a
+service without the label quorate.maintenance=interrupt would stop. A faulty
+image is rolled back. The exit code is 1 unless every node ends up current."""
 EXAMPLES = """\
 quorate cluster upgrade --check
 quorate cluster upgrade
+quorate cluster upgrade --unattended
 quorate cluster upgrade --interrupt --delete-volumes shop_cache"""
 RESUME_HINT = (
     "A manager roll continues unless you run `quorate cluster cancel`. To finish the upgrade, run the same "
@@ -25,6 +31,9 @@ RESUME_HINT = (
 
 def parser() -> Parser:
     parser = common.new_parser("upgrade", upgrade, DESCRIPTION, EXAMPLES)
+    parser.add_argument(
+        "--unattended", action="store_true", help="Run from a scheduler, and finish any interrupted run"
+    )
     add_replacement_options(parser)
     return parser
 
@@ -34,4 +43,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def upgrade(arguments: argparse.Namespace) -> int:
+    if getattr(arguments, "unattended", False):
+        from quorate.cli.cluster.unattended import upgrade_unattended
+
+        return upgrade_unattended(arguments)
     return playbook.execute("upgrade", arguments, resume_hint=RESUME_HINT)

@@ -259,13 +259,19 @@ class ImageRegion:
 
     def labelled_images(self, parameter: str) -> frozenset[str]:
         """Return the images in the parameter's labelled versions."""
+        return frozenset(version["Value"] for version in self._history(parameter) if version.get("Labels"))
+
+    def versions(self, parameter: str) -> dict[int, str]:
+        """Return the image of each version of the parameter."""
+        return {version["Version"]: version["Value"] for version in self._history(parameter)}
+
+    def _history(self, parameter: str) -> list[Any]:
         with translate_image_errors(f"the versions of {parameter} in {self.name}"):
             pages = self._ssm.get_paginator("get_parameter_history").paginate(Name=parameter)
             try:
-                versions = [entry for page in pages for entry in page["Parameters"]]
+                return [entry for page in pages for entry in page["Parameters"]]
             except self._ssm.exceptions.ParameterNotFound:
-                return frozenset()
-        return frozenset(version["Value"] for version in versions if version.get("Labels"))
+                return []
 
     def remove_labels(self, parameter: str, stack: str, *, check: bool = False) -> dict[str, str]:
         """Remove a stack's labels unless `check` is set, and return their images by label."""

@@ -69,7 +69,7 @@ def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGro
     return replace(request, nodes=tuple(targets), engine=image_engine(table.session, image))
 
 
-def explained(table: RequestTable, answer: StewardAnswer) -> StewardAnswer:
+def explained(table: RequestTable, answer: StewardAnswer, *, advise: bool = True) -> StewardAnswer:
     """Add what only operators can read to the steward's final response."""
     if answer.state == DONE and not answer.roll.replaced:
         # An older steward closes a request of a kind that it does not know, and drops its progress.
@@ -90,4 +90,4 @@ def explained(table: RequestTable, answer: StewardAnswer) -> StewardAnswer:
     advice = (
         f"If the image is faulty, publish a fix or run `quorate image roll-back --cluster {table.cluster}`"
     )
-    return replace(answer, reason=". ".join([answer.reason, *causes, advice]))
+    return replace(answer, reason=". ".join([answer.reason, *causes, *([advice] if advise else [])]))

@@ -19,6 +19,10 @@ from quorate.operations.waiting import polls
 from quorate.swarm.state.global_health import global_health
 
 
+class GlobalServiceFailed(RequestFailed):
+    """A global service that runs on the old nodes did not become healthy on a new one."""
+
+
 @dataclass
 class GlobalServices:
     """The global services of one roll. `plan` is its forecast, from before any node was replaced."""
@@ -37,18 +41,19 @@ class GlobalServices:
         for _ in polls(RETRY_SECONDS, self.request.seconds):
             health = self._ask(instances)
             if failed := [health.failed[name] for name in self._required if name in health.failed]:
-                raise RequestFailed(
-                    f"a global service cannot start on a new node: {'; '.join(failed)}. Fix the service, "
-                    "then run the command again",
-                    ReasonCode.TASK_FAILED,
-                )
+                reason = f"a global service cannot start on a new node: {'; '.join(failed)}"
+                if not self.request.unattended:
+                    reason += ". Fix the service, then run the command again"
+                raise GlobalServiceFailed(reason, ReasonCode.TASK_FAILED)
             waiting = "; ".join(health.waiting[name] for name in self._required if name in health.waiting)
             if not waiting:
                 return
             if waiting != shown:
                 self.say(self.pool.pool, f"waiting: {waiting}")
             shown = waiting
-        raise RequestFailed(f"timed out after {self.request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT)
+        raise GlobalServiceFailed(
+            f"timed out after {self.request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT
+        )
 
     @cached_property
     def _required(self) -> tuple[str, ...]:

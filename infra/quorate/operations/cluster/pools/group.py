@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
@@ -96,6 +96,11 @@ class PoolGroup:
 
     def next_launch(self) -> Launch:
         """Return the image and the template version that the group would launch now."""
+        launch = self.configured_launch()
+        return replace(launch, image=self._resolved(launch.image))
+
+    def configured_launch(self) -> Launch:
+        """Like `next_launch`, but without resolving a reference to an SSM parameter."""
         wanted = _template(self._describe())
         with translate_aws_errors("ec2 DescribeLaunchTemplateVersions"):
             response = self._ec2.describe_launch_template_versions(
@@ -103,7 +108,7 @@ class PoolGroup:
             )
             (version,) = response["LaunchTemplateVersions"]
         image = version["LaunchTemplateData"]["ImageId"]
-        return Launch(self._resolved(image), str(version["VersionNumber"]), wanted["LaunchTemplateId"])
+        return Launch(image, str(version["VersionNumber"]), wanted["LaunchTemplateId"])
 
     def _resolved(self, image: str) -> str:
         """Resolve an SSM parameter reference to an image ID."""

@@ -72,6 +72,8 @@ class Pace:
     only: tuple[str, ...] = ()
     instances: tuple[str, ...] = ()
     """If set, replace exactly these instances, even if they are up to date."""
+    outdated_only: bool = False
+    """Replace only the outdated ones among `instances`, in the usual order."""
 
 
 def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, ...]:
@@ -156,16 +158,32 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
     plan, record = plan_roll(table, pool, pace, request), record_to_resume(table, pool, resume=pace.resume)
     if record is None:
         _require_allowed(pool, plan)
-        _renew_warm(pool, request, say)
+        renew_warm(pool, request, say)
         size = pool.size().desired
         if not plan.chosen:
             return Scaling(pool.pool, size, size)
-        record = replace(
-            request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size, renewed=time.time()
-        )
-        begin_record(table, record, say)
+        record = _begin(table, pool, size, request, say)
         return _Roll(table, pool, pace, request, say, record, plan).run(resumed=False)
     return _Roll(table, pool, pace, request, say, take_over(table, record), plan).run(resumed=True)
+
+
+def launch_canary(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request, say: Say) -> None:
+    """Begin a roll, and test one extra node without touching an old one. Raises Failed if it is unhealthy.
+
+    Either way, the caller has to remove the node and end the roll.
+    """
+    plan = request_termination_check(table, pool, request, sorted(pool.size().staying))
+    renew_warm(pool, request, say)
+    record = _begin(table, pool, pool.size().desired, request, say)
+    _Roll(table, pool, pace, request, say, record, plan).launch_canary()
+
+
+def _begin(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Request:
+    record = replace(
+        request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size, renewed=time.time()
+    )
+    begin_record(table, record, say)
+    return record
 
 
 @dataclass
@@ -191,6 +209,10 @@ class _Roll:
         with self._heartbeat.running():
             return self._run(resumed=resumed)
 
+    def launch_canary(self) -> None:
+        with self._heartbeat.running():
+            self._launch(self.record.count + 1)
+
     def _run(self, *, resumed: bool) -> Scaling:
         try:
             if resumed:
@@ -208,7 +230,7 @@ class _Roll:
             self._heartbeat.require_held()
             message = ("\n" if "\n" in str(error) else ". ").join([str(error), self._roll_back()])
             self.table.end_roll(self.record)
-            if isinstance(error, NotReady):
+            if isinstance(error, NotReady) and not self.request.unattended:
                 back = f"quorate image roll-back --cluster {self.pool.cluster}"
                 message += f". Publish a fixed image or run `{back}`, then roll again"
             raise RequestFailed(message, error.code if isinstance(error, RequestFailed) else "") from error
@@ -231,7 +253,7 @@ class _Roll:
             self.plan = plan_roll(self.table, self.pool, self.pace, self.request)
         if self.plan.code != ReasonCode.REPLICAS_UNHEALTHY:  # Expected in mid-roll; each step waits for it.
             _require_allowed(self.pool, self.plan)
-        _renew_warm(self.pool, self.request, self.say)
+        renew_warm(self.pool, self.request, self.say)
 
     def _replace_nodes(self) -> None:
         pool, size = self.pool, self.record.count
@@ -366,9 +388,10 @@ class _Roll:
 
 def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
     """Return the outdated instances in order. A node that was drained before an interruption goes first."""
-    if pace.instances:
+    if pace.instances and not pace.outdated_only:
         return sorted(pool.size().staying.intersection(pace.instances))
     behind = [instance.id for instance in outdated(pool, pace.only)]
+    behind = [instance for instance in behind if instance in (pace.instances or behind)]
     active = reported_nodes(table, pool) if behind else {}
     return sorted(behind, key=lambda instance: active.get(instance, True))
 
@@ -378,7 +401,7 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
         raise RequestFailed(list_obstacles(f"pool {pool.pool} cannot be rolled", plan.refused), plan.code)
 
 
-def _renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:
+def renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:
     """Replace outdated warm pool instances, so that none of them becomes the canary."""
     wanted, requested = pool.next_launch(), set[str]()
     for _ in polls(POLL_SECONDS, request.seconds):
