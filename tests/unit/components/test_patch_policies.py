@@ -1,0 +1,51 @@
+"""The patch role can change the resources of image builds, but no node and no data."""
+
+import pytest
+
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.patch_policies import patch_policies
+from quorate.components.iam.statements import policy_document
+from quorate.components.naming import Naming
+from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.settings import Region, Settings
+from quorate_lab.cloud.judge.access_request import AccessRequest, context
+from quorate_lab.cloud.judge.evaluation import decide
+from quorate_lab.cloud.judge.statements import read
+
+ARNS = Arns(Naming("shop"), Region("us-east-1", "aws", "123456789012", {}))
+STACK = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "managersSchedulable": True}
+SETTINGS = Settings.model_validate(STACK | {"image": "resolve:ssm:/quorate/images/manager"})
+POLICY = read(policy_document(patch_policies(ARNS, SETTINGS, None)))
+BUILD, IMAGE, NODE = (f"aws:ResourceTag/quorate:{tag}" for tag in ("build", "image", "cluster"))
+DATA = f"aws:ResourceTag/{TAG_DATA_OF}"
+
+
+def allows(action, resource, key="unrelated"):
+    arn = f"{ARNS.regional(action.partition(':')[0])}:{resource}"
+    return decide(POLICY, AccessRequest(action, arn, context([(key, "shop")]), frozenset("*"))).allowed
+
+
+@pytest.mark.parametrize(
+    ("action", "resource", "own", "foreign"),
+    [
+        ("RunInstances", "instance", "aws:RequestTag/quorate:build", "aws:RequestTag/Name"),
+        ("RunInstances", "security-group", BUILD, NODE),
+        ("AuthorizeSecurityGroupIngress", "security-group", BUILD, NODE),
+        ("TerminateInstances", "instance", BUILD, NODE),
+        ("CreateImage", "instance", BUILD, NODE),
+        ("DeleteVolume", "volume", BUILD, DATA),
+        ("DeregisterImage", "image", IMAGE, NODE),
+        ("DeleteSnapshot", "snapshot", IMAGE, DATA),
+        ("CreateTags", "snapshot", "unrelated", DATA),
+    ],
+)
+def test_ec2_changes_are_limited_by_tag(action, resource, own, foreign):
+    assert [allows(f"ec2:{action}", f"{resource}/x", key) for key in (own, foreign)] == [True, False]
+
+
+def test_the_role_writes_only_its_image_parameter_and_cannot_retag_a_node():
+    assert allows("ssm:PutParameter", "parameter/quorate/images/manager")
+    assert allows("ssm:GetParameterHistory", "parameter/quorate/images/worker")
+    assert not allows("ssm:PutParameter", "parameter/quorate/images/worker")
+    assert not allows("ec2:CreateTags", "instance/x", NODE)
+    assert not allows("iam:PassRole", "role/x")
