@@ -15,6 +15,7 @@ import zlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 
+from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 from quorate.swarm.state.services import Raw
@@ -23,6 +24,8 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
 MAX_REVISIONS = 10
+UNSTORED = 0
+"""The number of the specs that restart or scale services, which are no release."""
 
 
 @dataclass(frozen=True)
@@ -50,9 +53,17 @@ class Revision:
     origin: Origin = Origin()
 
     def has(self, specs: Mapping[str, Raw], ignoring: Collection[str] = ()) -> bool:
-        """Return whether these specs match the revision, apart from the services named in `ignoring`."""
+        """Return whether these specs are this release, apart from the services named in `ignoring`.
+
+        A release stays the same when its services are restarted or scaled.
+        """
         own, other = (
-            {name: found[name] for name in found if name not in ignoring} for found in (self.specs, specs)
+            {
+                name: spec if name in self.migrations else as_released(spec)
+                for name, spec in found.items()
+                if name not in ignoring
+            }
+            for found in (self.specs, specs)
         )
         return by_path(own) == by_path(other)
 
@@ -81,13 +92,17 @@ def record_revision(
     unchanged = {
         name: known
         for name, known in last.fingerprints.items()
-        if name in specs and by_path(specs[name]) == by_path(last.specs[name])
+        if name in specs and by_path(as_released(specs[name])) == by_path(as_released(last.specs[name]))
     }
     marked = {**dict.fromkeys(last.migrations, True), **(migrations or {})}
     names = frozenset(name for name in specs if marked.get(name))
     new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged, "", names, origin)
     mark = {LABEL_CONVERGED: "true"} if converged else {}
-    if stored and last.has(specs) and (last.fingerprints, last.migrations) == (new.fingerprints, names):
+    if (
+        stored
+        and by_path(last.specs) == by_path(specs)
+        and (last.fingerprints, last.migrations) == (new.fingerprints, names)
+    ):
         if converged and not last.converged:
             engine.label_config(stored[-1][1], mark)
         return replace(last, converged=converged or last.converged)

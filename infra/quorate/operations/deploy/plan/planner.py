@@ -23,8 +23,9 @@ from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import sourced_secrets
 from quorate.operations.deploy.read.specs import StackInput, fingerprints_of
-from quorate.operations.deploy.revisions import Revision, read_revisions
-from quorate.operations.deploy.stack_specs import Objects, StackSpecs
+from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
+from quorate.operations.deploy.scaled_counts import keep_scaled_count
+from quorate.operations.deploy.stack_specs import Objects, StackSpecs, with_force_update
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
@@ -80,7 +81,9 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     current = {name: spec for name, spec in before.specs.items() if name not in untouched}
 
     images = plan_images(_with_versioned_names(request, given), current)
-    specs = _with_autoscaled_counts(request, images.specs, current)
+    is_release = not (isinstance(source, Revision) and source.number == UNSTORED)
+    specs = _with_adjustments(request, images.specs, current) if is_release else images.specs
+    specs = _with_autoscaled_counts(request, specs, current)
     # Read outside `ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
     schedules = ask(partial(plan_schedules, specs=specs, report=report))
@@ -148,6 +151,18 @@ def _with_versioned_names(request: DeployRequest, given: StackInput) -> StackSpe
         with_content_names, existing=given.existing, only_sourced=not request.files.content_names
     )
     return request.ask(partial(rename, specs=given.specs))
+
+
+def _with_adjustments(request: DeployRequest, specs: StackSpecs, current: Mapping[str, Raw]) -> StackSpecs:
+    """Keep scaled counts, and do not let a rollback replace tasks only because they were restarted."""
+    services = dict(specs.services)
+    for name in sorted(services.keys() & current.keys()):
+        spec = keep_scaled_count(services[name], current[name])
+        if spec.get("Mode") != services[name].get("Mode"):
+            request.say(name, f"keeping the scaled replica count of {spec['Mode']['Replicated']['Replicas']}")
+        restarts = current[name]["TaskTemplate"].get("ForceUpdate", 0)
+        services[name] = with_force_update(spec, restarts) if request.rollback and restarts else spec
+    return replace(specs, services=services)
 
 
 def _with_autoscaled_counts(

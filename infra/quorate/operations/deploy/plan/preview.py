@@ -11,6 +11,7 @@ from quorate.compat.merged_fields import merged_fields
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.stack_file import FileService
 from quorate.operations.deploy.revisions import Revision
+from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import (
     FILE_KINDS,
     PREDEFINED_NETWORKS,
@@ -142,7 +143,9 @@ def change_by_file(
         )
     else:
         details += _differing(last.fingerprints[name], service.fingerprints, but=("image", "deploy.replicas"))
-        drift = _differing(by_path(last.specs[name]), live, but=(REPLICAS,))
+        drift = _differing(
+            by_path(as_released(last.specs[name])), by_path(as_released(spec)), but=(REPLICAS,)
+        )
         details += [f"{path}, which was changed after revision {last.number}" for path in drift]
     return ServiceChange(name, "update" if details else "unchanged", tuple(details))
 

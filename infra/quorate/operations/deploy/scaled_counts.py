@@ -1,0 +1,43 @@
+"""Keep what `quorate scale` and `quorate restart` change apart from a stack's releases."""
+
+from __future__ import annotations
+
+import re
+
+from quorate.operations.deploy.stack_specs import with_force_update
+from quorate.swarm.state.services import Raw, SwarmService
+
+LABEL_FILE_COUNT = "quorate-file-replicas"
+"""The Compose file's count, on a service that is scaled to another. Stewards validate only `quorate.*`."""
+
+
+def file_count(spec: Raw) -> int | None:
+    """Return the count that a service was deployed with, or None if it is not replicated."""
+    service = SwarmService("", 0, spec)
+    text = service.labels.get(LABEL_FILE_COUNT, "")
+    return (
+        int(text) if service.replicas is not None and re.fullmatch("[0-9]{1,9}", text) else service.replicas
+    )
+
+
+def with_scaled_count(spec: Raw, count: int | None) -> Raw:
+    """Return the spec with this count, remembering the file's. None changes nothing."""
+    if count is None:
+        return spec
+    labels = {**(spec.get("Labels") or {}), LABEL_FILE_COUNT: str(file_count(spec))}
+    if count == file_count(spec):
+        del labels[LABEL_FILE_COUNT]
+    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": count}}}
+
+
+def keep_scaled_count(wanted: Raw, live: Raw) -> Raw:
+    """Give the spec from a file or a revision the scaled count of `live`, unless the file's count differs."""
+    scaled = any(LABEL_FILE_COUNT in (spec.get("Labels") or {}) for spec in (wanted, live))
+    if scaled and file_count(wanted) == file_count(live):
+        return with_scaled_count(wanted, SwarmService("", 0, live).replicas)
+    return wanted
+
+
+def as_released(spec: Raw) -> Raw:
+    """Return a spec for comparison, without a scaled count and the counter of restarts."""
+    return with_force_update({"TaskTemplate": {}, **with_scaled_count(spec, file_count(spec))}, 0)
