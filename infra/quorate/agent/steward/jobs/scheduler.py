@@ -23,6 +23,7 @@ from quorate.swarm.docker.job_store import JobStore
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.state.followed_pins import at_current_home
 from quorate.swarm.state.job_runs import next_run_spec, run_spec, runs_of, schedule_of, why_not_runnable
+from quorate.swarm.state.one_off import is_abandoned, one_off_of
 from quorate.swarm.state.services import SwarmService
 
 QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
@@ -66,7 +67,11 @@ class JobScheduler:
         labels = (LABEL_JOB_SCHEDULE, LABEL_JOB_NAME)
         # A cluster without jobs is spared the list of all services.
         if self._has_jobs or any(self.engine.services(label=label) for label in labels):
-            pause = self._reconcile(self.engine.services())
+            services = self.engine.services()
+            pause = self._reconcile(services)
+            for one_off in filter(one_off_of, services):
+                self._serve_one_off(one_off, services)
+                pause = min(pause, BUSY_SECONDS)
         else:
             pause = QUIET_SECONDS
         self.failed_jobs = len({warning.subject for warning in self.warnings})
@@ -98,9 +103,23 @@ class JobScheduler:
         self.warnings = tuple(warnings)
         return poll_at - self.wall_clock()
 
+    def _serve_one_off(self, service: SwarmService, services: Sequence[SwarmService]) -> None:
+        """Start a one-off task with the credentials of its original, or remove one that has no client."""
+        try:
+            if is_abandoned(service, self.engine.task_history([service.id]), self.wall_clock()):
+                apply.remove_run(self.store.engine, service)
+            elif not service.replicas and not service.former_spec:
+                # The credentials for another image may be those of another registry.
+                originals = (s for s in services if (s.name, s.image) == (one_off_of(service), service.image))
+                spec = {**service.spec, "Mode": {"Replicated": {"Replicas": 1}}}
+                apply.start_run(self.store.engine, spec, self.login(next(originals, service)), service)
+                self.journal.info(f"started the one-off task {service.name}", service=service.id)
+        except Exception as error:  # noqa: BLE001 - usually a conflict or ECR; the next poll retries
+            self.journal.warning(f"cannot serve {service.name}: {describe_error(error)}", once="one-off")
+
     def _read_jobs(self, services: Sequence[SwarmService]) -> list[Job]:
         """Return the jobs that have a schedule or runs, and remove what other jobs have left behind."""
-        names = {service.run_of for service in services}
+        names = {service.run_of for service in services if not one_off_of(service)}
         jobs = {
             service.name: service
             for service in services
