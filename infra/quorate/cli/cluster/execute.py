@@ -14,6 +14,7 @@ from quorate.cli.command import Parser, complain
 from quorate.errors import Unknown, UsageError
 
 if TYPE_CHECKING:
+    from quorate.operations.cluster.access.find_tasks import TaskLogin
     from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = """\
@@ -34,44 +35,58 @@ def parser() -> Parser:
     parser = common.new_parser(
         "exec", access.connected(execute), DESCRIPTION, EXAMPLES, access.REQUIREMENTS, with_json=False
     )
-    parser.usage = "%(prog)s [options] SERVICE [-- COMMAND ...]"
     access.add_task_choice(parser)
-    parser.add_argument("-u", "--user", help="User name or UID[:GID] (default: the task's user)")
-    parser.add_argument("-T", "--no-tty", action="store_true", help="Do not allocate a terminal")
+    add_options(parser)
     return parser
 
 
+def add_options(parser: Parser) -> None:
+    parser.usage = "%(prog)s [options] SERVICE [-- COMMAND ...]"
+    parser.add_argument("-u", "--user", help="User name or UID[:GID] (default: the task's user)")
+    parser.add_argument("-T", "--no-tty", action="store_true", help="Do not allocate a terminal")
+
+
 def run(argv: Sequence[str]) -> int:
+    return access.connected(execute)(parse_command(parser(), argv, "shop_web"))
+
+
+def parse_command(parser: Parser, argv: Sequence[str], example_service: str) -> argparse.Namespace:
+    """Parse the arguments, and keep those after `--` as `words`."""
     own, command = access.split_arguments(argv)
     try:
-        arguments = parser().parse_args(own, argparse.Namespace(words=command))
+        return parser.parse_args(own, argparse.Namespace(words=command))
     except UsageError as error:
         if "--" in argv or not str(error).startswith("unrecognized arguments"):
             raise
         raise UsageError(
             f"{str(error).rpartition('. ')[0]}. Put the command after `--`, for example: "
-            f"{common.PROGRAM} exec shop_web -- ls -l"
+            f"{parser.prog} {example_service} -- ls -l"
         ) from None
-    return access.connected(execute)(arguments)
 
 
 def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.find_tasks import task_login
+
+    with task_login(table, arguments.service, arguments.task, arguments.node) as login:
+        return run_in_task(login, arguments, common.PROGRAM)
+
+
+def run_in_task(login: TaskLogin, arguments: argparse.Namespace, program: str) -> int:
+    """Run the command on this process's standard streams, and return its exit code."""
     from quorate.operations.cluster.access.ssh import run_attached
 
     terminal = not arguments.no_tty and all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout))
     options = ["--interactive", *(["--tty"] if terminal else [])]
     options += [f"--user={arguments.user}"] if arguments.user else []
-    with task_login(table, arguments.service, arguments.task, arguments.node) as login:
-        if sys.stderr.isatty():
-            complain(common.PROGRAM, f"using {login.description}")
-        command = shlex.join(["docker", "exec", *options, login.container, *(arguments.words or ["sh"])])
-        code = run_attached(login.tunnel.argv(command, terminal=terminal), os.environ)
-        if code != 0 and login.tunnel.ends_soon():
-            raise Unknown(
-                f"the connection to {login.tunnel.node} was lost, so the command's output is incomplete and "
-                "its result is unknown. Check whether it took effect before you repeat it"
-            )
+    if sys.stderr.isatty():
+        complain(program, f"using {login.description}")
+    command = shlex.join(["docker", "exec", *options, login.container, *(arguments.words or ["sh"])])
+    code = run_attached(login.tunnel.argv(command, terminal=terminal), os.environ)
+    if code != 0 and login.tunnel.ends_soon():
+        raise Unknown(
+            f"the connection to {login.tunnel.node} was lost, so the command's output is incomplete and "
+            "its result is unknown. Check whether it took effect before you repeat it"
+        )
     if code in _CANNOT_RUN and not arguments.words:
-        complain(common.PROGRAM, "if the image has no `sh`, name one of its programs after `--`")
+        complain(program, "if the image has no `sh`, name one of its programs after `--`")
     return code

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import heapq
 import json
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import closing, suppress
+from contextlib import ExitStack, closing, suppress
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
@@ -18,7 +20,7 @@ from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.logs.lines import LogLine
-    from quorate.operations.cluster.logs.service_logs import LineSource
+    from quorate.operations.cluster.logs.service_logs import LineSource, ServiceLogs
 
 DESCRIPTION = """\
 Show the output of a service's current and earlier tasks, oldest first. Nodes
@@ -35,6 +37,11 @@ _MAX_TAIL = 10_000_000
 def parser() -> Parser:
     parser = common.new_parser("logs", logs, DESCRIPTION, EXAMPLES, access.REQUIREMENTS)
     access.add_service(parser)
+    add_options(parser)
+    return parser
+
+
+def add_options(parser: Parser) -> None:
     parser.add_argument(
         "-f",
         "--follow",
@@ -52,7 +59,6 @@ def parser() -> Parser:
         help=f"Show the last N lines, or `all` (default: {_DEFAULT_TAIL}; all with --since)",
     )
     parser.add_argument("--raw", action="store_true", help="Print only the text, with its control characters")
-    return parser
 
 
 def run(argv: Sequence[str]) -> int:
@@ -60,38 +66,55 @@ def run(argv: Sequence[str]) -> int:
 
 
 def logs(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.logs.line_store import LineStore
     from quorate.operations.cluster.logs.service_logs import ServiceLogs
+
+    print_logs([ServiceLogs(common.open_table(arguments), arguments.service, _warn)], arguments)
+    return EXIT_SUCCESS
+
+
+def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, stack: str = "") -> None:
+    """Print the merged lines of the readers, and close them. `stack` is that of an application."""
+    from quorate.operations.cluster.logs.line_store import LineStore
+    from quorate.operations.cluster.logs.merged_logs import follow_all, with_sources
 
     is_default = arguments.tail is None and arguments.since is None
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
-    table = common.open_table(arguments)
     # A reader such as `head` may stop early.
-    with (
-        suppress(BrokenPipeError),
-        closing(ServiceLogs(table, arguments.service, _warn)) as reader,
-        closing(LineStore()) as store,
-    ):
-        reader.read_into(store, arguments.since, tail)
-        lines = store.last(tail)
-        header = {"schema": 1, "cluster": table.cluster, "service": reader.service}
+    with suppress(BrokenPipeError), ExitStack() as opened:
+        streams, count = [], 0
+        for reader in readers:
+            opened.callback(reader.close)
+            store = opened.enter_context(closing(LineStore()))
+            reader.read_into(store, arguments.since, tail)
+            streams.append(with_sources(reader, store.last(tail)))
+            count += store.count() if tail is None else min(store.count(), tail)
+        merged = heapq.merge(*streams, key=lambda entry: entry[1].at_ns)
+        lines = islice(merged, 0 if tail is None else max(count - tail, 0), None)
+        subject = {"stack": stack} if stack else {"service": readers[0].service}
+        header = {"schema": 1, "cluster": readers[0].table.cluster, **subject}
 
-        def render(line: LogLine) -> str:
+        def fields(service: str, line: LogLine, source: LineSource) -> dict[str, object]:
+            return {
+                **({"service": service.removeprefix(f"{stack}_")} if stack else {}),
+                **_fields(line, source),
+            }
+
+        def render(service: str, line: LogLine, source: LineSource) -> str:
             if arguments.json:
-                return json.dumps(header | _fields(line, reader.source(line.task)))
-            return line.text if arguments.raw else _format(line, reader.source(line.task))
+                return json.dumps(header | fields(service, line, source))
+            return line.text if arguments.raw else _format(line, source, stack)
 
         if arguments.json and not arguments.follow:
-            _print_document(header, (_fields(line, reader.source(line.task)) for line in lines))
+            _print_document(header, (fields(*entry) for entry in lines))
         else:
-            sys.stdout.writelines(f"{render(line)}\n" for line in lines)
+            sys.stdout.writelines(f"{render(*entry)}\n" for entry in lines)
         sys.stdout.flush()
         if arguments.follow:
-            for line in reader.follow():
-                print(render(line), flush=True)
-        elif is_default and store.count() >= _DEFAULT_TAIL:
-            complain(common.PROGRAM, f"showing the last {tail} lines. Pass --tail or --since for more")
-    return EXIT_SUCCESS
+            for entry in follow_all(readers):
+                print(render(*entry), flush=True)
+        elif is_default and count >= _DEFAULT_TAIL:
+            program = "quorate logs" if stack else common.PROGRAM
+            complain(program, f"showing the last {tail} lines. Pass --tail or --since for more")
 
 
 def _print_document(header: Mapping[str, object], lines: Iterable[object]) -> None:
@@ -127,7 +150,7 @@ def _fields(line: LogLine, source: LineSource) -> dict[str, object]:
     }
 
 
-def _format(line: LogLine, source: LineSource) -> str:
+def _format(line: LogLine, source: LineSource, stack: str) -> str:
     origin = printable(f"{source.name}@{source.node}" if source.node else source.name)
     text = "\t".join(map(printable, line.text.split("\t")))
-    return f"{_time(line)}  {origin}  {text}"
+    return f"{_time(line)}  {origin.removeprefix(f'{stack}_')}  {text}"

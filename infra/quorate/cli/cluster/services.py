@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 import json
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
@@ -57,12 +57,20 @@ def services(arguments: argparse.Namespace) -> int:
     if arguments.json:
         print(json.dumps({"schema": 1, "cluster": table.cluster, "services": [asdict(row) for row in rows]}))
     elif rows:
-        lines = output.table([_COLUMNS, *(_cells(row, now) for row in rows)])
-        notes = [*(f"{row.name}: {note}" for row in rows for note in _notes(row)), *_single_zone(table, rows)]
-        print(*lines, *[""] * bool(notes), *map(printable, notes), sep="\n")
+        print(*service_lines(table, rows, now), sep="\n")
     else:
         print(f"{table.cluster} has no services. Deploy some with `quorate cluster deploy STACK FILE`")
     return EXIT_SUCCESS
+
+
+def service_lines(
+    table: RequestTable, rows: Sequence[ServiceRow], now: float, display_name: Callable[[str], str] = str
+) -> list[str]:
+    """Return the table of services, followed by the notes about them."""
+    shown = [replace(row, name=display_name(row.name)) for row in rows]
+    lines = output.table([_COLUMNS, *(_cells(row, now) for row in shown)])
+    notes = [*(f"{row.name}: {note}" for row in shown for note in _notes(row)), *_single_zone(table, rows)]
+    return [*lines, *[""] * bool(notes), *map(printable, notes)]
 
 
 def _cells(row: ServiceRow, now: float) -> list[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
@@ -153,13 +153,24 @@ def _is_named(task: ServiceTask, word: str) -> bool:
 
 
 @contextmanager
-def task_login(table: RequestTable, service: str, task: str | None, node: str | None) -> Iterator[TaskLogin]:
-    """Log in to the node of a running task. Raises like `leader_engine` and `choose_tasks`."""
+def task_login(
+    table: RequestTable,
+    service: str,
+    task: str | None,
+    node: str | None,
+    approve: Callable[[list[SwarmService]], object] | None = None,
+) -> Iterator[TaskLogin]:
+    """Log in to the node of a running task. Raises like `leader_engine` and `choose_tasks`.
+
+    `approve` first receives all of the swarm's services, and may raise.
+    """
     login: TaskLogin | None = None
     with ExitStack() as stack:
         with ExitStack() as at_leader:
             leader = at_leader.enter_context(leader_engine(table))
             with closing(EngineApi(leader.docker_host)) as api:
+                if approve:
+                    approve([read_service(raw) for raw in api.get("/services")])
                 found = find_service(api, service)
             chosen = choose_tasks(found, task, node)
             if found.nodes[chosen[0].node].name == leader.node:

@@ -68,8 +68,12 @@ class ServiceLogs:
     _docker_host: str = ""
     _api: EngineApi = field(init=False)
     _found: ServiceTasks | None = None
+    _is_closed: bool = field(default=False, init=False)
+    shared_host: str = field(default="", kw_only=True)
+    """An open connection to the leader, which is used until it fails."""
 
     def close(self) -> None:
+        self._is_closed = True  # This ends `follow` in another thread.
         self._connection.close()
 
     def read(self, since: float | None, tail: int | None) -> list[LogLine]:
@@ -112,6 +116,8 @@ class ServiceLogs:
                 return
             with suppress(Unknown):
                 yield from self._poll_job() if self._found.service.is_job else self._stream(self._found)
+            if self._is_closed:
+                return
             self.warn("the log stream was interrupted; reconnecting")
             self._connect()
             with suppress(Unknown):
@@ -143,7 +149,8 @@ class ServiceLogs:
 
     def _connect(self) -> None:
         self._connection.close()
-        self._docker_host = self._connection.enter_context(leader_engine(self.table)).docker_host
+        shared, self.shared_host = self.shared_host, ""
+        self._docker_host = shared or self._connection.enter_context(leader_engine(self.table)).docker_host
         self._api = self._connection.enter_context(closing(EngineApi(self._docker_host)))
 
     def _find(self) -> ServiceTasks:
