@@ -1,0 +1,49 @@
+"""`quorate logs`: show the output of an application's services."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors
+from quorate.cli.cluster import access
+from quorate.cli.cluster.logs import add_options, print_logs
+from quorate.cli.command import Parser, complain
+from quorate.errors import EXIT_SUCCESS
+
+DESCRIPTION = """\
+Show the output of the application's services, oldest first. It includes tasks
+that have crashed or were replaced."""
+EXAMPLES = """\
+quorate logs
+quorate logs web worker --tail 20 --follow
+quorate logs db --env staging --since 2h --raw | grep ERROR"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("logs", DESCRIPTION, EXAMPLES, access.REQUIREMENTS)
+    parser.add_argument("services", nargs="*", metavar="SERVICE", help="Service to show (default: all)")
+    add_options(parser)
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    application, table = common.open_application(arguments)
+
+    from quorate.operations.app.daily.services import select_services
+    from quorate.operations.cluster.logs.service_logs import ServiceLogs
+
+    with application_errors(application), common.open_leader(table) as leader:
+        selected = select_services(
+            application, leader.ask(lambda engine: engine.services()), arguments.services
+        )
+        readers = [
+            ServiceLogs(table, service.name, _warn, shared_host=leader.docker_host) for service in selected
+        ]
+        print_logs(readers, arguments, application.stack)
+    return EXIT_SUCCESS
+
+
+def _warn(message: str) -> None:
+    complain("quorate logs", f"warning: {message}")

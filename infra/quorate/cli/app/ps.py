@@ -1,0 +1,55 @@
+"""`quorate ps`: list the services of an application."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors, for_application
+from quorate.cli.cluster import access
+from quorate.cli.cluster.services import service_lines
+from quorate.cli.command import Parser
+from quorate.errors import EXIT_SUCCESS
+
+DESCRIPTION = """\
+List the application's services with their states, replicas and images, and
+the cause of each problem."""
+EXAMPLES = """\
+quorate ps
+quorate ps web --env staging --json"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("ps", DESCRIPTION, EXAMPLES, access.REQUIREMENTS)
+    parser.add_argument("services", nargs="*", metavar="SERVICE", help="List only these services")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    application, table = common.open_application(arguments)
+
+    from quorate.operations.app.daily.services import select_services
+    from quorate.operations.cluster.service_overview import service_overview
+
+    with application_errors(application), common.open_leader(table) as leader:
+        selected = select_services(
+            application, leader.ask(lambda engine: engine.services()), arguments.services
+        )
+        selectors = [service.id for service in selected] if arguments.services else [application.stack]
+        rows = leader.ask(lambda engine: service_overview(engine, selectors, time.time()))
+    rows = [row for row in rows if row.stack == application.stack]
+    if arguments.json:
+        listed = [asdict(row) | {"service": application.short_name(row.name)} for row in rows]
+        print(
+            json.dumps(
+                {"schema": 1, "cluster": table.cluster, "stack": application.stack, "services": listed}
+            )
+        )
+    else:
+        for line in service_lines(table, rows, time.time(), application.short_name):
+            print(for_application(application, line))
+    return EXIT_SUCCESS

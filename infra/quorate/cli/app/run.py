@@ -1,0 +1,118 @@
+"""`quorate run`: run a command in a one-off task, or start a job."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from collections.abc import Sequence
+from functools import partial
+from typing import TYPE_CHECKING
+
+from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors
+from quorate.cli.cluster import access, execute, run_job
+from quorate.cli.cluster import common as cluster_common
+from quorate.cli.command import Parser, complain, on_interrupt, printable
+from quorate.errors import EXIT_SUCCESS, UsageError
+
+if TYPE_CHECKING:
+    from quorate.operations.app.daily.one_off_task import OneOffTask
+
+DESCRIPTION = """\
+Run a command, by default `sh`, in a new task with a service's image,
+entrypoint, variables, secrets, networks and role. The service need not be
+running. The task gets no traffic, and ends when this command does. Input,
+output and the exit code pass through unchanged.
+
+For a job, omit the command to start it now and wait for its result."""
+EXAMPLES = """\
+quorate run web -- python manage.py createsuperuser
+quorate run db --no-volumes -- psql -h db -U shop <shop.sql
+quorate run report"""
+NOTES = f"""\
+While a service uses a volume, a pinned one is mounted read-only and a durable
+one is refused. To write to it, first run `quorate scale SERVICE=0`.
+
+{access.REQUIREMENTS}"""
+_PROGRAM = "quorate run"
+
+
+def parser() -> Parser:
+    parser = common.new_parser("run", DESCRIPTION, EXAMPLES, NOTES, with_json=False)
+    parser.add_argument("service", metavar="SERVICE", help="Service in the Compose file, such as web")
+    execute.add_options(parser)
+    parser.add_argument("--no-volumes", action="store_true", help="Do not mount the service's volumes")
+    parser.add_argument("--no-entrypoint", action="store_true", help="Run the command without the entrypoint")
+    parser.add_argument("--json", action="store_true", help="Print a job's result as JSON")
+    cluster_common.add_check(parser)
+    cluster_common.add_timeout(parser, "Time to wait for a job's result")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = execute.parse_command(parser(), argv, "web")
+    application, table = common.open_application(arguments)
+
+    from quorate.operations.app.daily.one_off_spec import plan_one_off
+    from quorate.operations.app.daily.one_off_task import OneOffTask
+    from quorate.operations.app.daily.services import select_services
+    from quorate.operations.deploy.stack_specs import container_of, mounts_of
+    from quorate.swarm.state.migrations import is_migration
+
+    with application_errors(application), common.open_leader(table) as leader:
+        services = leader.ask(lambda engine: engine.services())
+        (service,) = select_services(application, services, [arguments.service])
+        if not arguments.words and is_migration(service):
+            raise UsageError(
+                f"{arguments.service} is a migration. Run it with `quorate deploy --rerun {service.name}`, "
+                "or name a command after `--`"
+            )
+        if not arguments.words and service.is_job:
+            if arguments.user or arguments.no_volumes or arguments.no_entrypoint:
+                raise UsageError("--user, --no-volumes and --no-entrypoint need a command after `--`")
+            leader.close()
+            arguments.service = service.name
+            return run_job.run_job(arguments)
+        if arguments.json:
+            raise UsageError(
+                "--json applies only to a job, because a command's output passes through unchanged"
+            )
+        if not arguments.words and not sys.stdin.isatty():
+            # A shell without input would succeed, as if the service's own command had run.
+            raise UsageError(f"{arguments.service} is not a job. Name a command after `--`, such as sh")
+        with_mounts = [other.id for other in services if mounts_of(other.spec)]
+        tasks = leader.ask(lambda engine: engine.task_history(with_mounts))
+        plan = plan_one_off(service, services, tasks, volumes=not arguments.no_volumes)
+        for note in plan.notes:
+            complain(_PROGRAM, note)
+        if arguments.check:
+            print(printable(f"{arguments.service} would get a one-off task with {service.image}"))
+            return EXIT_SUCCESS
+        task = OneOffTask(table, leader, plan, partial(complain, _PROGRAM))
+        return _execute(task, container_of(service.spec).get("Command"), arguments)
+
+
+def _execute(task: OneOffTask, entrypoint: Sequence[str] | None, arguments: argparse.Namespace) -> int:
+    from quorate.operations.app.daily.one_off_task import inspect_container
+
+    with (
+        on_interrupt("The one-off task is stopped. What its command has done is not undone"),
+        task.login() as login,
+    ):
+        image_entrypoint, anonymous = inspect_container(login)
+        for path in () if arguments.no_volumes else anonymous:
+            complain(_PROGRAM, f"{path} is a new anonymous volume, without the data of the service")
+        if arguments.words and not arguments.no_entrypoint:
+            arguments.words = [*command_prefix(entrypoint or image_entrypoint), *arguments.words]
+        return execute.run_in_task(login, arguments, _PROGRAM)
+
+
+def command_prefix(entrypoint: Sequence[str]) -> Sequence[str]:
+    """Omit an entrypoint that is cleared, or in shell form: that would run instead of the command."""
+    match entrypoint:
+        case [""]:
+            return ()
+        case [shell, "-c", script, *_] if shell.endswith("sh") and not re.search(r"\$\{?[@*01]", script):
+            return ()
+    return entrypoint

@@ -1,0 +1,45 @@
+"""`quorate scale`: set the replica counts of an application's services."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from quorate.cli.app import common, stack_change
+from quorate.cli.command import Parser
+from quorate.cli.options import integer, invalid_value
+from quorate.errors import UsageError
+
+DESCRIPTION = """\
+Set the number of replicas of services, and wait until they are ready.
+Deployments and rollbacks keep it until the count in the Compose file changes."""
+EXAMPLES = """\
+quorate scale web=4 worker=2
+quorate scale worker=0 --env staging"""
+_MAX_REPLICAS = 1000
+
+
+def parser() -> Parser:
+    parser = stack_change.new_parser("scale", DESCRIPTION, EXAMPLES)
+    parser.add_argument("counts", nargs="+", type=_count, metavar="SERVICE=N", help="Service and its count")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    counts = dict(arguments.counts)
+    if repeated := [name for name, count in arguments.counts if counts[name] != count]:
+        raise UsageError(f"{repeated[0]!r:.80} has two different counts. Name each service once")
+    application, table = common.open_application(arguments)
+
+    from quorate.operations.app.daily.adjustments import scale_specs
+
+    adjustment = partial(scale_specs, application, counts)
+    return stack_change.adjust(application, table, adjustment, arguments, "scaled")
+
+
+def _count(text: str) -> tuple[str, int]:
+    name, equals, count = text.partition("=")
+    if not (name and equals):
+        raise invalid_value(text, "expected SERVICE=N, such as web=3")
+    return name, integer(0, _MAX_REPLICAS, "a replica count")(count)

@@ -1,0 +1,1 @@
+"""Operate a deployed application: run a one-off command, restart, scale and remove."""

@@ -1,0 +1,105 @@
+"""Decide the specs that restart or scale services. This module performs no I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from quorate.errors import Failed
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.services import select_services
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.followed_pins import runs_to_completion
+from quorate.operations.deploy.scaled_counts import with_scaled_count
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_force_update
+from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.rules.local_data import named_mounts
+from quorate.swarm.state.followed_pins import followed_pin
+from quorate.swarm.state.one_off import one_off_of
+from quorate.swarm.state.pins import pin_of, starts_first
+from quorate.swarm.state.service_state import Phase, is_periodic, service_state
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.volumes import zonal_volumes
+
+
+def restart_specs(
+    application: Application, names: Sequence[str], state: StackState, migrations: Collection[str]
+) -> dict[str, Raw]:
+    """Replace the tasks of the named services, or of all that keep running."""
+    specs = {}
+    for service in select_services(application, state.services, names):
+        stopped = f"it has no replicas. Run `quorate scale {service.name}=1`" * (service.replicas == 0)
+        reason = _why_job(service, state, migrations) or stopped
+        if reason and not names:
+            continue
+        if reason := reason or _why_unsettled(service, state):
+            raise Failed(f"cannot restart {service.name}: {reason}")
+        # After a failed restart, tasks can have a higher counter than their service.
+        counter = max(
+            item.get("ForceUpdate", 0)
+            for item in (service.template, *(t.template for t in state.tasks_of(service)))
+        )
+        specs[service.name] = with_force_update(state.specs[service.name], counter + 1)
+    if not specs:
+        raise Failed(f"{application.stack} has only jobs and stopped services. See `quorate ps`")
+    return specs
+
+
+def scale_specs(
+    application: Application, counts: Mapping[str, int], state: StackState, migrations: Collection[str]
+) -> dict[str, Raw]:
+    """Give each named service its count."""
+    specs = {}
+    for service in select_services(application, state.services, list(counts)):
+        count = counts[application.short_name(service.name)]
+        spec = specs[service.name] = with_scaled_count(state.specs[service.name], count)
+        grows = count > max(service.replicas or 0, 1)
+        local = ", ".join(named_mounts(SwarmService("", 0, spec))) if grows else ""
+        reasons = (
+            _why_job(service, state, migrations),
+            service.is_global and "it runs one task on each node. Change `deploy.mode` in the Compose file",
+            scale_labels(service.labels) and "it is autoscaled. Change its quorate.scale.* labels instead",
+            local and f"its replicas would each write to {local}, or to an empty copy. Use shared storage",
+            count and _why_unsettled(service, state),
+        )
+        if reason := next(filter(None, reasons), ""):
+            raise Failed(f"cannot scale {service.name} to {count}: {reason}")
+    return specs
+
+
+def volume_findings(specs: Mapping[str, Raw], services: Sequence[SwarmService]) -> Iterator[Finding]:
+    """Report the `specs` whose tasks could miss their data or share it. `services` are the swarm's."""
+    held = {
+        mount.get("Source", ""): other.name
+        for other in filter(one_off_of, services)
+        for mount in mounts_of(other.spec)
+        if not mount.get("ReadOnly")
+    }
+    for name, spec in specs.items():
+        service = SwarmService(name, 0, spec)
+        if service.replicas == 0:
+            continue
+        local = named_mounts(service)
+        for source in sorted(held.keys() & {*local, *zonal_volumes(service.template)}):
+            cause = f"the one-off task {held[source]} can write to {source}"
+            yield Finding("volume-busy", name, cause, "Wait until its command has ended")
+        if local and not (pin_of(spec) or any(followed_pin(spec)) or service.is_global):
+            yield Finding("not-pinned", name, f"{name} could start on a node without the data of {local[0]}")
+        if local and starts_first(spec):
+            cause = f"{name} updates start-first, so two tasks could write to {local[0]}"
+            yield Finding("pin-start-first", name, cause)
+
+
+def _why_job(service: SwarmService, state: StackState, migrations: Collection[str]) -> str:
+    finished = service_state(service, state.tasks).count(Phase.FINISHED)
+    if runs_to_completion(service, migrations) or is_periodic(service) or finished:
+        return f"it is a job or a migration, and would run again. For that, use `quorate run {service.name}`"
+    return ""
+
+
+def _why_unsettled(service: SwarmService, state: StackState) -> str:
+    """Any write resumes a paused update, which would replace the tasks that still work."""
+    running = (task for task in state.tasks_of(service) if task.stays and task.id in state.outdated)
+    if any(task.template.get("ContainerSpec") != container_of(service.spec) for task in running):
+        return "its last release has not finished. Run `quorate deploy` or `quorate rollback` first"
+    return ""

@@ -1,0 +1,121 @@
+"""Start a one-off task, log in to its node, and remove it. See `quorate.swarm.state.one_off`."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+
+from quorate.errors import Failed, QuorateError
+from quorate.operations.app.daily.one_off_spec import OneOff
+from quorate.operations.cluster.access.engine_api import EngineApi
+from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, find_service
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.waiting import eager_polls
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.job_runs import REQUEST_SECONDS
+from quorate.swarm.state.one_off import LABEL_ATTACHED, START_SECONDS
+from quorate.swarm.state.services import ServiceTask
+
+_QUIET_SECONDS = 5.0
+
+
+@dataclass
+class OneOffTask:
+    """The task of one command. `say` receives progress and warnings."""
+
+    table: RequestTable
+    leader: LeaderCalls
+    plan: OneOff
+    say: Callable[[str], None]
+
+    @contextmanager
+    def login(self) -> Iterator[TaskLogin]:
+        """Yield the idle task, which ends with this block or this process. Raises Failed if none starts."""
+        try:
+            task = self._start()
+            if task.state != "running":
+                raise Failed(
+                    f"the one-off task did not start: {task.error or f'it is {task.state}'}. The command has "
+                    "not run. Check `quorate ps` and `quorate cluster status`"
+                )
+            found = self.leader.ask(self._find)
+            container = found.containers[task.id]
+            # `cat` ends when this process or its connection does.
+            guard = f"echo; exec >/dev/null 2>&1; cat; docker kill {shlex.quote(container)}"
+            with (
+                engine_tunnel(self.table.session, found.nodes[task.node]) as tunnel,
+                subprocess.Popen(
+                    tunnel.argv(guard), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
+                ) as process,
+            ):
+                if not (process.stdout and process.stdout.readline() and self.leader.ask(self._attach)):
+                    raise Failed("the one-off task was lost before the command had started. Try again")
+                yield TaskLogin(tunnel, container, found.name(task))
+        finally:
+            try:
+                self.leader.ask_once(self._remove)
+            except QuorateError as error:
+                self.say(f"the cluster will remove {self._name} by itself: {error}")
+
+    @property
+    def _name(self) -> str:
+        return str(self.plan.spec["Name"])
+
+    def _start(self) -> ServiceTask:
+        """Return the task once it runs, or cannot."""
+        self.leader.ask(self._create)
+        task, shown = None, ""
+        for elapsed in eager_polls(1.0, START_SECONDS):
+            tasks = self.leader.ask(self._tasks)
+            if tasks is None or (not tasks and elapsed > REQUEST_SECONDS):
+                break
+            for task in tasks:
+                unschedulable = not task.node and elapsed > PENDING_SECONDS
+                if task.state == "running" or not task.stays or unschedulable:
+                    return task
+                if elapsed > _QUIET_SECONDS and shown != task.state:
+                    self.say(f"waiting for the task, which is {(shown := task.state)}")
+        if task is None:
+            raise Failed(
+                "the cluster did not start the one-off task. If `quorate cluster status` shows nodes with an "
+                "older version, publish a current image and run `quorate cluster upgrade`"
+            )
+        return task
+
+    def _create(self, engine: StackEngine) -> None:
+        if engine.service(self._name) is None:
+            engine.create_service(self.plan.spec)
+
+    def _tasks(self, engine: StackEngine) -> list[ServiceTask] | None:
+        service = engine.service(self._name)
+        return list(engine.tasks(services=[service.id])) if service else None
+
+    def _find(self, _engine: StackEngine) -> ServiceTasks:
+        with closing(EngineApi(self.leader.docker_host)) as api:
+            return find_service(api, self._name)
+
+    def _attach(self, engine: StackEngine) -> bool:
+        if service := engine.service(self._name):
+            labels = {**service.labels, LABEL_ATTACHED: "true"}
+            engine.write_service(service, {**service.spec, "Labels": labels}, "")
+        return service is not None
+
+    def _remove(self, engine: StackEngine) -> None:
+        engine.remove_service(self._name)
+
+
+def inspect_container(login: TaskLogin) -> tuple[list[str], list[str]]:
+    """Return the entrypoint of a task's image, and the paths of its anonymous volumes."""
+    with closing(EngineApi(login.tunnel.docker_host)) as api:
+        container = api.get(f"/containers/{login.container}/json")
+        image = api.get(f"/images/{container['Image']}/json")
+    named = {mount.get("Source") for mount in container["HostConfig"].get("Mounts") or ()}
+    volumes = (mount for mount in container["Mounts"] if mount["Type"] == "volume")
+    paths = sorted(mount["Destination"] for mount in volumes if mount["Name"] not in named)
+    return list((image.get("Config") or {}).get("Entrypoint") or ()), paths

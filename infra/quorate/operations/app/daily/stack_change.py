@@ -1,0 +1,136 @@
+"""Restart, scale or remove a stack's services, with the lock and the checks of a deployment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+
+from quorate.errors import Failed
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.adjustments import volume_findings
+from quorate.operations.app.ownership import require_owner
+from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.deploy_stack import POLLS, StackDeploy
+from quorate.operations.deploy.findings import Finding, Level
+from quorate.operations.deploy.follow.task_containers import HealthStops
+from quorate.operations.deploy.plan.migrations import known_migrations
+from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.dependencies import Condition, Dependency
+from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.operations.deploy.write.rollout import Rollout
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_STACK, StackState
+from quorate.swarm.state.volumes import volume_place, zonal_volumes
+
+Adjustment = Callable[[StackState, Collection[str]], Mapping[str, Raw]]
+"""Takes the stack and the names of its migrations, and returns the specs to write."""
+_DATA_LOSS = {"anonymous-volume", "volume-deleted", "volumes-unchecked"}
+
+
+class StackChange(StackDeploy):
+    """A change that is not a release, and so leaves the revisions and the deployment log as they are."""
+
+    def adjust(
+        self, adjustment: Adjustment, approve: Callable[[DeployPreview], None], *, check: bool
+    ) -> None:
+        """Write the specs unless `approve` raises, and wait until none is converging."""
+        if check:
+            approve(self._plan(adjustment, self._look()).preview)
+            return
+        with self.locked():
+            before = self._wait_until_idle()
+            prepared = self._plan(adjustment, before)
+            approve(prepared.preview)
+            # A new task may exit if its database is restarting.
+            stateful = {
+                name: Dependency(Condition.HEALTHY)
+                for name in prepared.replaced
+                if zonal_volumes(before.specs[name]["TaskTemplate"])
+            }
+            rollout = Rollout(
+                self._ask,
+                self.say,
+                stack=self.stack,
+                prepared=prepared,
+                dependencies={name: stateful for name in prepared.order if name not in stateful},
+                before=before,
+                rollback=True,  # It skips unchanged services.
+                explain=HealthStops(self._request).review,
+            )
+            self.outcome.written = True
+            rollout.start()
+            for _ in POLLS.rounds(self.deadline):
+                if not (rollout.waiting and rollout.advance()):
+                    break
+            self._follow(rollout)
+            self.outcome.services, self.outcome.not_updated = rollout.services, rollout.waiting
+
+    def check_removal(self, application: Application) -> tuple[StackState, Sequence[Finding]]:
+        """Return the stack, and the findings about data that would be deleted with it. Requires `prune`."""
+        state = self._look()
+        require_owner(application, state.specs.values())
+        return state, self._plan(lambda *_: {}, state).preview.findings
+
+    def remove(
+        self, application: Application, accepted: Collection[Finding], unroute: Callable[[], object]
+    ) -> None:
+        """Remove everything but volumes. Raises Failed if more would be lost than the user has `accepted`."""
+        with self.locked():
+            self._wait_until_idle()
+            for finding in self.check_removal(application)[1]:
+                if finding not in accepted:
+                    raise Failed(f"nothing was removed: {finding.cause}. Run the command again to review it")
+            self.outcome.written = True
+            self._ask(self._remove_services)
+            for _ in POLLS.rounds(self.deadline):
+                if not (left := self._ask(self._remove_objects)):
+                    break
+        unroute()
+        if left:
+            raise Failed(f"the services are removed, but {left}. Run the command again to finish")
+
+    def _plan(self, adjustment: Adjustment, before: StackState) -> Prepared:
+        migrations = known_migrations(before, self._ask(partial(read_revisions, stack=self.stack)))
+        specs = adjustment(before, migrations)
+        prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
+        # The other hazards were accepted when the services were deployed.
+        findings = [f for f in prepared.preview.findings if f.level is Level.PROBLEM or f.code in _DATA_LOSS]
+        findings += volume_findings(prepared.specs.services, self._ask(StackEngine.services))
+        changes = tuple(change for change in prepared.preview.changes if change.service in specs)
+        self.outcome.preview = replace(prepared.preview, changes=changes, findings=findings)
+        return replace(prepared, preview=self.outcome.preview)
+
+    def _remove_services(self, engine: StackEngine) -> None:
+        for service in engine.services(f"{LABEL_STACK}={self.stack}"):
+            engine.remove_service(service.id)
+            self.say(service.name, "removed")
+
+    def _remove_objects(self, engine: StackEngine) -> str:
+        """Return what is left to wait for. A stopping task still needs its network, and holds its volume."""
+        ready = {node.id for node in engine.nodes() if node.ready}
+        for task in engine.tasks(wanted="remove"):
+            labels = (task.template.get("ContainerSpec") or {}).get("Labels") or {}
+            if task.alive and task.node in ready and labels.get(LABEL_STACK) == self.stack:
+                return "their tasks are still stopping"
+        left = ""
+        for kind in ("secret", "config", "network"):
+            for name, raw in engine.objects(kind).items():
+                if (raw.get("Spec", raw).get("Labels") or {}).get(LABEL_STACK) == self.stack:
+                    try:
+                        engine.remove_object(kind, {"ID": raw.get("ID") or raw["Id"]})
+                    except EngineRefused as refusal:
+                        if "in use by service" in refusal.said or "in use by the following" in refusal.said:
+                            self.say(name, f"keeping this {kind}, because another stack uses it")
+                        else:
+                            left = f"{kind} {name} is not: {refusal.said}"
+        return left
+
+
+def named_volumes(state: StackState) -> list[str]:
+    """Return the volumes that outlive a stack's services."""
+    mounts = (mount for spec in state.specs.values() for mount in mounts_of(spec))
+    return sorted({mount["Source"] for mount in mounts if mount.get("Source") and volume_place(mount)})
