@@ -26,8 +26,9 @@ def copy_config(directory: Path) -> Iterator[dict[str, Any]]:
     file = config_directory() / "config.json"
     try:
         settings = dict(json.loads((file.exists() and file.read_bytes().strip()) or "{}"))
+        settings |= {key: dict(settings.get(key) or {}) for key in ("auths", "credHelpers")}
     except (OSError, ValueError, TypeError, RecursionError):
-        raise UsageError(f"cannot read {file} as a JSON object. Correct or remove it") from None
+        raise UsageError(f"cannot read the Docker configuration {file}. Correct or remove it") from None
     _link_entries(file.parent, directory, file.name)
     yield settings
     (directory / file.name).write_text(json.dumps(settings))
@@ -37,9 +38,9 @@ def build_environment(folder: Path, login: RegistryLogin) -> dict[str, str]:
     """Return the environment of a Docker CLI that can push. The login is stored only in `folder`."""
     with copy_config(folder / "docker") as settings:
         auth = base64.b64encode(f"{login.user}:{login.password}".encode()).decode()
-        settings["auths"] = {**(settings.get("auths") or {}), login.registry: {"auth": auth}}
+        settings["auths"][login.registry] = {"auth": auth}
         # An empty helper selects the file, even if the user has a credential store.
-        settings["credHelpers"] = {**(settings.get("credHelpers") or {}), login.registry: ""}
+        settings["credHelpers"][login.registry] = ""
     # buildx records the arguments of every build in refs.
     buildx = Path(os.environ.get("BUILDX_CONFIG") or config_directory() / "buildx").absolute()
     _link_entries(buildx, folder / "buildx", "refs")

@@ -7,14 +7,18 @@ from collections.abc import Sequence
 
 from quorate.cli.command import Parser
 from quorate_lab.cli.options import lab_parser
+from quorate_lab.hosts.builder import copy_image
 from quorate_lab.hosts.example_images import EXAMPLE_IMAGES
 from quorate_lab.lab import Lab
 
 DESCRIPTION = """\
 Push an image to the lab's registry and print its name.
 
-The lab's hosts cannot reach public registries."""
-EXAMPLES = "quorate lab image busybox"
+The lab's hosts cannot reach public registries. Use --copy for the Docker Hub
+images that an application's Compose file and Dockerfile name."""
+EXAMPLES = """\
+quorate lab image busybox
+docker pull postgres:17 && quorate lab image --copy postgres:17"""
 
 
 def parser() -> Parser:
@@ -24,8 +28,13 @@ def parser() -> Parser:
 
 
 def add_arguments(verb: argparse.ArgumentParser) -> None:
-    verb.add_argument(
+    source = verb.add_mutually_exclusive_group(required=True)
+    source.add_argument(
+        "--copy", metavar="IMAGE", help="Serve an image from this machine's Docker under its name"
+    )
+    source.add_argument(
         "name",
+        nargs="?",
         choices=("busybox", *EXAMPLE_IMAGES),
         help="Image to push. The examples use web and all, which mmdebstrap builds on first use",
     )
@@ -37,5 +46,6 @@ def run(argv: Sequence[str]) -> int:
 
 
 def image(lab: Lab, arguments: argparse.Namespace) -> int:
-    print(lab.image(arguments.name))
+    lab.require_daemon()
+    print(lab.image(arguments.name) if arguments.name else copy_image(lab.names, arguments.copy))
     return 0

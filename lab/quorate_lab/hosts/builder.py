@@ -6,19 +6,23 @@ Most labs build nothing, so the engine starts at the first connection to its soc
 from __future__ import annotations
 
 import os
+import re
 import socket
 import threading
 from collections.abc import Callable
 from contextlib import suppress
 from ipaddress import IPv4Network
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from quorate.contract.zone_types import ZoneId
+from quorate.errors import UsageError
 from quorate_lab.hosts.dockerd import Dockerd, engine_settings, storage_driver
 from quorate_lab.hosts.engines import IMAGE_ENGINE, install_engine
 from quorate_lab.hosts.fabric import REGISTRY_ADDRESS, Fabric, NetworkAttachment
 from quorate_lab.hosts.host import Host, HostSpec
 from quorate_lab.hosts.names import UNIX_PATH_LIMIT, Names
+from quorate_lab.hosts.registry import ADDRESS
 from quorate_lab.hosts.subprocesses import run
 
 _NAME = "builder"
@@ -28,6 +32,8 @@ BUILDER_TRAFFIC = f"-i {_PLUG.bridge} -d {REGISTRY_ADDRESS}"
 _SOCKET = "builder.sock"
 _SHORT_PATH = "builder.path"
 """The file that names a short path to the socket, for a lab in a deep directory."""
+_HUB_IMAGE = re.compile(r"([a-z0-9][a-z0-9_-]*/)?[a-z0-9][a-z0-9._-]*(:[\w.-]+)?")
+_COPY_SECONDS = 900.0
 _START_SECONDS = 120.0
 
 
@@ -37,6 +43,18 @@ def builder_host(names: Names) -> str:
     if len(os.fsencode(path)) > UNIX_PATH_LIMIT and (names.directory / _SHORT_PATH).exists():
         path = Path((names.directory / _SHORT_PATH).read_text())
     return f"unix://{path}"
+
+
+def copy_image(names: Names, image: str) -> str:
+    """Copy an image from this machine's engine to the lab's mirror of Docker Hub, and return its name."""
+    if not _HUB_IMAGE.fullmatch(path := image.removeprefix("docker.io/")):
+        raise UsageError(f"invalid image {image!r:.80}: expected a Docker Hub name, such as postgres:17")
+    mirrored = f"{ADDRESS}/{path if '/' in path else f'library/{path}'}"
+    with TemporaryDirectory(dir=names.directory) as folder:
+        run(["docker", "save", f"--output={folder}/image", image], timeout=_COPY_SECONDS)
+        for step in (("load", f"--input={folder}/image"), ("tag", image, mirrored), ("push", mirrored)):
+            run(["docker", "--host", builder_host(names), *step], timeout=_COPY_SECONDS)
+    return image
 
 
 class Builder:

@@ -70,6 +70,7 @@ session permissions and bucket policies:
 credential expiry:
   - test_credentials.py::test_expired_instance_credentials_are_refused_and_new_ones_are_issued
 ECR token permissions:
+  - test_image_pushes.py::test_a_push_needs_a_repository_and_a_permission_for_each_step
   - test_container_registry.py::test_an_ecr_token_has_its_requesters_permissions_at_the_time_of_the_pull
 IMDSv2:
   - test_metadata.py::test_imdsv1_requests_are_rejected

@@ -11,18 +11,19 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
+from quorate.contract.repositories import repository_path
 from quorate.errors import Failed
-from quorate.operations.app.build.repositories import repository_path
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.masking import SecretMask
-from quorate.operations.programs import run_logged
+from quorate.operations.programs import output_of, run_logged
 
 _COPIED = (
     *("context", "dockerfile", "dockerfile_inline", "target", "args", "labels", "network"),
-    *("cache_from", "cache_to", "no_cache", "pull", "shm_size"),
+    *("cache_from", "cache_to", "no_cache", "pull", "shm_size", "ssh"),
 )
-_CONVERTED = ("additional_contexts", "secrets", "ssh")
+_CONVERTED = ("additional_contexts", "secrets")
 _REPLACED = ("platforms", "tags", "provenance", "sbom")
 _STEP = re.compile(r"#\d+ (\[[^\]]*\d+/\d+\] .*|pushing(?= layer))")
 _LOG_LINES = 25
@@ -47,11 +48,10 @@ def unsupported_keys(build: Model) -> list[str]:
 
 def bake_target(draft: Draft, name: str, sources: Mapping[str, str]) -> Model:
     """Return a service's `build` in bake's spelling. `sources` resolves references to other services."""
-    build = _map_text(draft.model["services"][name]["build"], lambda text: text.replace("$$", "$"))
+    build = _map_text(draft.model["services"][name]["build"], unescaped)
     target = {key.replace("_", "-"): build[key] for key in _COPIED if build.get(key)}
     target["args"] = {key: value for key, value in target.get("args", {}).items() if value is not None}
     target["secret"] = [_secret(draft, secret) for secret in build.get("secrets", ())]
-    target["ssh"] = [key.replace(": ", "=", 1) for key in build.get("ssh", ())]
     aliases = {f"service:{service}": f"target:{_target_name(source)}" for service, source in sources.items()}
     contexts = build.get("additional_contexts", {})
     return target | {"contexts": {key: aliases.get(path, path) for key, path in contexts.items()}}
@@ -76,8 +76,13 @@ def bake(
 
     # An attestation has a timestamp, which would give every build a new digest.
     options = [f"--file={file}", "--provenance=false", "--progress=plain", "--push"]
-    command = ["docker", "buildx", "bake", *options, *named]
-    if run_logged(command, log, cwd=draft.application.root, env=environment, say=say, progress=new_step):
+    command = ["docker", "buildx", "bake", *options]
+    uses_host = any(target.get("network") == "host" for target in targets.values())
+    if uses_host and "--allow" in output_of([*command, "--help"], env=environment):
+        command.append("--allow=network.host")
+    if run_logged(
+        [*command, *named], log, cwd=draft.application.root, env=environment, say=say, progress=new_step
+    ):
         lines = list(filter(None, log.read_text().splitlines()))
         for line in lines[-_LOG_LINES:]:
             say(f"{mask(line):.1000}")
@@ -89,7 +94,7 @@ def _secret(draft: Draft, reference: Model) -> str:
     name = reference["source"]
     source, file = draft.model["secrets"][name], draft.folder / f"build-secret-{_target_name(name)}"
     if "file" in source:
-        file = Path(source["file"].replace("$$", "$"))
+        file = Path(unescaped(source["file"]))
     elif source.get("environment") in draft.variables:
         file.write_text(draft.variables[source["environment"]], "utf-8", "surrogateescape")
     else:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from quorate.contract.repositories import repository_path
 from quorate.operations.app.build.bake import unsupported_keys
-from quorate.operations.app.build.repositories import repository_path
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.image_contents import paths_in_image
@@ -73,6 +73,12 @@ def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
     for key in unsupported_keys(build):
         yield Finding("ignored-setting", service, f"{name} is built without build.{key}", "Remove the key")
     context = Path(unescaped(build.get("context", "")))
+    dockerfile = context / unescaped(build.get("dockerfile", "Dockerfile"))
+    # BuildKit also tries the lowercase name. A context that is not absolute is a URL.
+    found = dockerfile.is_file() or (dockerfile.parent / dockerfile.name.lower()).is_file()
+    if context.is_absolute() and not found and not build.get("dockerfile_inline"):
+        cause = f"{name} cannot be built, because {dockerfile} does not exist"
+        yield Finding("no-image", service, cause, "Correct its build.context or build.dockerfile")
     for file in sorted({draft.application.root / ".env", context / ".env"}):
         if file.is_file() and (paths := paths_in_image(build, file)):
             cause = f"the image of {name} contains {paths[0]}, which anyone who can pull it can read"

@@ -9,9 +9,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
 
+from quorate.contract.repositories import repository_path
 from quorate.errors import Unknown
 from quorate.operations.app.build.plan import UNBUILT_TAG
-from quorate.operations.app.build.repositories import repository_path
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.verify.node_checks import is_simulated

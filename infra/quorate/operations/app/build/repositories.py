@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 import time
@@ -13,6 +12,7 @@ from typing import Any
 from urllib.request import urlopen
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.repositories import repository_path
 from quorate.errors import Unknown
 from quorate.operations.app.draft import Draft
 from quorate.operations.aws_errors import translate_aws_errors
@@ -20,20 +20,7 @@ from quorate.operations.aws_session import CALLS
 from quorate.swarm.state.registry_login import RegistryLogin, read_login
 from quorate.swarm.state.services import Raw
 
-_COMPONENT = re.compile(r"[a-z0-9]+(?:[._-][a-z0-9]+)*")
 _MAX_BATCH = 100
-
-
-def repository_path(*names: str) -> str:
-    """Join names for ECR. One that it would reject, such as `Web`, gets a suffix that keeps it distinct."""
-    return "/".join(
-        name
-        if _COMPONENT.fullmatch(name)
-        else "-".join(
-            [*re.findall(r"[a-z0-9]+", name.lower()), hashlib.sha256(name.encode()).hexdigest()[:8]]
-        )
-        for name in names
-    )
 
 
 class Repositories:
