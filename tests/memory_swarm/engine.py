@@ -116,6 +116,8 @@ class MemoryEngine(Orchestrator):
                 name, result = self._remove_service(key), None
             case "POST", "networks", "create":
                 name, result = body["Name"], self._create_network(body)
+            case "DELETE", "networks", key:
+                name, result = self._remove_network(key), None
             case "POST", "configs" | "secrets", "create":
                 name, result = body["Name"], self._create_file(kind, body)
             case "POST", "configs" | "secrets", key, "update":
@@ -295,6 +297,13 @@ class MemoryEngine(Orchestrator):
     def _require_free_name(self, kind, name):
         if self._object(kind, name):
             raise ApiError(409, f"rpc error: code = AlreadyExists desc = {kind} {name} already exists")
+
+    def _remove_network(self, key):
+        key = _found(self._object("network", key), "network", key)["Id"]
+        for service in self.services.values():
+            if any(entry["Target"] == key for entry in service.spec["TaskTemplate"].get("Networks", ())):
+                raise ApiError(400, f"network {key} is in use by service {service.id}")
+        return self.objects["network"].pop(key)["Name"]
 
     def _create_network(self, spec):
         self._require_free_name("network", spec["Name"])

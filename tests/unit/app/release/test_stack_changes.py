@@ -1,0 +1,52 @@
+"""`quorate restart`, `scale` and `remove`, from their arguments to their exit codes."""
+
+import pytest
+
+from quorate.operations.app import routes
+
+from ....memory_swarm.cluster import service
+
+pytestmark = pytest.mark.slow
+
+
+def test_releases_and_rollbacks_keep_a_scaled_count(shop):
+    shop.given({"web": service("1")})
+    shop.succeed("scale", "web=2")
+    shop.given({"web": service("2")})
+    shop.succeed("restart")
+    shop.succeed("scale", "web=3")
+
+    assert shop.release({"web": service("3", "exit 1")}).code == 1
+    assert shop.running() == ["web 2"] * 3
+    shop.succeed("rollback")
+    assert shop.running() == ["web 1"] * 3
+
+
+def test_a_check_or_a_refusal_changes_no_service(shop):
+    shop.given({"web": service("1", volumes=["/cache"])}, "--allow", "anonymous-volume")
+    shop.swarm.writes.clear()
+
+    assert "replicas 1 -> 2" in shop.succeed("scale", "web=2", "--check").output
+    assert "anonymous-volume" in shop.succeed("remove", "--check").stderr
+    assert shop.run("remove").code == 1
+    assert not shop.swarm.writes
+    for command in (["restart"], ["scale", "web=0"]):
+        result = shop.run(*command, "--json")
+        assert (result.code, result.document["written"]) == (1, False)
+        assert "--allow anonymous-volume" in result.stderr
+    assert {name for _, _, name in shop.swarm.writes} == {"quorate-lock.shop"}
+    shop.succeed("restart", "--allow", "anonymous-volume")
+
+
+def test_remove_publishes_the_routes_without_only_its_own_environment(shop, monkeypatch):
+    shop.given({"web": service("1")})
+    shop.succeed("deploy", "--env", "staging")
+    routed = []
+    monkeypatch.setattr(
+        routes, "publish_routes", lambda leader, _: routed.extend(leader.ask(lambda e: e.objects("service")))
+    )
+
+    result = shop.succeed("remove", "--env", "staging", "--yes")
+
+    assert routed == ["shop_web"]
+    assert "are kept, and `quorate deploy --env staging`" in result.output
