@@ -11,6 +11,9 @@ from quorate_lab.checkout import ROOT
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ..cluster.operator_user import operator_of
+from ..docker_cli import docker
+from ..example_stacks import wait_running
+from ..waiting import eventually
 from .ingress_lab import IngressSite, ingress_lab
 from .port_scan import scan
 from .steps_under_load import drain_and_undrain, under_load, worker_with_task
@@ -115,3 +118,28 @@ def test_a_manager_that_runs_tasks_is_a_load_balancer_target_behind_haproxy() ->
         assert (response["client"], response["node"]) == (site.client.address, manager.name)
         assert scan(site.client, [node, manager.address], ports) == {(node, 80, "open")}
         assert scan(stranger, [node, manager.address], ports) == set()
+
+
+@pytest.mark.part("ingress")
+def test_a_public_node_opens_no_port_not_even_one_that_a_service_publishes() -> None:
+    config = {"quorate:egress": "public", "quorate:managersSchedulable": "true", "quorate:workers": "[]"}
+    with ingress_lab(config) as site:
+        image = site.serve_web()
+        (host,) = site.lab.hosts()
+        (balancer,) = site.client.resolve(site.dns_name)
+        options = ["--detach", "--name=exposed", "--publish=published=5432,target=8080,mode=host"]
+        docker(
+            site.witness.manager(), "service", "create", *options, image, "busybox", "httpd", "-fp", "8080"
+        )
+        wait_running(site.witness.manager(), "exposed", 1)
+
+        # An internet gateway only translates the destination, so the client scans the address behind it.
+        assert scan(site.client, [balancer, host.address], range(1, 65536)) == {(balancer, 80, "open")}
+        assert who(site.client, balancer)["client"] == site.client.address
+
+        # The same scan finds the service as soon as a rule admits the client.
+        site.witness.aws("ec2").authorize_security_group_ingress(
+            GroupId=site.outputs["securityGroups"]["nodes"],
+            IpPermissions=[{"IpProtocol": "-1", "IpRanges": [{"CidrIp": "0.0.0.0/0"}]}],
+        )
+        eventually(lambda: (host.address, 5432, "open") in scan(site.client, [host.address], [5432]))

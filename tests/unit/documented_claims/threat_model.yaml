@@ -17,8 +17,12 @@ An operator's SSH key grants nothing without:
   - test_access.py::test_ssh_accepts_only_the_instance_connect_key_and_only_for_admin
 With `ecr`, managers and nodes with ECR:
   - test_granted_actions.py::test_with_ecr_only_managers_get_pull_permissions_and_the_plan_names_the_registry
-Parameter Store has only the worker token:
+Parameter Store has the worker token:
   - test_trust.py::test_the_manager_join_token_is_not_stored_in_parameter_store
+Node roles cannot decrypt variables:
+  - test_github.py::test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot
+The [`github` roles]:
+  - test_github.py::test_only_the_branch_gets_the_role_and_the_provider_outlives_the_stack
 The table, Pulumi state, user data, tags:
   - test_trust.py::test_no_join_token_is_in_pulumi_state_the_table_user_data_tags_or_logs
   - test_trust.py::test_no_process_command_line_contains_a_join_token
@@ -82,6 +86,9 @@ The Pulumi program reveals names, addresses and:
   - test_program.py::test_no_resource_input_contains_a_join_token
 Nodes are unreachable from outside the cluster:
   - test_security_groups.py::test_no_security_group_ingress_rule_allows_a_source_outside_the_cluster
+"With `egress: public`, only security groups":
+  - test_public_egress.py::test_public_nodes_need_no_nat_gateway_and_admit_only_security_groups
+  - test_external_clients.py::test_a_public_node_opens_no_port_not_even_one_that_a_service_publishes
 "`ingress` opens only listener ports, to the":
   - test_load_balancer.py::test_only_listener_ports_are_open_and_nodes_accept_only_load_balancer_traffic
 "`metricsFrom` exposes current metrics and service names":
