@@ -15,6 +15,7 @@ MISSING_PROPERTIES = {
 """Properties of pulumi-aws that the pinned provider lacks. They are dropped; any other one is an error."""
 TYPE_NAMES = {
     "lb_load_balancer": "lb",
+    "iam_open_id_connect_provider": "iam_openid_connect_provider",
     "ec2_instance_type": "ec2_instance_type",
     "ec2_instance_type_offerings": "ec2_instance_type_offerings",
 }

@@ -10,6 +10,7 @@ from typing import Any
 SECRET = "not-yet-a-token"
 
 EVERYTHING = {
+    "identity providers": 1,
     "vpcs": 1,
     "subnets": 2,
     "internet gateways": 1,
