@@ -95,9 +95,9 @@ def _stack_of(cluster: str, region: str | None) -> Stack | None:
 
 
 def _is_in_region(stack: Stack, region: str) -> bool:
-    """Return whether a stack is on AWS in `region`. --region is the way past an encrypted profile."""
+    """Return whether a stack is in `region`. --region is the way past an encrypted profile."""
     readable = isinstance(stack.config.get("aws:profile", ""), str)
-    return readable and not stack.is_lab and stack.region in {region, None}
+    return readable and stack.region in {region, None}
 
 
 def _use_stack(stack: Stack) -> str:
@@ -120,6 +120,8 @@ def _use_lab(cluster: str, not_running: str) -> str:
     variables = dict(token.split("=", 1) for token in shlex.split(lab.stdout) if "=" in token)
     for name in ("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN"):
         os.environ.pop(name, None)
-    # The lab's PATH has its own session-manager-plugin.
-    os.environ.update({k: v for k, v in variables.items() if k.startswith("AWS_") or k == "PATH"})
+    # The lab has its own session-manager-plugin, Docker plugins and builder.
+    os.environ.update(
+        {k: v for k, v in variables.items() if not k.startswith(("PULUMI_", "QUORATE_CLUSTER"))}
+    )
     return variables.get("QUORATE_CLUSTER", cluster)

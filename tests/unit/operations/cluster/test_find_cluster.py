@@ -83,6 +83,8 @@ def test_commands_for_a_lab_stack_never_fall_back_to_real_aws():
     Path("Pulumi.prod.yaml").rename("Pulumi.lab.yaml")
     with pytest.raises(UsageError, match="quorate lab up"):
         find_target(None, None)
+    with pytest.raises(UsageError, match="quorate lab up"):
+        find_target("shop-lab", find_cluster.find_project().stack().region)  # as in compose.quorate.yaml
     start_lab()
     assert find_target(None, None) == ("shop-lab", "us-east-1")
     assert os.environ["AWS_ENDPOINT_URL"] == "http://127.0.0.1:9"
