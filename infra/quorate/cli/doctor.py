@@ -6,6 +6,7 @@ import argparse
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import nullcontext
 from dataclasses import asdict
 from importlib import import_module
 from importlib.util import find_spec
@@ -72,15 +73,17 @@ def stack_checks(
     project: Project, stack: Stack, region: str | None = None, *, fix: bool = False
 ) -> Iterator[Check]:
     """Run every check for a stack, and for the application around the working directory."""
+    from quorate.operations.app.application import find_root
     from quorate.operations.doctor.diagnose import diagnose_application, diagnose_stack
     from quorate.operations.doctor.project_files import check_configuration
 
-    if stack.is_lab:
-        yield from _lab_checks()
-        yield from check_configuration(stack)
-    else:
-        yield from diagnose_stack(project, stack, region, fix=fix)
-    yield from diagnose_application(check_builder=not stack.is_lab)
+    with lab_extra.docker_plugins() if stack.is_lab and find_root() else nullcontext():
+        if stack.is_lab:
+            yield from _lab_checks()
+            yield from check_configuration(stack)
+        else:
+            yield from diagnose_stack(project, stack, region, fix=fix)
+        yield from diagnose_application(check_builder=not stack.is_lab)
 
 
 def _checks(arguments: argparse.Namespace) -> Iterator[Check]:

@@ -8,12 +8,14 @@ import os
 import shlex
 import textwrap
 from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli.command import WIDTH, Parser, complain, new_parser
 from quorate.cli.cost import cost_document, cost_lines
+from quorate.cli.lab_extra import docker_plugins
 from quorate.errors import UsageError
 
 if TYPE_CHECKING:
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
 
 EXAMPLES = """\
 quorate init . --region eu-central-1 --domain example.com --size small
+quorate init . --domain example.com --size small --github OWNER/REPO
 quorate init . --cluster mine-prod --region eu-central-1
 quorate init . --lab --domain example.com --size small
 quorate init mine --region us-east-1 --zones use1-az1    # offline"""
@@ -49,6 +52,7 @@ def parser() -> Parser:
     )
     add("--size", choices=["trial", "small", "production"], help="Cluster size (default: trial)")
     add("--domain", help="Name in a Route 53 zone for HTTPS; an application also gets its subdomains")
+    add("--github", metavar="OWNER/REPO", help="Deploy the application on every push to this repository")
     add("--cluster", metavar="NAME", help="Use an existing cluster, and write only compose.quorate.yaml")
     add("--lab", action="store_true", help="Create a project for `quorate lab up` instead of AWS")
     add("--name", help="Project name (default: the directory's name)")
@@ -64,23 +68,31 @@ def run(argv: Sequence[str]) -> int:
     if arguments.cluster is not None:
         from quorate.cli.app.init import run_for_cluster
 
-        others = ("size", "zones", "lab", "domain", "stack")
+        others = ("size", "zones", "lab", "domain", "stack", "github")
         _reject(arguments, others, "--cluster: it describes a new cluster")
         return run_for_cluster(arguments)
-    return _create_project(arguments)
+    blueprint = _with_application(_blueprint(arguments), arguments)
+    with docker_plugins() if blueprint.is_lab and blueprint.for_application else nullcontext():
+        return _create_project(blueprint, arguments)
 
 
-def _create_project(arguments: argparse.Namespace) -> int:
+def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.operations.app.application import OVERLAY_FILE
     from quorate.operations.init import repository
     from quorate.operations.init.files import missing_files, render, stack_settings, write_files
     from quorate.operations.init.requirement import installed_requirement
 
     root = arguments.directory
-    blueprint = _with_application(_blueprint(arguments), arguments)
     requirement = installed_requirement()
     files, warnings = render(blueprint, requirement.line), [requirement.warning]
     settings = stack_settings(blueprint, files)
+    if blueprint.repository:
+        from quorate.operations.github.workflows import requirement_warning
+
+        files |= repository.workflows(root, blueprint)
+        warnings.append(requirement_warning(requirement.line))
+        if sum(settings.spread) == 1:
+            warnings.append("The weekly patch workflow takes a trial's site offline for several minutes.")
     missing = missing_files(root, files)
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
     ignore_files = repository.incomplete_ignore_files(root) if overlay else []
@@ -133,11 +145,15 @@ def _reject(arguments: argparse.Namespace, options: Sequence[str], reason: str) 
 def _with_application(blueprint: Blueprint, arguments: argparse.Namespace) -> Blueprint:
     from quorate.operations.init import repository
 
-    root = arguments.directory
+    root, github = arguments.directory, arguments.github
     # Without one of these, a Compose file that builds nothing may be a stack file for `cluster deploy`.
-    implied = arguments.size == "small" or bool(arguments.lab and arguments.size)
+    implied = github is not None or arguments.size == "small" or bool(arguments.lab and arguments.size)
     if not repository.is_application(root, implied=implied):
+        _reject(arguments, ["github"], f"{root}: it needs a directory with a Compose file and no Pulumi.yaml")
         return blueprint
+    if github is not None:
+        repository.check_name(github)
+        blueprint = replace(blueprint, repository=github, branch=repository.default_branch(root))
     return replace(blueprint, for_application=True)
 
 

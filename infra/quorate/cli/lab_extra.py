@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import sys
-from collections.abc import Sequence
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
 
 from quorate.cli.command import Parser, new_parser, on_interrupt
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
 
 MODULE = "quorate_lab.cli.__main__"
 REQUIRED = ("quorate_lab", "moto")
@@ -46,6 +49,22 @@ def run(argv: Sequence[str]) -> int:
     with on_interrupt("Completed steps are kept. Run the command again to continue"):
         code: int = import_module(MODULE).run(argv)
     return code
+
+
+@contextmanager
+def docker_plugins() -> Iterator[None]:
+    """Use the lab's Compose and buildx, if this machine has none, before the lab is running."""
+    saved = dict(os.environ)
+    with tempfile.TemporaryDirectory(prefix="quorate-") as name:
+        (programs := Path(name, "bin")).mkdir()
+        with suppress(ImportError, OSError, QuorateError):  # The caller reports a missing plugin.
+            os.environ.update(import_module("quorate_lab.docker_tools").docker_tools(Path(name)))
+            os.environ["PATH"] = os.pathsep.join([str(programs), *os.get_exec_path()])
+        try:
+            yield
+        finally:
+            os.environ.clear()
+            os.environ.update(saved)
 
 
 def _missing() -> str | None:

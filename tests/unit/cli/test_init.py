@@ -122,6 +122,7 @@ def test_init_suggests_working_offline_if_an_aws_lookup_fails(generate, monkeypa
         ((), "pass --region"),
         (("--lab", "--stack", "prod"), "cannot be used with --lab"),
         (("--cluster", "mine", "--size", "small"), "cannot be used with --cluster"),
+        (("--lab", "--github", "acme/shop"), "needs a directory with a Compose file"),
         (("--lab", "--name", "a: {{ b }}"), "invalid project name"),
         (("--lab", "--name", "aws-demo"), "reserved"),
         ((*TRIAL, "--stack", "../up"), "invalid --stack"),

@@ -86,7 +86,9 @@ def diagnose_application(*, check_builder: bool) -> Iterator[Check]:
         architecture = None
         with suppress(QuorateError):  # The image variables have their own check.
             architecture = read_platform(find_workspace().variables).architecture
-        yield from check_build_tools(root, architecture if check_builder else None)
+        yield from check_build_tools(
+            root, architecture if check_builder and "QUORATE_BUILD_HOST" not in os.environ else None
+        )
 
 
 def _check_tools() -> Iterator[Check]:

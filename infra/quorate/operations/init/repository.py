@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -11,7 +12,11 @@ from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import find_compose_file
 from quorate.operations.app.compose_cli import read_model
 from quorate.operations.deploy.read.compose_document import entries, read_document
+from quorate.operations.github.workflows import Workflow, workflow_files
+from quorate.operations.init.blueprint import Blueprint
+from quorate.operations.programs import output_of
 from quorate.project import PROJECT_FILES, PROJECT_FOLDER
+from quorate.settings.schema.github import REPOSITORY
 from quorate.yaml_limits import read_limited
 
 _PATTERN = f"**/{PROJECT_FOLDER}".encode()
@@ -62,9 +67,47 @@ def ignore_project(root: Path, names: Sequence[str]) -> None:
             raise Failed(f"cannot write to {root / name}: {error.strerror}. Make it writable") from error
 
 
+def check_name(repository: str) -> None:
+    if not re.fullmatch(REPOSITORY, repository):
+        raise UsageError(f"invalid --github {repository!r:.80}: expected OWNER/REPO, without a URL")
+
+
+def default_branch(root: Path) -> str:
+    """Return the remote's default branch as the clone knows it, or else the current one."""
+    remote = _git(root, "symbolic-ref", "--short", "refs/remotes/origin/HEAD").removeprefix("origin/")
+    return remote or _git(root, "symbolic-ref", "--short", "HEAD") or "main"
+
+
+def git_root(folder: Path) -> Path:
+    """Return the top of the working tree, or `folder` if it is not in one."""
+    return Path(_git(folder, "rev-parse", "--show-toplevel") or folder).resolve()
+
+
+def workflows(root: Path, blueprint: Blueprint) -> dict[str, str]:
+    """Return the workflow files by path from `root`. GitHub reads them only at the top of the repository."""
+    root, top = root.resolve(), git_root(root)
+    directory = root.relative_to(top)
+    workflow = Workflow(
+        cluster=blueprint.cluster,
+        region=blueprint.region,
+        account=None,
+        requirements=str(directory / PROJECT_FOLDER / "requirements.txt"),
+        branch=blueprint.branch,
+        directory=str(directory),
+        project=str(directory / PROJECT_FOLDER),
+    )
+    return {os.path.relpath(top / name, root): text for name, text in workflow_files(workflow).items()}
+
+
 def _builds(root: Path) -> list[dict[str, str]]:
     with suppress(UsageError):  # A required variable may be unset.
         file = find_compose_file(root.resolve())
         services = read_model(file.parent, [file]).get("services", {}) if file else {}
         return [service["build"] for service in services.values() if service.get("build")]
     return []
+
+
+def _git(folder: Path, *arguments: str) -> str:
+    with suppress(Failed):
+        return output_of(["git", "-C", folder, *arguments]).strip()
+    return ""
