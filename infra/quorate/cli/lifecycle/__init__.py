@@ -1,0 +1,1 @@
+"""`quorate up` and `quorate down`."""

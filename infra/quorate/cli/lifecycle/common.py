@@ -1,0 +1,117 @@
+"""The options, the prompt and the output that `quorate up` and `quorate down` share."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import shlex
+import sys
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager, redirect_stdout, suppress
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+from quorate.cli.command import Parser, on_interrupt, printable
+from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN, Failed, Unknown, UsageError
+from quorate.project import Project, Stack, find_project
+
+if TYPE_CHECKING:
+    from quorate.operations.lifecycle.account import Account
+    from quorate.operations.lifecycle.pulumi_stack import PulumiStack
+    from quorate.settings import Settings
+
+Result = dict[str, Any]
+
+
+def add_options(parser: Parser) -> Parser:
+    parser.add_argument(
+        "--stack", metavar="NAME", help="Pulumi stack (default: the only or the selected one)"
+    )
+    parser.add_argument("--yes", action="store_true", help="Do not ask for confirmation")
+    parser.add_argument("--check", action="store_true", help="Show what would change without changing it")
+    parser.add_argument("--json", action="store_true", help="Print the result as JSON")
+    return parser
+
+
+def run_on_stack(
+    arguments: argparse.Namespace, work: Callable[[argparse.Namespace, Project, Stack], Result]
+) -> int:
+    """Call `work` for the selected stack. With --json, its text goes to standard error."""
+    if arguments.stack == "":  # usually an unset shell variable
+        raise UsageError("--stack is an empty string: name a stack, or omit the option")
+    if (project := find_project()) is None:
+        raise UsageError(
+            "no Pulumi.yaml or .quorate folder was found in this directory or above it. Run `quorate init .` "
+            "to describe a new cluster, or `quorate deploy` to use an existing one"
+        )
+    stack = project.stack(arguments.stack)
+    result = {"schema": 1, "check": arguments.check, "cluster": stack.cluster}
+    with (
+        on_interrupt("Completed steps are kept. Run the command again to continue"),
+        redirect_stdout(sys.stderr if arguments.json else sys.stdout),
+    ):
+        result |= work(arguments, project, stack)
+    if arguments.json:
+        print(json.dumps(result))
+    return EXIT_SUCCESS
+
+
+def open_account(stack: Stack) -> Account:
+    """Point this process at the stack's account, or at its lab."""
+    from quorate.operations.cluster.find_cluster import find_target
+    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.operations.lifecycle.account import Account
+
+    return Account(RequestTable(*find_target(None, None, stack.name)))
+
+
+def open_pulumi(
+    arguments: argparse.Namespace, project: Project, stack: Stack
+) -> AbstractContextManager[PulumiStack]:
+    from quorate.operations.lifecycle.pulumi_stack import open_stack
+
+    # Unlike `stack.name`, the first two may include an organization.
+    return open_stack(project.root, arguments.stack or os.environ.get("PULUMI_STACK") or stack.name, say)
+
+
+def settings_of(stack: Stack) -> Settings | None:
+    """Return the stack's settings, or None if they are invalid or encrypted."""
+    from quorate.operations.doctor.project_files import own_config
+    from quorate.settings import SettingsRefused, parse
+
+    with suppress(SettingsRefused):
+        return parse(own_config(stack), project=stack.project, stack=stack.name)
+    return None
+
+
+def quorate(*argv: str) -> None:
+    """Print another of Quorate's commands, and run it in this process, so that it cannot outlive this one."""
+    command = shlex.join(["quorate", *argv])
+    say(f"$ {command}")
+    if code := import_module("quorate.cli.main").run(argv):
+        error = Unknown if code == EXIT_UNKNOWN else Failed
+        raise error(f"`{command}` failed. Correct the error above, and run this command again to continue")
+
+
+def confirm(arguments: argparse.Namespace, question: str, answer: str = "") -> None:
+    """Raise Failed unless the user agrees, by typing `answer` if there is one."""
+    if arguments.yes:
+        return
+    if not sys.stdin.isatty():
+        raise Failed("there is no terminal to confirm on. Nothing was changed. Pass --yes")
+    print(flush=True)
+    print(question, "" if answer else "[y/N] ", end="", file=sys.stderr, flush=True)
+    typed = sys.stdin.readline().strip()
+    if not (typed == answer if answer else typed.lower() in ("y", "yes")):
+        raise Failed("not confirmed. Nothing was changed")
+
+
+def say(text: str) -> None:
+    sys.stdout.flush()
+    print(printable(text), file=sys.stderr, flush=True)
+
+
+def print_list(heading: str, lines: Iterable[str]) -> None:
+    if indented := [f"  {printable(line)}" for line in lines]:
+        print(heading, *indented, sep="\n", flush=True)

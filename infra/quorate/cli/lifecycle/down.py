@@ -1,0 +1,157 @@
+"""`quorate down`: remove a project's cluster, and on request its data."""
+
+from __future__ import annotations
+
+import argparse
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import asdict
+from functools import partial
+from typing import TYPE_CHECKING
+
+from quorate.cli.command import Parser, new_parser
+from quorate.cli.lifecycle import common
+from quorate.errors import Failed, UsageError
+from quorate.plurals import counted
+from quorate.project import Project, Stack
+
+if TYPE_CHECKING:
+    from quorate.operations.lifecycle.account import Account
+    from quorate.operations.lifecycle.retained import Retained
+
+_DESCRIPTION = """\
+Remove the project's cluster, and list what is left and billed. It first names
+the data that is destroyed with the cluster, and asks. It refuses a stack with
+`protect: true`, and is safe to interrupt and repeat."""
+_EXAMPLES = """\
+quorate down
+quorate down --delete-data --check
+quorate down --delete-data"""
+
+
+def parser() -> Parser:
+    command = new_parser("quorate down", _DESCRIPTION, _EXAMPLES)
+    command.allow_abbrev = False
+    command.add_argument(
+        "--delete-data",
+        action="store_true",
+        help="Also delete the cluster's durable volumes, snapshots, backups, container images and variables",
+    )
+    return common.add_options(command)
+
+
+def run(argv: Sequence[str]) -> int:
+    return common.run_on_stack(parser().parse_args(argv), _down)
+
+
+def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
+    from quorate.operations.lifecycle import teardown
+
+    if stack.is_lab:
+        return _down_lab(arguments, stack)
+    account = common.open_account(stack)
+    with common.open_pulumi(arguments, project, stack) as pulumi:
+        state = pulumi.state()
+        account.require_managed_by(state)
+        if not state.exists:
+            # Retained data of this name may be another project's.
+            raise Failed(
+                f"stack {stack.name} does not exist in {pulumi.backend()}, so nothing was removed. Run "
+                "`pulumi login` for the backend that has it, or `pulumi stack init` if you have deleted it"
+            )
+        if any(resource.get("protect") for resource in state.resources):
+            raise _protected(stack)
+        destroy = partial(teardown.destroy, account, pulumi) if state.resources else None
+        return _remove(arguments, stack, account, destroy, teardown.stack_data(state))
+
+
+def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
+    try:
+        account = common.open_account(stack)
+    except UsageError:
+        if (stack.file.parent / ".lab/state.json").exists():
+            raise Failed("the lab does not respond. `quorate lab down` deletes it and its data") from None
+        print("The lab is not running.")
+        return {"destroyed": [], "deleted": [], "left": []}
+    result = _remove(arguments, stack, account, partial(common.quorate, "lab", "deploy", "--destroy"), [])
+    if arguments.check:
+        return result
+    if arguments.delete_data:
+        common.quorate("lab", "down")
+    else:
+        print("The lab's simulated account runs until `quorate lab down`, and costs nothing.")
+    return result
+
+
+def _remove(
+    arguments: argparse.Namespace,
+    stack: Stack,
+    account: Account,
+    destroy: Callable[[], None] | None,
+    stack_data: list[str],
+) -> common.Result:
+    from quorate.operations.image.amis import ImageRegion
+    from quorate.operations.lifecycle import teardown
+    from quorate.operations.lifecycle.delete_data import delete_data
+    from quorate.operations.lifecycle.node_images import image_parameters
+    from quorate.operations.lifecycle.retained import find_account_wide, find_retained
+
+    settings, changes = common.settings_of(stack), destroy or arguments.delete_data
+    if changes and _is_protected(stack):
+        raise _protected(stack)
+    destroyed = [*teardown.local_data(account), *stack_data]
+    found, account_wide = find_retained(account), list(find_account_wide(account, settings))
+    print(f"Cluster {account.cluster}: account {account.id}, region {account.region}")
+    if destroy:
+        common.print_list("Removing it destroys:", ["all of its services, secrets and configs", *destroyed])
+    if arguments.delete_data:
+        common.print_list(
+            "--delete-data permanently deletes:", _lines(item for item in found if not item.shared)
+        )
+
+    if not arguments.check:
+        if arguments.delete_data:
+            common.confirm(arguments, "Type the cluster's name to delete it and its data:", account.cluster)
+        elif destroy:
+            common.confirm(arguments, f"Remove cluster {account.cluster}?")
+        if destroy:
+            destroy()
+        if arguments.delete_data:
+            found = delete_data(account, common.say)
+            for parameter in image_parameters(stack):
+                ImageRegion.of(account.region).remove_labels(parameter, account.cluster)
+        else:
+            teardown.require_removed(account)
+        print(f"Cluster {account.cluster} is removed.")
+
+    own = [item for item in found if not item.shared]
+    shared = [item for item in (*found, *account_wide) if item.shared]
+    common.print_list("Kept, because others may use it:", _lines(shared))
+    deleted, left = (own, []) if arguments.delete_data else ([], own)
+    common.print_list("Kept until you run `quorate down --delete-data`:", _lines(left))
+    return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
+
+
+def _lines(items: Iterable[Retained]) -> Iterator[str]:
+    snapshots = Counter[str]()
+    for item in items:
+        if item.kind == "snapshot" and not item.shared:
+            snapshots[item.name] += 1
+        else:
+            notes = "; ".join(filter(None, (item.name, "billed" * item.billed, item.shared)))
+            yield f"{item.kind} {item.id}" + f" ({notes})" * bool(notes)
+    yield from (f"{counted(count, 'snapshot')} ({name}; billed)" for name, count in snapshots.items())
+
+
+def _is_protected(stack: Stack) -> bool:
+    """Read only this key, so that a mistake in another one cannot turn the protection off."""
+    from quorate.operations.doctor.project_files import namespace_of, own_config
+
+    return str(own_config(stack).get(f"{namespace_of(stack)}:protect")).lower() != "false"
+
+
+def _protected(stack: Stack) -> Failed:
+    return Failed(
+        f"cluster {stack.cluster} is protected. Nothing was changed. To remove it, set `quorate:protect: "
+        f"false` in {stack.file}, and apply that with `quorate up --no-deploy` if the cluster exists"
+    )

@@ -1,0 +1,95 @@
+"""Everything that `quorate up` needs, reported at once before it creates anything."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from quorate.cli.doctor import print_check, stack_checks
+from quorate.cli.lifecycle import common
+from quorate.errors import Failed, QuorateError, Unknown
+from quorate.operations.cluster.access.session_manager import PLUGIN
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.github.repository import Repository, resolve_repository
+from quorate.operations.image.amis import ImageRegion
+from quorate.operations.lifecycle.node_images import image_parameters, unpublished
+from quorate.operations.lifecycle.pulumi_stack import PulumiStack
+from quorate.plurals import counted
+from quorate.project import Project, Stack
+from quorate.settings.preflight.check_account import SCALING_ROLE
+from quorate.yaml_limits import read_limited
+
+_FOR_IMAGES = ("packer", "image variables", "build network")
+_FOR_DEPLOYMENT = ("docker compose", "docker buildx", "builder", "application")
+
+
+@dataclass
+class Missing:
+    """The prerequisites that `quorate up` provides itself. `images` are SSM parameters."""
+
+    images: list[str]
+    scaling_role: bool = False
+    packages: bool = False
+    repository_ids: Repository | None = None
+
+
+def check_lab(project: Project, stack: Stack) -> None:
+    common.say("$ quorate doctor")
+    _require(stack_checks(project, stack))
+
+
+def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: bool) -> Missing:
+    """Raise Failed or Unknown after printing every problem that the user must correct."""
+    common.say("$ quorate doctor")
+    checks = [*stack_checks(project, stack), *_check_passphrase(stack, pulumi)]
+    missing = Missing(image_parameters(stack))
+    if all(check.status is Status.OK for check in checks if check.name in ("credentials", "region")):
+        try:
+            missing.images = unpublished(stack, ImageRegion.of(common.open_account(stack).region))
+        except Unknown as error:
+            checks.append(Check("images", Status.UNKNOWN, str(error)))
+    if (settings := common.settings_of(stack)) and settings.github and not settings.github.repository_id:
+        try:
+            missing.repository_ids = resolve_repository(settings.github.repository)
+        except QuorateError as error:
+            checks.append(
+                Check("github", Status.UNKNOWN if isinstance(error, Unknown) else Status.FAILED, str(error))
+            )
+    unneeded = _FOR_IMAGES * (not missing.images) + _FOR_DEPLOYMENT * (not deploys)
+    remaining = []
+    for check in checks:
+        if f"must have the role {SCALING_ROLE}" in check.message:
+            missing.scaling_role = True
+        elif check.status is Status.FAILED and "pulumi install" in check.fix and pulumi.was_interrupted:
+            missing.packages = True
+        elif deploys and check.name == PLUGIN and check.status is Status.WARNING:
+            remaining.append(replace(check, status=Status.FAILED))
+        elif check.name not in unneeded:
+            remaining.append(check)
+    _require(remaining)
+    return missing
+
+
+def _check_passphrase(stack: Stack, pulumi: PulumiStack) -> Iterator[Check]:
+    if {"PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"} & os.environ.keys():
+        return
+    with suppress(Failed):  # The login has its own check.
+        text = read_limited(stack.file)
+        if b"encryptionsalt:" in text or not (
+            b"secretsprovider:" in text or pulumi.backend().startswith("http")
+        ):
+            fix = "Set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
+            yield Check("pulumi passphrase", Status.FAILED, "not set; this state backend needs one", fix)
+
+
+def _require(checks: Iterable[Check]) -> None:
+    shown = [check for check in checks if check.status not in (Status.OK, Status.SKIPPED)]
+    for check in shown:
+        print_check(check)
+    if blocking := [check.status for check in shown if check.status is not Status.WARNING]:
+        error = Failed if Status.FAILED in blocking else Unknown
+        raise error(
+            f"{counted(len(blocking), 'check')} did not pass. Nothing was changed. Apply the fixes above"
+        )

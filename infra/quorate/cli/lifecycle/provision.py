@@ -1,0 +1,152 @@
+"""The steps of `quorate up` that create a cluster on AWS. Each one is planned only if it is not complete."""
+
+from __future__ import annotations
+
+import argparse
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from quorate.cli.cluster.render.cluster_state import ClusterState
+from quorate.cli.cost import cost_document, cost_lines
+from quorate.cli.lifecycle import common
+from quorate.cli.lifecycle.prerequisites import Missing, check_aws
+from quorate.cli.output import print_event
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.pools.group_states import IN_SERVICE, group_states
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.github.repository import Repository
+from quorate.operations.github.workflows import ACCOUNT_VARIABLE
+from quorate.operations.image.amis import TAG_BUILD, ImageRegion
+from quorate.operations.init.repository import git_root
+from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.node_images import follow_published
+from quorate.operations.lifecycle.pulumi_stack import PulumiStack
+from quorate.operations.waiting import polls
+from quorate.project import Project, Stack
+
+_Step = tuple[str, Callable[[], object]]
+
+
+def provision(
+    arguments: argparse.Namespace, project: Project, stack: Stack, *, deploys: bool
+) -> common.Result:
+    """Check, show the steps and the cost, ask once, and run the steps."""
+    with common.open_pulumi(arguments, project, stack) as pulumi:
+        missing = check_aws(project, stack, pulumi, deploys=deploys)
+        account, state = common.open_account(stack), pulumi.state()
+        account.require_managed_by(state)
+        steps = [*_preparations(missing, stack, account, pulumi), *_workflow_steps(project, account)]
+        if not state.exists:
+            steps.insert(0, (f"create stack {stack.name}", partial(pulumi.run, "stack", "init")))
+        changes = pulumi.changes() if state.outputs and not (missing.images or missing.packages) else []
+        if steps or changes or not state.outputs or state.pending_creates or pulumi.was_interrupted:
+            verb = "update" if state.outputs else "create"
+            steps.append((f"{verb} the cluster", partial(_update, stack, account, pulumi)))
+
+        print(f"Cluster {stack.cluster}: account {account.id}, region {account.region}")
+        print(f"Pulumi state: {pulumi.backend()}")
+        common.print_list("Steps:", [*(name for name, _ in steps), *(f"  {change}" for change in changes)])
+        cost = _print_cost(stack, account.region) if steps else None
+        if not steps:
+            print("The cluster's resources are up to date.")
+        elif not arguments.check:
+            common.confirm(arguments, "Continue?")
+            for _, step in steps:
+                step()
+    return {"steps": [name for name, _ in steps], "changes": changes, "cost": cost}
+
+
+def wait_for_nodes(table: RequestTable, timeout: float) -> None:
+    """Return once the managers are healthy and every group has its instances."""
+    last = ""
+    for _ in polls(3, timeout):
+        try:
+            obstacle = _obstacle(table)
+        except Unknown as error:
+            obstacle = str(error)
+        if not obstacle:
+            return
+        if obstacle != last:
+            print_event(table.cluster, f"waiting for the nodes: {(last := obstacle)}")
+    raise Failed(
+        f"the nodes are not ready after {timeout:.0f} s: {last}. The cluster exists and is billed. Run "
+        "`quorate cluster status` for the cause, and `quorate up` to continue"
+    )
+
+
+def _obstacle(table: RequestTable) -> str:
+    groups = group_states(table.cluster, table.session)
+    if short := [group for group in groups if group.instances.get(IN_SERVICE, 0) < group.desired]:
+        count = sum(group.desired - group.instances.get(IN_SERVICE, 0) for group in short)
+        return "; ".join([f"{count} not in service", *sorted({group.failure for group in short} - {""})])
+    state = ClusterState(table.cluster, time.time(), table.report(), groups)
+    return "no recent report from a leader" if state.unknown else state.trouble
+
+
+def _preparations(missing: Missing, stack: Stack, account: Account, pulumi: PulumiStack) -> Iterator[_Step]:
+    if missing.packages:
+        yield "complete the project's virtual environment", pulumi.install
+    if missing.scaling_role:
+        yield "create Auto Scaling's service-linked role", partial(_create_scaling_role, account)
+    if repository := missing.repository_ids:
+        yield (
+            f"add the IDs of {repository.name} to {stack.file.name}",
+            partial(_store_ids, repository, pulumi),
+        )
+    for instance in account.instances(TAG_BUILD, "*") if missing.images else ():
+        common.say(f"warning: build instance {instance} is billed. Terminate it if its build was killed")
+    for parameter in missing.images:
+        prefix, _, role = parameter.rpartition("/")
+        build = ("image", "build", role, "--stack", stack.name, "--prefix", prefix)
+        yield f"build the {role} image", partial(common.quorate, *build)
+
+
+def _create_scaling_role(account: Account) -> None:
+    common.say("$ aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com")
+    account.call("iam.create_service_linked_role", AWSServiceName="autoscaling.amazonaws.com")
+
+
+def _store_ids(repository: Repository, pulumi: PulumiStack) -> None:
+    values = {
+        "repository": repository.name,
+        "ownerId": repository.owner_id,
+        "repositoryId": repository.repository_id,
+    }
+    pulumi.run(
+        "config",
+        "set-all",
+        "--path",
+        *(f"--plaintext=quorate:github.{key}={value}" for key, value in values.items()),
+    )
+
+
+def _workflow_steps(project: Project, account: Account) -> Iterator[_Step]:
+    """`quorate init` works offline, so its workflows do not name the account."""
+
+    def complete(file: Path) -> None:
+        (draft := file.with_suffix(".new")).write_bytes(file.read_bytes().replace(unknown, known))
+        draft.replace(file)
+
+    role = f"{account.cluster}-github-"[:50]  # A long role name ends in a hash.
+    unknown, known = (f"{name}:role/{role}".encode() for name in (ACCOUNT_VARIABLE, account.id))
+    for file in sorted(git_root(project.root.parent).glob(".github/workflows/quorate-*.yml")):
+        if unknown in file.read_bytes():
+            yield f"add the account ID to {file.name}, for you to commit", partial(complete, file)
+
+
+def _update(stack: Stack, account: Account, pulumi: PulumiStack) -> None:
+    if not (region := ImageRegion.of(account.region)).has_launch_templates(account.cluster):
+        follow_published(stack, region)
+    pulumi.apply("up")
+
+
+def _print_cost(stack: Stack, region: str) -> common.Result | None:
+    with suppress(KeyError):  # The price list has only common instance types.
+        if settings := common.settings_of(stack):
+            print(*cost_lines(cost := cost_document(settings), region), sep="\n")
+            return cost
+    print("Monthly cost: unknown, because Quorate has no prices for this configuration.")
+    return None

@@ -1,0 +1,111 @@
+"""`quorate up`: create a project's cluster and deploy its application."""
+
+from __future__ import annotations
+
+import argparse
+import io
+import json
+import sys
+from collections.abc import Sequence
+from contextlib import redirect_stdout
+from typing import TYPE_CHECKING
+
+from quorate.cli.command import Parser, new_parser
+from quorate.cli.lifecycle import common
+from quorate.cli.options import duration
+from quorate.cli.output import print_event
+from quorate.project import Project, Stack
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.request_table import RequestTable
+
+_DESCRIPTION = """\
+Create or update the project's cluster, and deploy its application.
+
+This checks your tools and your account, shows the cost, and asks once. It then
+builds node images if none are published, runs `pulumi up`, waits for the nodes,
+and deploys the ingress and the application. It is safe to interrupt and repeat.
+In a lab project, it starts the lab."""
+_EXAMPLES = """\
+quorate up
+quorate up --check
+quorate up --yes --no-deploy"""
+
+
+def parser() -> Parser:
+    command = common.add_options(new_parser("quorate up", _DESCRIPTION, _EXAMPLES))
+    add = command.add_argument
+    add("--no-deploy", action="store_true", help="Stop when the cluster is ready")
+    add("--allow", action="append", default=[], metavar="CODE", help="Accept a hazard of `quorate deploy`")
+    add(
+        "--timeout",
+        type=duration(),
+        default=1200.0,
+        metavar="DURATION",
+        help="Time to wait for the nodes (default: 20m)",
+    )
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    return common.run_on_stack(parser().parse_args(argv), _up)
+
+
+def _up(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
+    from quorate.cli.lifecycle.prerequisites import check_lab
+    from quorate.cli.lifecycle.provision import provision, wait_for_nodes
+
+    deploys = not arguments.no_deploy and _has_application(stack)
+    if stack.is_lab:
+        check_lab(project, stack)
+        result: common.Result = {"steps": ["start or update the lab"], "changes": [], "cost": None}
+        if arguments.check:
+            common.print_list("Steps:", result["steps"])
+        else:
+            common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}")
+    else:
+        result = provision(arguments, project, stack, deploys=deploys)
+    if arguments.check:
+        print("The application would then be deployed. " * deploys + "Nothing was changed.")
+        return result | {"deployment": None}
+
+    table = common.open_account(stack).table
+    wait_for_nodes(table, arguments.timeout)
+    print(f"Cluster {stack.cluster} is ready.")
+    return result | {"deployment": _deploy(arguments, table) if deploys else None}
+
+
+def _has_application(stack: Stack) -> bool:
+    from quorate.operations.app.application import find_application, find_root
+
+    if find_root() is None:
+        return False
+    application = find_application()
+    if application.cluster == stack.cluster and (
+        not stack.region or application.region in ("", stack.region)
+    ):
+        return True
+    common.say(
+        f"note: {application.name} is not deployed, because compose.quorate.yaml selects another cluster"
+    )
+    return False
+
+
+def _deploy(arguments: argparse.Namespace, table: RequestTable) -> object:
+    from quorate.cli.app.common import open_leader
+    from quorate.operations.app.routes import ensure_ingress
+
+    if (plan := table.plan()) and plan.listeners:
+        with open_leader(table) as leader:
+            ensure_ingress(leader, plan, print_event)
+    options = [f"--allow={code}" for code in arguments.allow]
+    if not arguments.json:
+        common.quorate("deploy", *options)
+        return None
+    try:
+        with redirect_stdout(output := io.StringIO()):
+            common.quorate("deploy", *options, "--json")
+    except Exception:
+        sys.stderr.write(output.getvalue())
+        raise
+    return json.loads(output.getvalue())

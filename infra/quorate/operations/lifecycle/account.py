@@ -1,0 +1,66 @@
+"""Call AWS on behalf of one cluster, and check that a stack is the one that manages it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import cache
+from typing import Any
+
+import jmespath
+from botocore.exceptions import ClientError
+
+from quorate.aws_pages import all_pages
+from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.errors import Failed
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.lifecycle.pulumi_stack import StackState
+from quorate.operations.stack.interrupted_creates import require_account
+
+
+class Account:
+    """The account and region of a cluster, which need not exist. All methods can raise Unknown."""
+
+    def __init__(self, table: RequestTable) -> None:
+        self.table, self.cluster, self.region = table, table.cluster, str(table.session.region_name)
+        self.id = table.caller().split(":")[4]
+        self._client = cache(table.session.client)
+
+    def call(self, action: str, query: str = "@", ignore: Collection[str] = (), **arguments: Any) -> Any:
+        """Return `query` of all pages of `service.operation`, or [] for an error code in `ignore`."""
+        service, operation = action.split(".")
+        with translate_aws_errors(f"{service} {operation}"):
+            try:
+                response = getattr(all_pages(self._client(service, config=CALLS)), operation)(**arguments)
+            except ClientError as error:
+                if error.response.get("Error", {}).get("Code") not in ignore:
+                    raise
+                return []
+        return jmespath.search(query, response) or []
+
+    def instances(self, tag: str = TAG_CLUSTER, value: str = "") -> list[str]:
+        """Return the instances that are not terminated: the cluster's, or those with another tag."""
+        query = "Reservations[].Instances[?State.Name!='terminated'][].InstanceId"
+        filters = [{"Name": f"tag:{tag}", "Values": [value or self.cluster]}]
+        return list(self.call("ec2.describe_instances", query, Filters=filters))
+
+    def has_table(self) -> bool:
+        return self.table.table in self.call("dynamodb.list_tables", "TableNames")
+
+    def require_managed_by(self, state: StackState) -> None:
+        """Raise Failed if the stack's state and the cluster of this name do not belong together."""
+        require_account(state.document, self.id)
+        for key, configured in (("cluster", self.cluster), ("region", self.region)):
+            if (deployed := state.outputs.get(key, configured)) != configured:
+                raise Failed(
+                    f"the stack was created with {key} {deployed}, but now selects {configured}. "
+                    "Nothing was changed. Restore that setting in the stack file"
+                )
+        tables = [entry["inputs"].get("name") for entry in state.of_type("aws:dynamodb/table:Table")]
+        if self.table.table not in tables and self.has_table():
+            raise Failed(
+                f"cluster {self.cluster} exists in {self.region}, but is not in this stack's state. Nothing "
+                "was changed. Run `pulumi login` for the backend that created it, or set quorate:cluster to "
+                "another name if it belongs to another project"
+            )

@@ -1,0 +1,199 @@
+"""Run the Pulumi CLI for one stack, and recover from a run on this machine that was killed.
+
+Pulumi inherits a local lock, because it can outlive a killed command. The lock file holds Pulumi's process ID
+until it succeeds. Without that evidence, a locked stack or a pending operation may belong to an update that
+is running elsewhere, and is left alone.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import json
+import os
+import re
+import shlex
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any
+
+from quorate.errors import Failed
+from quorate.operations.cluster.find_cluster import QUORATE
+from quorate.operations.programs import output_of
+from quorate.operations.stack.interrupted_creates import CREATING, State, name_of
+
+_LOCK_HOLDER = re.compile(r"created by .*@(\S+) \(pid (\d+)\)")
+_POLL_SECONDS = 3
+
+
+@dataclass(frozen=True)
+class StackState:
+    """The output of `pulumi stack export`."""
+
+    document: State
+    exists: bool = True
+
+    @property
+    def resources(self) -> list[dict[str, Any]]:
+        return list(self.document["deployment"].get("resources") or ())
+
+    @property
+    def pending_creates(self) -> list[dict[str, Any]]:
+        pending = self.document["deployment"].get("pending_operations") or ()
+        return [entry["resource"] for entry in pending if entry["type"] == CREATING]
+
+    @property
+    def outputs(self) -> dict[str, Any]:
+        return next((entry.get("outputs") or {} for entry in self.of_type("pulumi:pulumi:Stack")), {})
+
+    def of_type(self, name: str) -> list[dict[str, Any]]:
+        return [entry for entry in (*self.resources, *self.pending_creates) if entry["type"] == name]
+
+
+class PulumiStack:
+    """A locked stack. `say` receives each command that changes something."""
+
+    def __init__(self, root: Path, name: str, lock: IO[str], say: Callable[[str], None]) -> None:
+        self._root, self._name, self._lock, self._say = root, name, lock, say
+        lock.seek(0)
+        self._unfinished = lock.read().split()
+
+    @property
+    def was_interrupted(self) -> bool:
+        return bool(self._unfinished)
+
+    def backend(self) -> str:
+        """Return the URL of the state backend. Raises Failed if the user has not chosen one."""
+        return str(json.loads(self._read("whoami", "--json"))["url"])
+
+    def state(self) -> StackState:
+        if self.was_interrupted and (backend := self.backend()).startswith("file://"):
+            # An empty metadata file from a killed write makes the intact state unreadable.
+            folder = self._root / Path(backend.removeprefix("file://")).expanduser()
+            for file in folder.glob(f".pulumi/stacks/*/{self._name.rpartition('/')[2]}.json*.attrs"):
+                if not file.stat().st_size:
+                    file.unlink()
+        try:
+            return StackState(json.loads(self._read("stack", "export", "--stack", self._name)))
+        except Failed as error:
+            if "no stack named" not in str(error):
+                raise
+        return StackState({"deployment": {}}, exists=False)
+
+    def changes(self) -> list[str]:
+        """Return a line for each resource that `pulumi up` would change."""
+        with tempfile.TemporaryFile() as output:
+            try:
+                self._run(["pulumi", "preview", "--json", "--non-interactive", "--stack", self._name], output)
+            except Failed:
+                self.run("preview")  # This shows the reason as text.
+                raise
+            output.seek(0)
+            text = output.read().decode(errors="replace")
+        steps = json.loads(text[text.find("\n{") + 1 :])["steps"]  # The first run also prints pip's output.
+        return [
+            f"{step['op']} {name_of(step['urn'])}" for step in steps if step["op"] not in ("same", "read")
+        ]
+
+    def install(self) -> None:
+        self._run(["pulumi", "install", "--non-interactive"])
+
+    def run(self, *arguments: str, meanwhile: Callable[[], None] = lambda: None) -> None:
+        """Run a Pulumi command, and call `meanwhile` every few seconds until it ends."""
+        self._run(["pulumi", *arguments, "--non-interactive", "--stack", self._name], meanwhile=meanwhile)
+
+    def apply(self, operation: str, meanwhile: Callable[[], None] = lambda: None) -> None:
+        """Run `pulumi up` or `pulumi destroy`, including the resources that a killed update has created."""
+        if self.state().pending_creates:
+            if not self.was_interrupted:
+                raise Failed(
+                    f"stack {self._name} has unfinished operations, so an update may be running elsewhere. "
+                    f"If not, run `pulumi cancel` and `quorate stack adopt --yes` in {self._root}"
+                )
+            self._run(["quorate", "stack", "adopt", "--yes", "--stack", self._name])
+        self.run(operation, "--yes", "--skip-preview", meanwhile=meanwhile)
+        self._lock.truncate(0)
+
+    def _read(self, *arguments: str) -> str:
+        return output_of(["pulumi", *arguments, "--non-interactive", "--cwd", self._root])
+
+    def _run(
+        self, argv: list[str], output: IO[bytes] | int = 2, meanwhile: Callable[[], None] = lambda: None
+    ) -> None:
+        code, errors = self._execute(argv, output, meanwhile)
+        holders = _LOCK_HOLDER.findall(errors)
+        if code and holders and self.was_interrupted and all(self._has_died(*holder) for holder in holders):
+            self.run("cancel", "--yes")
+            code, _ = self._execute(argv, output, meanwhile)
+        if code:
+            raise Failed(
+                f"`{shlex.join(argv)}` failed with exit code {code}. Correct the error above, and run this "
+                "command again to continue"
+            )
+
+    def _has_died(self, host: str, pid: str) -> bool:
+        try:
+            with suppress(PermissionError):
+                os.kill(int(pid), 0)
+        except ProcessLookupError:
+            return host == socket.gethostname()
+        return host == socket.gethostname() and pid in self._unfinished  # a zombie
+
+    def _execute(
+        self, argv: list[str], output: IO[bytes] | int, meanwhile: Callable[[], None]
+    ) -> tuple[int, str]:
+        self._say(f"$ {shlex.join(argv)}")
+        length, errors = self._lock.seek(0, os.SEEK_END), b""
+        with tempfile.TemporaryFile() as log:
+            # In its own session, Pulumi gets one interrupt. A second one would make it abandon resources.
+            process = subprocess.Popen(
+                [*QUORATE, *argv[1:]] if argv[0] == "quorate" else argv,
+                cwd=self._root,
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=log,
+                start_new_session=True,
+                pass_fds=[self._lock.fileno()],
+            )
+            try:
+                print(process.pid, file=self._lock, flush=True)
+                while process.returncode is None:
+                    try:
+                        process.wait(_POLL_SECONDS)
+                    except subprocess.TimeoutExpired:
+                        meanwhile()
+                    errors += (new := os.pread(log.fileno(), 1 << 20, len(errors)))
+                    sys.stderr.write(new.decode(errors="replace"))
+            except KeyboardInterrupt:
+                process.send_signal(signal.SIGINT)
+                self._say("Interrupted. Waiting for Pulumi to finish its current operations")
+                process.wait()
+                raise
+        if not process.returncode or b"created by" in errors:
+            self._lock.truncate(length)  # It has left nothing unfinished.
+        return process.returncode, errors.decode(errors="replace")
+
+
+@contextmanager
+def open_stack(root: Path, name: str, say: Callable[[str], None]) -> Iterator[PulumiStack]:
+    """Wait until no other `quorate up` or `quorate down` of this user uses the stack."""
+    folder = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state") / "quorate"
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        lock = (folder / f"{hashlib.sha256(bytes(root / name)).hexdigest()[:16]}.lock").open("a+")
+    except OSError as error:
+        raise Failed(f"cannot write to {folder}: {error.strerror}. Set XDG_STATE_HOME") from error
+    with lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            say(f"Waiting for an earlier command on stack {name}, which still holds {lock.name}")
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield PulumiStack(root, name, lock, say)

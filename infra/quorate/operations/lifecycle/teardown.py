@@ -1,0 +1,84 @@
+"""Name the data that is destroyed with a cluster, and let its nodes terminate."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+
+from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
+from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM
+from quorate.contract.reports import OLD_SECONDS
+from quorate.errors import Failed, Unknown
+from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.operations.waiting import polls
+from quorate.swarm.cloud.inventory_store import decode
+
+_TERMINATION_SECONDS = 300.0
+_DATA_TYPES = {
+    "aws:efs/fileSystem:FileSystem": "all shared volumes on the EFS file system",
+    "aws:cloudwatch/logGroup:LogGroup": "log group",
+}
+
+
+def local_data(account: Account) -> Iterator[str]:
+    """Yield the data on the nodes' own disks, as the leader has last seen it."""
+    inventories = {}
+    with suppress(ValueError):
+        inventories = (account.has_table() and account.table.read_item(INVENTORY_ITEM, decode)) or {}
+    for instance in account.instances():
+        if inventory := inventories.get(instance):
+            yield from (f"{mount} on {instance}" for mount in (*inventory.data, *inventory.replicated))
+        if not inventory or inventory.truncated or inventory.from_specs:
+            yield f"any volumes on {instance}, which has not reported all of them"
+
+
+def stack_data(state: StackState) -> list[str]:
+    return [
+        f"{_DATA_TYPES[entry['type']]} {entry['id']}"
+        for entry in state.resources
+        if entry["type"] in _DATA_TYPES
+    ]
+
+
+def destroy(account: Account, pulumi: PulumiStack) -> None:
+    """Run `pulumi destroy` with the steps of the stack output `destroy`."""
+    claim = account.table.get(CLAIM_ITEM) if account.has_table() else None
+    if claim and "cluster_id" in claim:
+        account.table.write(DISSOLVE_ITEM, cluster_id=claim["cluster_id"]["S"])
+    pulumi.apply("destroy", lambda: _release_without_leader(account))
+
+
+def require_removed(account: Account) -> None:
+    """Wait for the last instances to terminate. Raises Failed if the cluster still exists."""
+    for _ in polls(5, _TERMINATION_SECONDS):
+        if not (remains := account.instances() + ["its table"] * account.has_table()):
+            return
+    raise Failed(
+        f"cluster {account.cluster} still has {', '.join(remains)}, so its retained data was not touched. "
+        "Remove them, and run this command again"
+    )
+
+
+def _release_without_leader(account: Account) -> None:
+    """Only a leader completes termination hooks, so without one they would block the groups' deletion."""
+    with suppress(Unknown):  # Groups and the table disappear meanwhile. The next poll tries again.
+        if (report := account.table.report()) and report.age(time.time()) < OLD_SECONDS:
+            return
+        own = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [account.cluster]}]
+        closing = "AutoScalingGroups[?MaxSize==`0`]"
+        for group in account.call("autoscaling.describe_auto_scaling_groups", closing, Filters=own):
+            account.call(
+                "autoscaling.delete_lifecycle_hook",
+                ignore=["ValidationError"],
+                AutoScalingGroupName=group["AutoScalingGroupName"],
+                LifecycleHookName=TERMINATION_HOOK,
+            )
+            for instance in group["Instances"]:
+                if instance["LifecycleState"] == "Terminating:Retained":
+                    account.call(
+                        "autoscaling.terminate_instance_in_auto_scaling_group",
+                        InstanceId=instance["InstanceId"],
+                        ShouldDecrementDesiredCapacity=False,
+                    )

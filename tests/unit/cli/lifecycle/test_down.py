@@ -1,0 +1,273 @@
+"""`quorate down` deletes only its own cluster's data, and only with consent."""
+
+import json
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from quorate.cli.lifecycle import down
+from quorate.contract.cluster_names import TERMINATION_HOOK
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.items import INVENTORY_ITEM, PLAN_ITEM
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.lifecycle import teardown
+from quorate.operations.lifecycle.account import Account
+from quorate.swarm.cloud.inventory_store import encode
+from quorate.swarm.state.inventories import NodeInventory
+from quorate_lab.cloud.faults import Fault
+
+CLUSTER, IMAGE = "shop-trial", "ami-785db401"
+DELETE = ["--delete-data", "--yes"]
+slow = pytest.mark.slow
+
+
+def tags(**values):
+    return [
+        {"Key": key if key == "Name" else f"quorate:{key.replace('_', '-')}", "Value": value}
+        for key, value in values.items()
+    ]
+
+
+def create_key(operator, cluster, name):
+    pairs = [{"TagKey": tag["Key"], "TagValue": tag["Value"]} for tag in tags(cluster=cluster, Name=name)]
+    return operator.client("kms").create_key(Description=f"Of {cluster}", Tags=pairs)["KeyMetadata"]
+
+
+def create_bucket(operator, cluster, name, region="us-east-1"):
+    s3 = operator.client("s3", region)
+    location = {} if region == "us-east-1" else {"CreateBucketConfiguration": {"LocationConstraint": region}}
+    s3.create_bucket(Bucket=name, **location)
+    s3.put_bucket_tagging(Bucket=name, Tagging={"TagSet": tags(cluster=cluster, Name=f"{cluster}-backups")})
+    s3.put_bucket_versioning(Bucket=name, VersioningConfiguration={"Status": "Enabled"})
+    s3.put_object(Bucket=name, Key="backup", Body=b"data")
+    s3.delete_object(Bucket=name, Key="backup")
+    return name
+
+
+def create_data(operator, cluster, suffix="a"):
+    ec2, key = operator.client("ec2"), create_key(operator, cluster, f"{cluster}-data-1")
+    volume = ec2.create_volume(AvailabilityZone="us-east-1a", Size=1, Encrypted=True, KmsKeyId=key["Arn"])[
+        "VolumeId"
+    ]
+    snapshot = ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
+    ec2.create_tags(Resources=[volume, snapshot], Tags=tags(data_of=cluster, cluster=cluster, volume="db"))
+    bucket = create_bucket(operator, cluster, f"{cluster.lower()}-backups-{suffix}")
+    repository, variable = f"{cluster.lower()}/{suffix}/web", f"/quorate/{cluster}/variables/shop/TOKEN"
+    operator.client("ecr").create_repository(repositoryName=repository, tags=tags(cluster=cluster))
+    operator.client("ssm").put_parameter(Name=variable, Value="value", Type="String")
+    keys = {"key": key["KeyId"], "backup key": create_key(operator, cluster, bucket)["KeyId"]}
+    return keys | {
+        "volume": volume,
+        "snapshot": snapshot,
+        "bucket": bucket,
+        "repository": repository,
+        "variable": variable,
+    }
+
+
+def create_group(operator, cluster, name, size):
+    data = {"ImageId": IMAGE, "InstanceType": "t3.small"}
+    operator.client("ec2").create_launch_template(LaunchTemplateName=name, LaunchTemplateData=data)
+    hook = {
+        "LifecycleHookName": TERMINATION_HOOK,
+        "LifecycleTransition": "autoscaling:EC2_INSTANCE_TERMINATING",
+    }
+    operator.client("autoscaling").create_auto_scaling_group(
+        AutoScalingGroupName=name,
+        LaunchTemplate={"LaunchTemplateName": name, "Version": "1"},
+        MinSize=0,
+        MaxSize=size,
+        AvailabilityZones=["us-east-1a"],
+        Tags=[tag | {"PropagateAtLaunch": True} for tag in tags(cluster=cluster)],
+        LifecycleHookSpecificationList=[hook],
+    )
+
+
+def launch(operator, cluster):
+    options = {"TagSpecifications": [{"ResourceType": "instance", "Tags": tags(cluster=cluster)}]}
+    options |= {"InstanceType": "t3.small", "Placement": {"AvailabilityZone": "us-east-1a"}}
+    return operator.client("ec2").run_instances(ImageId=IMAGE, MinCount=1, MaxCount=1, **options)[
+        "Instances"
+    ][0]["InstanceId"]
+
+
+def surviving(operator, data):
+    def listed(service, operation, query):
+        return list(operator.client(service).get_paginator(operation).paginate().search(query))
+
+    keys = [
+        operator.client("kms").describe_key(KeyId=key)["KeyMetadata"]
+        for key in listed("kms", "list_keys", "Keys[].KeyId")
+    ]
+    found = [key["KeyId"] for key in keys if key["KeyState"] == "Enabled"]
+    found += listed("ec2", "describe_volumes", "Volumes[?State!='deleting'].VolumeId")
+    found += listed("ec2", "describe_snapshots", "Snapshots[].SnapshotId")
+    found += listed("s3", "list_buckets", "Buckets[].Name")
+    found += listed("ecr", "describe_repositories", "repositories[].repositoryName")
+    found += listed("ssm", "describe_parameters", "Parameters[].Name")
+    return {kind for kind, name in data.items() if name in found}
+
+
+@pytest.fixture
+def own(operator):
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    return create_data(operator, CLUSTER)
+
+
+def assert_refused(operator, error, message, argv=DELETE):
+    before = operator.writes()
+    with pytest.raises(error, match=message):
+        down.run(argv)
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])
+
+
+def test_delete_data_spares_similar_names_and_other_regions(operator, own):
+    others = [create_data(operator, name, "b") for name in ("shop", "Shop-trial", "shop-trial-backups")]
+    others.append({"bucket": create_bucket(operator, CLUSTER, f"{CLUSTER}-backups-c", "eu-west-1")})
+    operator.client("ecr").create_repository(repositoryName=f"{CLUSTER}/by/hand")
+    others.append({"repository": f"{CLUSTER}/by/hand"})
+
+    down.run(DELETE)
+
+    assert surviving(operator, own) == set()
+    assert [surviving(operator, other) for other in others] == [set(other) for other in others]
+
+
+@slow
+def test_down_keeps_and_lists_all_retained_data(operator, own, capsys):
+    down.run(["--yes", "--json"])
+    assert {item["id"] for item in json.loads(capsys.readouterr().out)["left"]} == set(own.values())
+    assert (surviving(operator, own), operator.pulumi_calls()) == (set(own), ["destroy"])
+
+
+@pytest.mark.parametrize("kind", ["volume", pytest.param("snapshot", marks=slow)])
+def test_data_that_is_adopted_during_the_removal_keeps_its_key(operator, own, kind, monkeypatch, capsys):
+    def adopt(*_):
+        operator.client("ec2").create_tags(Resources=[own[kind]], Tags=tags(data_of="successor"))
+
+    monkeypatch.setattr(teardown, "destroy", adopt)
+    down.run(DELETE)
+    assert surviving(operator, own) == {kind, "key"}
+    assert f"{own[kind]} uses it" in capsys.readouterr().out
+
+
+@slow
+def test_the_key_of_a_volume_that_this_cluster_adopted_is_kept_and_listed(operator, own, capsys):
+    old = create_data(operator, "old")
+    operator.client("ec2").create_tags(Resources=[old["volume"], old["snapshot"]], Tags=tags(data_of=CLUSTER))
+    down.run([*DELETE, "--json"])
+    assert surviving(operator, old) == set(old) - {"volume", "snapshot"}
+    assert [item["id"] for item in json.loads(capsys.readouterr().out)["left"]] == [old["key"]]
+
+
+@slow
+def test_a_volume_on_another_instance_is_kept_with_its_key(operator, own):
+    operator.client("ec2").attach_volume(
+        VolumeId=own["volume"], InstanceId=launch(operator, "other"), Device="/dev/sdf"
+    )
+    down.run(DELETE)
+    assert surviving(operator, own) == {"volume", "key"}
+
+
+@slow
+def test_a_key_and_backups_that_another_cluster_is_configured_with_are_kept(operator, own):
+    create_group(operator, "next", "next-manager", 1)
+    operator.create_table("next")
+    RequestTable("next", "us-east-1").write(PLAN_ITEM, document=json.dumps({"key": own["key"]}))
+    statement = {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": f"arn:aws:s3:::{own['bucket']}"}
+    iam, policy = operator.client("iam"), json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    iam.create_role(RoleName="next-manager", AssumeRolePolicyDocument="{}")
+    iam.put_role_policy(RoleName="next-manager", PolicyName="next-backups", PolicyDocument=policy)
+    down.run(DELETE)
+    assert surviving(operator, own) == {"key", "bucket", "backup key"}
+
+
+@slow
+def test_a_failure_of_any_lookup_changes_nothing(operator, own):
+    before = operator.cloud.calls()
+    down.run([*DELETE, "--check"])
+    actions = [key[1] for key, count in operator.cloud.calls().items() if count != before.get(key)]
+    assert len(actions) > 12
+    for action in actions:
+        operator.cloud.faults.add(Fault("error", action, code="Unexpected", status=400))
+        assert_refused(operator, Unknown, "Unexpected")
+        operator.cloud.faults.clear()
+    assert surviving(operator, own) == set(own)
+
+
+@slow
+def test_an_interrupted_deletion_continues_and_deletes_keys_last(operator, own):
+    for action in ("ec2:DeleteV*", "ec2:DeleteS*", "s3:DeleteBucket", "ecr:Del*", "ssm:Del*", "kms:Sched*"):
+        operator.cloud.faults.add(Fault("error", action, code="Unexpected", status=400, times=1))
+        with pytest.raises(Unknown):
+            down.run(DELETE)
+        assert {"key", "backup key"} <= surviving(operator, own)
+    assert down.run(DELETE) == down.run(DELETE) == 0
+    assert (surviving(operator, own), operator.pulumi_calls()) == (set(), ["destroy"])
+
+
+@slow
+def test_delete_data_needs_the_exact_name(operator, own, monkeypatch):
+    assert_refused(operator, Failed, "Pass --yes", [])
+    answers = ["y\n", "", "SHOP-TRIAL\n"]
+    monkeypatch.setattr("sys.stdin", mock.Mock(**{"readline.side_effect": [*answers, f"{CLUSTER}\n"]}))
+    for _ in answers:
+        assert_refused(operator, Failed, "not confirmed", ["--delete-data"])
+    down.run(["--delete-data"])
+    assert surviving(operator, own) == set()
+
+
+def test_down_refuses_a_protected_stack_and_one_that_does_not_own_the_cluster(operator):
+    assert_refused(operator, Failed, "does not exist in file://")
+    operator.set_state(cluster="renamed")
+    assert_refused(operator, Failed, "created with cluster renamed")
+    operator.set_state(region="eu-west-1")
+    assert_refused(operator, Failed, "created with region eu-west-1")
+    operator.set_state(arn="arn:aws:iam::210987654321:role/manager")
+    assert_refused(operator, Failed, "account 210987654321")
+    operator.set_state({"type": "aws:ec2/vpc:Vpc", "protect": True})
+    assert_refused(operator, Failed, "is protected")
+    operator.set_state()
+    file = Path("Pulumi.trial.yaml")
+    file.write_text(file.read_text().replace("quorate:protect: false", "quorate:protekt: false"))
+    assert_refused(operator, Failed, "is protected")
+    operator.create_table(CLUSTER)
+    assert_refused(operator, Failed, "not in this stack's state")
+
+
+@slow
+def test_no_data_is_deleted_while_a_node_runs(operator, own, monkeypatch):
+    monkeypatch.setattr(teardown, "_TERMINATION_SECONDS", 0)
+    with pytest.raises(Failed, match=launch(operator, CLUSTER)):
+        down.run(DELETE)
+    assert surviving(operator, own) == set(own)
+
+
+@slow
+def test_down_names_local_volumes_silent_nodes_and_the_file_system(operator, capsys):
+    operator.set_state(
+        operator.create_table(CLUSTER), {"type": "aws:efs/fileSystem:FileSystem", "id": "fs-1"}
+    )
+    known, silent = launch(operator, CLUSTER), launch(operator, CLUSTER)
+    inventories = encode({known: NodeInventory((LocalMount(MountKind.VOLUME, "shop_db"),))})
+    RequestTable(CLUSTER, "us-east-1").write(INVENTORY_ITEM, document=inventories)
+    assert_refused(operator, Failed, "Pass --yes", [])
+    output = capsys.readouterr().out
+    assert (
+        f"volume shop_db on {known}" in output and f"any volumes on {silent}" in output and "fs-1" in output
+    )
+
+
+@slow
+def test_without_a_leader_only_the_clusters_closing_groups_lose_their_hook(operator):
+    operator.create_table(CLUSTER)
+    groups = [(CLUSTER, "closing", 0), (CLUSTER, "open", 1), ("shop", "foreign", 0)]
+    for group in groups:
+        create_group(operator, *group)
+    teardown.destroy(
+        Account(RequestTable(CLUSTER, "us-east-1")), mock.Mock(apply=lambda _, meanwhile: meanwhile())
+    )
+    describe = operator.client("autoscaling").describe_lifecycle_hooks
+    assert [len(describe(AutoScalingGroupName=name)["LifecycleHooks"]) for _, name, _ in groups] == [0, 1, 1]

@@ -1,0 +1,100 @@
+"""`quorate up` checks everything first, asks, and leaves the updates of others alone."""
+
+import json
+import os
+import socket
+from pathlib import Path
+
+import pytest
+
+from quorate.cli.lifecycle import up
+from quorate.errors import Failed
+from quorate.operations.doctor import build_tools
+from quorate.operations.lifecycle.pulumi_stack import open_stack
+
+slow = pytest.mark.slow
+NO_PROCESS = 2**22 + 1
+
+
+def publish(operator):
+    operator.client("ssm").put_parameter(Name="/quorate/images/manager", Type="String", Value="ami-785db401")
+
+
+def test_up_reports_everything_that_is_missing_and_creates_nothing(operator, capsys):
+    Path("../packer").unlink()
+    del os.environ["PULUMI_CONFIG_PASSPHRASE"]
+    Path("compose.quorate.yaml").write_text("x-quorate: {cluster: shop-trial, stack: shop, project: a}")
+    with pytest.raises(Failed, match="5 checks did not pass"):
+        up.run(["--yes"])
+    lines = capsys.readouterr().out.splitlines()
+    failed = {line.partition(":")[0].split()[-1] for line in lines if line.startswith("failed")}
+    assert failed == {"packer", "session-manager-plugin", "compose", "buildx", "passphrase"}
+    assert (operator.writes(), operator.pulumi_calls()) == ({}, [])
+
+
+@slow
+def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, capsys):
+    publish(operator)
+    Path("../packer").unlink()
+    operator.client("iam").delete_service_linked_role(RoleName="AWSServiceRoleForAutoScaling")
+    before = operator.writes()
+    up.run(["--check", "--yes"])
+    with pytest.raises(Failed, match="Pass --yes"):
+        up.run([])
+    assert "58.08 USD" in capsys.readouterr().out
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])
+
+    with pytest.raises(Failed, match="nodes are not ready"):
+        up.run(["--yes", "--timeout=1"])
+    assert operator.pulumi_calls() == ["stack", "up"]
+    assert operator.client("iam").get_role(RoleName="AWSServiceRoleForAutoScaling")
+    assert operator.client("ssm").get_parameter(Name="/quorate/images/manager:stack.shop-trial")
+
+
+@slow
+def test_up_lists_the_changes_to_an_existing_cluster_and_asks(operator, capsys):
+    publish(operator)
+    table = operator.create_table("shop-trial")
+    with pytest.raises(Failed, match="not in this stack's state"):
+        up.run(["--yes"])
+    operator.set_state(table, cluster="shop-trial")
+    Path("preview.json").write_text(json.dumps({"steps": [{"op": "delete", "urn": "a::b::Group::pool"}]}))
+    with pytest.raises(Failed, match="Pass --yes"):
+        up.run([])
+    assert "delete Group pool" in capsys.readouterr().out and not operator.pulumi_calls()
+
+
+def apply():
+    with open_stack(Path.cwd(), "trial", print) as pulumi:
+        pulumi.apply("up")
+
+
+def test_only_the_lock_of_a_dead_update_on_this_machine_is_cancelled(operator):
+    operator.set_state(pending=[{"type": "aws:ec2/vpc:Vpc"}])
+    with pytest.raises(Failed, match="running elsewhere"):
+        apply()
+    operator.set_state()
+    here = socket.gethostname()
+    lock = "created by root@{} (pid {})".format
+    for error in ("killed", lock("elsewhere", NO_PROCESS), lock(here, os.getpid())):
+        Path("locked").write_text(error)
+        with pytest.raises(Failed, match="exit code 1"):
+            apply()
+    Path("locked").write_text(lock(here, NO_PROCESS))
+    apply()
+    assert operator.pulumi_calls() == ["cancel", "up"]
+
+
+@pytest.mark.parametrize(
+    ("output", "status"),
+    [
+        ("Platforms: linux/arm64, linux/amd64", "ok"),
+        ("Platforms: linux/arm64", "warning"),
+        ("Status: inactive", "skipped"),
+        ("Error: Cannot connect to the Docker daemon", "failed"),
+    ],
+)
+def test_the_builder_must_run_and_should_emulate_the_nodes(tmp_path, monkeypatch, output, status):
+    monkeypatch.setattr(build_tools, "run_tool", lambda _: (True, output))
+    *_, builder = build_tools.check_build_tools(tmp_path, "x86_64")
+    assert (builder.name, builder.status) == ("builder", status)
