@@ -16,6 +16,7 @@ COMMANDS = Group(
     {
         "release an application": [
             Subcommand("init", "quorate.cli.init", "Prepare an application, or a project for a new cluster"),
+            Subcommand("up", "quorate.cli.lifecycle.up", "Create the cluster and deploy the application"),
             Subcommand("deploy", "quorate.cli.app.deploy", "Build the application and release it"),
             Subcommand("variables", "quorate.cli.app.variables.main", "Store the application's variables"),
             Subcommand("history", "quorate.cli.app.history", "List the application's releases"),
@@ -32,6 +33,7 @@ COMMANDS = Group(
         ],
         "operate a cluster": [
             Subcommand("cluster", "quorate.cli.cluster.main", "Operate a running cluster"),
+            Subcommand("down", "quorate.cli.lifecycle.down", "Remove the cluster, and optionally its data"),
             Subcommand("layout", "quorate.cli.quorum_layout", "Plan and verify manager layouts"),
             Subcommand("image", "quorate.cli.image", "Build and publish node images"),
             Subcommand("stack", "quorate.cli.stack.main", "Repair the state of a Pulumi stack"),
