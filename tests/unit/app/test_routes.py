@@ -126,6 +126,11 @@ def test_without_a_listener_only_an_explicit_host_is_refused(site):
     assert not site.ensure()
 
 
+def test_a_plain_listener_that_cannot_redirect_is_reported(site):
+    site.listeners = (HTTPS, replace(HTTPS, protocol="tcp", port=80))
+    assert site.plan(web=web()) == ["other"]
+
+
 def test_a_users_own_proxy_is_left_alone(site):
     site.create("ingress", "", EndpointSpec={"Ports": [{"PublishedPort": 80, "PublishMode": "host"}]})
     assert site.plan(web=web()) == ["ingress-conflict"]
@@ -250,3 +255,13 @@ def test_only_a_response_through_our_router_decides_a_release(site, monkeypatch,
     monkeypatch.setattr(verification.subprocess, "run", curl)
     (check,) = routes.verify_routes(site.leader, "shop", print)
     assert (check.state, check.status) == expected
+
+
+def test_the_stacks_lock_is_renewed_while_a_new_load_balancer_is_awaited(site, monkeypatch):
+    site.create("shop")
+    site.ensure()
+    with site.deployment(site.planned("shop", web=web())).locked():
+        unreachable = subprocess.CompletedProcess([], 7, "", "")
+        monkeypatch.setattr(verification.subprocess, "run", lambda *_, **__: unreachable)
+        routes.verify_routes(site.leader, "shop", print)
+        assert site.cluster.swarm.writes.count(("update", "config", "quorate-lock.shop")) > 10

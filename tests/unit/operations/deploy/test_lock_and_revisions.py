@@ -137,7 +137,7 @@ def test_a_deploy_writes_nothing_while_a_drain_moves_its_tasks_and_releases_its_
 ) -> None:
     moving = SwarmService("1", 1, {"Name": "shop_web", "Labels": {"quorate.moving": "{}"}}, update)
     swarm.stack = lambda _: StackState((moving,))
-    leader = SimpleNamespace(ask=lambda call: call(swarm), ask_once=lambda call: call(swarm))
+    leader = SimpleNamespace(ask=lambda call: call(swarm), renewals=[], ask_once=lambda call: call(swarm))
     deploy = StackDeploy(leader, "shop", 7, False, Deadline(0), lambda *_: None)
 
     with pytest.raises(QuorateError, match=message):

@@ -40,8 +40,13 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
             cause = f"no URL is assigned to {', '.join(names)}: {obstacle.cause}"
             obstacle = Finding("not-routed", draft.application.stack, cause, obstacle.remedy)
         yield obstacle
-    if listener is None:
+    if plan is None or listener is None:
         return
+    for other in plan.listeners:
+        if other.protocol == "tcp" and other.target == listener.target:
+            cause = f"port {other.port} has the target of port 443, so it serves the site without encryption"
+            remedy = "For a redirect, give the listener on port 80 `target: 81`, and run `quorate up`"
+            yield Finding("other", draft.application.stack, cause, remedy)
     domains = certificate_domains(draft.table.session, listener)
     for name in names:
         yield from _assign_hosts(draft, name, domains, is_alone=len(names) == 1)

@@ -61,13 +61,16 @@ def verify_routes(leader: LeaderCalls, stack: str, say: Say) -> list[RouteCheck]
             checks.append(_unverified(route, "curl is not installed"))
         else:
             age = max(0.0, time.time() - live[ROUTER].created)
-            checks.append(_verify(route, live[ROUTER].id, _NEW_INGRESS_SECONDS - age, say))
+            checks.append(_verify(leader, route, live[ROUTER].id, _NEW_INGRESS_SECONDS - age, say))
     return checks
 
 
-def _verify(route: Route, router_id: str, warm_up_seconds: float, say: Say) -> RouteCheck:
+def _verify(
+    leader: LeaderCalls, route: Route, router_id: str, warm_up_seconds: float, say: Say
+) -> RouteCheck:
     failure, limit = None, max(_RETRY_SECONDS, warm_up_seconds)
     for attempt, elapsed in enumerate(eager_polls(3.0)):
+        leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
         check = _request(route, router_id)
         if check.state == "ok":
             return check
