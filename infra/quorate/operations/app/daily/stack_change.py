@@ -86,10 +86,10 @@ class StackChange(StackDeploy):
                     raise Failed(f"nothing was removed: {finding.cause}. Run the command again to review it")
             self.outcome.written = True
             self._ask(self._remove_services)
+            unroute()
             for _ in POLLS.rounds(self.deadline):
                 if not (left := self._ask(self._remove_objects)):
                     break
-        unroute()
         if left:
             raise Failed(f"the services are removed, but {left}. Run the command again to finish")
 
