@@ -11,6 +11,7 @@ import socket
 import threading
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
@@ -78,6 +79,8 @@ class RunningLab:
         aws.close()
         with self.fabric.listen(REGISTRY_ADDRESS, ECR_PORT) as ecr:
             cloud.serve_ecr(ecr, f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}", self._connect)
+        tls = self.fabric.listen(REGISTRY_ADDRESS, 443)
+        threading.Thread(target=_decline_tls, args=(tls,), name="ecr", daemon=True).start()
         cloud.ebs.disks = disks = HostDisks(self.names, log.warning)
         self.inventory = Inventory(
             self.names,
@@ -171,3 +174,12 @@ class RunningLab:
             "denied": [denial.to_json() for denial in self.filters.denials()],
             "denied_calls": self.cloud.denials.news(),
         }
+
+
+def _decline_tls(listener: socket.socket) -> None:
+    """BuildKit falls back to plain HTTP after such a response, but not after a refused connection."""
+    while True:
+        with listener.accept()[0] as connection, suppress(OSError):
+            connection.settimeout(5)
+            connection.recv(65536)
+            connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")

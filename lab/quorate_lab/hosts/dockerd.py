@@ -55,8 +55,8 @@ def engine_settings(cgroup: str, storage_driver: str) -> str:
         # A host has no systemd to manage cgroups. `down` finds them under the lab's own cgroup.
         "exec-opts": ["native.cgroupdriver=cgroupfs"],
         "cgroup-parent": cgroup,
-        # The lab's registry and ECR use plain HTTP, which BuildKit tries only if the scheme is given.
-        "insecure-registries": [f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}", f"http://{ECR_HOST}"],
+        # The lab's registry and ECR use plain HTTP.
+        "insecure-registries": [f"{REGISTRY_ADDRESS}:{REGISTRY_PORT}", ECR_HOST],
         # Hosts cannot reach Docker Hub.
         "registry-mirrors": [f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}"],
     }

@@ -195,7 +195,9 @@ class Host:
         self.run.mkdir(parents=True)
         self.names.block_devices(self.spec.instance_id).mkdir(exist_ok=True)
         self.log.mkdir(parents=True, exist_ok=True)
-        hosts = f"127.0.0.1 localhost {self.spec.name}\n{REGISTRY_ADDRESS} {ECR_HOST}\n"
+        # Without Docker Hub's names, every lookup of an image would wait for DNS.
+        registries = f"{ECR_HOST} docker.io registry-1.docker.io"
+        hosts = f"127.0.0.1 localhost {self.spec.name}\n{REGISTRY_ADDRESS} {registries}\n"
         self.write_etc({"hostname": f"{self.spec.name}\n", "hosts": hosts})
 
     def _start_first_process(self) -> subprocess.Popen[str]:

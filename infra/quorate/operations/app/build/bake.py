@@ -101,7 +101,7 @@ def _secret(draft: Draft, reference: Model) -> str:
         raise Failed(f"build secret {name} has no value. Give it a `file`, or set its `environment` variable")
     if file == draft.application.root / ".env":
         file = draft.dotenv or file
-    fields = (f"id={reference.get('target', name).removeprefix('/run/secrets/')}", f"src={file}")
+    fields = (f"id={(reference.get('target') or name).removeprefix('/run/secrets/')}", f"src={file}")
     return ",".join('"{}"'.format(text.replace('"', '""')) for text in fields)
 
 

@@ -26,7 +26,8 @@ def has_health_check(draft: Draft, name: str) -> bool | None:
         config = in_ecr["config"] if in_ecr else _pulled_config(draft, exact_reference(image))
     except QuorateError:
         return None
-    return ((config.get("Healthcheck") or {}).get("Test") or ["NONE"])[0] != "NONE"
+    test: list[str] = (config.get("Healthcheck") or {}).get("Test") or ["NONE"]
+    return test[0] != "NONE"
 
 
 def _pulled_config(draft: Draft, image: str) -> Raw:
