@@ -17,6 +17,7 @@ from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.overlay.file import Overlay, plan_overlay, require_compose_file
 from quorate.operations.cluster.find_cluster import find_target
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.init.files import write_files
 
 __all__ = ["Overlay", "prepare_overlay", "run_for_cluster"]
 
@@ -27,8 +28,8 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
     require_compose_file(root)
     target = _read_target(RequestTable(*find_target(arguments.cluster, arguments.region)))
     overlay = prepare_overlay(root, target, arguments.name, ask=not (arguments.json or arguments.check))
-    if not arguments.check:
-        overlay.write()
+    if not (arguments.check or overlay.exists):
+        write_files(root, {OVERLAY_FILE: overlay.text})
     enter = [] if root == Path.cwd() else [f"cd {shlex.quote(str(arguments.directory))}"]
     commands = [*enter, "quorate deploy"]
     if arguments.json:

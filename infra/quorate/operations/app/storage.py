@@ -12,7 +12,7 @@ from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.volume_options import DRIVER
-from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.application import EXTENSION, OVERLAY_FILE
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources
@@ -96,7 +96,7 @@ class _Assignment:
             remedy = f"To keep its data, {record}"
             if (kind, recorded) == ("pinned", "durable"):
                 remedy += f", or first run `quorate cluster volume import {name}`"
-            yield self.sources.finding("storage-changed", path, cause, remedy)
+            yield self.sources.finding("storage-changed", (*path, EXTENSION), cause, remedy)
         elif kind == "pinned" and not recorded:
             cause = f"volume {key} is stored on one node's disk, and is lost with that node"
             yield self.sources.finding("storage-undecided", path, cause, f"To accept that, {record}")

@@ -61,9 +61,9 @@ def test_a_terminal_is_asked_once_and_the_file_is_never_overwritten(tmp_path, mo
     terminal.isatty = lambda: True
     monkeypatch.setattr("sys.stdin", terminal)
     first = prepare_overlay(tmp_path, TARGET)
-    first.write()
+    write(tmp_path, {"compose.quorate.yaml": first.text})
     again = prepare_overlay(tmp_path, TARGET)
-    again.write()
+    assert (first.exists, again.exists) == (False, True)
     assert (first.decisions.public, again.stack, again.text) == (("a",), "my-shop", first.text)
     with pytest.raises(Failed, match="already names the cluster mine-prod"):
         prepare_overlay(tmp_path, replace(TARGET, cluster="other"))

@@ -1,1 +1,1 @@
-"""Write compose.quorate.yaml: `decisions` chooses its content, and `file` renders and stores it."""
+"""Write compose.quorate.yaml: `decisions` chooses its content, and `file` renders it."""

@@ -25,7 +25,6 @@ from quorate.operations.app.storage import DEFAULT_GIB
 from quorate.operations.app.translate.mounted_files import repository_of
 from quorate.operations.deploy.read.compose import LONGEST_NAME
 from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
-from quorate.operations.init.files import write_files
 
 _SURVIVAL = {
     "durable": "survives its node. If its zone fails, it is down until the zone returns or you restore it",
@@ -38,7 +37,6 @@ _SURVIVAL = {
 class Overlay:
     """The file of an application. `decisions` is None if it already exists."""
 
-    root: Path
     stack: str
     target: Target
     text: str
@@ -59,10 +57,6 @@ class Overlay:
     def to_json(self) -> dict[str, Any]:
         return {"stack": self.stack, "decisions": asdict(self.decisions) if self.decisions else None}
 
-    def write(self) -> None:
-        if not self.exists:
-            write_files(self.root, {OVERLAY_FILE: self.text})
-
 
 def plan_overlay(root: Path, target: Target, name: str | None, choose_public: ChoosePublic) -> Overlay:
     """Return the file without writing it. Raises Failed if one exists for another cluster or stack."""
@@ -76,7 +70,7 @@ def plan_overlay(root: Path, target: Target, name: str | None, choose_public: Ch
                     f"{OVERLAY_FILE} already names the {key} {getattr(found, key):.80}, not {value}, and "
                     "init never overwrites a file. Edit it, or delete it and run init again"
                 )
-        return Overlay(root, found.stack, target, read_document(str(root / OVERLAY_FILE)).text, None)
+        return Overlay(found.stack, target, read_document(str(root / OVERLAY_FILE)).text, None)
     declared = scalar(entries(read_document(str(compose_file)).root).get("name"))
     stack = _stack_name(name or ("" if "$" in declared else declared) or root.name)
     model = read_model(root, [compose_file], stack)
@@ -94,7 +88,7 @@ def plan_overlay(root: Path, target: Target, name: str | None, choose_public: Ch
         decisions=decisions,
         survival=_SURVIVAL,
     )
-    return Overlay(root, stack, target, text, decisions)
+    return Overlay(stack, target, text, decisions)
 
 
 def require_compose_file(root: Path) -> Path:

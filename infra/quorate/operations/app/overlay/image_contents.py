@@ -42,7 +42,8 @@ def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
     dockerfile = context / unescaped(build.get("dockerfile", "Dockerfile"))
     ignored = (_read(Path(f"{dockerfile}.dockerignore")) or _read(context / ".dockerignore")).splitlines()
     patterns = [line.strip() for line in ignored if line.strip() and not line.startswith("#")]
-    if source != context and PatternMatcher(patterns).matches(str(source.relative_to(context))):
+    relative = str(source.relative_to(context))  # The matcher needs a string, although its stub says a path.
+    if source != context and PatternMatcher(patterns).matches(relative):  # type: ignore[arg-type]
         return []
     stage = _final_stage(unescaped(build.get("dockerfile_inline", "")) or _read(dockerfile), build, context)
     return [
