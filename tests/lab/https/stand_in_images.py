@@ -36,6 +36,7 @@ def push_haproxy(engine, scratch):
         for library in root.glob("usr/lib/*-linux-gnu/*.so*"):
             image.add(library, library.relative_to(root))
         image.add(root / "usr/sbin/haproxy", "usr/local/sbin/haproxy")
+        image.add(root / "usr/bin/dash", "bin/sh")
     shutil.rmtree(root)
     changes = ["USER 99:99", "WORKDIR /var/lib/haproxy", 'ENTRYPOINT ["/entrypoint"]']
     return push(engine, archive, changes)

@@ -1,0 +1,49 @@
+"""The node image's port probe keeps a starting task out of its service's virtual IP."""
+
+from contextlib import closing, nullcontext
+from types import SimpleNamespace
+
+from quorate.operations.app.routes import add_readiness
+from quorate.operations.deploy.leader_calls import LeaderCalls
+
+from ...lab.app.bare_server import server, server_rootfs
+from ...lab.docker_cli import docker
+from ...routed_release import Releases
+from ..vms.conftest import PATIENCE
+from .vm_cluster import vm_cluster, wait
+
+IMAGE = "127.0.0.1:1/bare:1"
+CLIENT = r"""while :; do
+  printf 'POST / HTTP/1.0\r\n\r\n' | /app/busybox timeout 60 /app/busybox nc web 8000 2>&1 |
+    /app/busybox grep POST || echo failed
+done"""
+
+
+def test_a_task_that_needs_30_seconds_loses_no_request_behind_a_virtual_ip(tmp_path):
+    with vm_cluster(tmp_path, workers=0) as cluster:
+        (tmp_path / "bare.tar").write_bytes(server_rootfs())
+        docker(cluster.engine, "import", str(tmp_path / "bare.tar"), IMAGE, timeout=PATIENCE)
+
+        def release(web):
+            tunnel = SimpleNamespace(docker_host=cluster.engine)
+            with closing(LeaderCalls(lambda: nullcontext(tunnel), print)) as leader:
+                releases = Releases(leader, None, tmp_path)
+                draft = releases.draft("shop", web=web)
+                draft.document["networks"] = {"default": {"attachable": True}}
+                assert not list(add_readiness(draft, lambda _: False))
+                assert releases.deploy(draft) == {"converged"}
+
+        def responses():
+            return set(docker(cluster.engine, "logs", "client", timeout=PATIENCE).splitlines())
+
+        release(server(IMAGE, "first"))
+        client = ("--name=client", "--network=shop_default", IMAGE, "/app/busybox", "sh", "-c", CLIENT)
+        docker(cluster.engine, "run", "--detach", *client, timeout=PATIENCE)
+        wait(responses)
+
+        release(server(IMAGE, "slow", delay=30))
+
+        cluster.wait_running("shop_web", 1)
+        wait(lambda: "slow POST" in responses())
+        assert responses() == {"first POST", "slow POST"}
+        assert '"Mode": "vip"' in docker(cluster.engine, "service", "inspect", "shop_web", timeout=PATIENCE)

@@ -1,0 +1,156 @@
+"""Routes and readiness on two real engines, behind a TLS listener."""
+
+import io
+import json
+import ssl
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from http.client import HTTPConnection
+
+import pytest
+
+from quorate.cli.app.common import open_leader
+from quorate.operations.app.routes import ensure_ingress, publish_routes, verify_routes
+from quorate.operations.cluster.request_table import RequestTable
+from quorate_lab.hosts.registry import ADDRESS, push_rootfs
+
+from ...routed_release import Releases
+from ..docker_cli import docker
+from ..https.stand_in_images import push_haproxy
+from ..https.trust import trust_certificate
+from ..ingress.ingress_lab import IngressSite, ingress_lab
+from .bare_server import server, server_rootfs
+
+pytestmark = pytest.mark.part("routes")
+
+IMAGE = f"{ADDRESS}/bare:1"
+SHOP = "shop.example.com"
+CONFIG = {
+    "managersSchedulable": True,
+    "zones": ["use1-az1"],
+    "workers": [{"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}],
+    "ingress": [
+        {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"},
+        {"name": "http", "port": 80, "target": 81},
+    ],
+}
+
+
+@dataclass
+class Site(Releases):
+    ingress: IngressSite
+    tls: ssl.SSLContext
+
+    def connect(self, host):
+        return self.tls.wrap_socket(self.ingress.client.connect(host, 443, 20), server_hostname=host)
+
+    def post(self, host):
+        with closing(HTTPConnection(host)) as connection:
+            connection.sock = self.connect(host)
+            connection.request("POST", "/", headers={"X-Forwarded-For": "203.0.113.66"})
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+    def verify(self, stack):
+        return [(check.url, check.state, check.status) for check in verify_routes(self.leader, stack, print)]
+
+    @contextmanager
+    def steady_posts(self):
+        """Send requests to the shop, of which none may fail. Yield when each version first replied."""
+        stop, first_seen = threading.Event(), {}
+
+        def send():
+            while not stop.is_set():
+                status, body = self.post(SHOP)
+                assert status == 200, body
+                first_seen.setdefault(body.split()[0], time.monotonic())
+
+        with ThreadPoolExecutor() as pool:
+            senders = [pool.submit(send) for _ in range(3)]
+            try:
+                yield first_seen
+            finally:
+                stop.set()
+        for sender in senders:
+            sender.result()
+        assert first_seen
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("routes")
+    config = {f"quorate:{key}": json.dumps(value) for key, value in CONFIG.items()}
+    with ingress_lab(config) as ingress, pytest.MonkeyPatch.context() as patch:
+        for name, value in ingress.lab.environment().items():
+            patch.setenv(name, value)
+        push_rootfs(ingress.witness.manager(), io.BytesIO(server_rootfs()), "bare", "1")
+        tls = ssl.create_default_context(cafile=trust_certificate(ingress.lab, folder)[1])
+        tls.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN
+        with open_leader(table := RequestTable("quorate-lab", None)) as leader:
+            site = Site(leader, table, folder, ingress, tls)
+            assert site.release("shop", web=server(IMAGE, "first")) == {"converged"}
+            assert site.verify("shop") == [(f"https://{SHOP}", "ok", 200)]
+            for port in (80, 443):
+                ingress.wait_healthy(port)
+            yield site
+
+
+def test_the_service_sees_the_clients_address_and_scheme(site):
+    assert site.post(SHOP)[1].split()[1:] == ["POST", site.ingress.client.address, "https"]
+
+
+def test_port_80_redirects_to_https(site):
+    result = site.ingress.client.run(["curl", "-sw", "%{http_code} %{redirect_url}", f"http://{SHOP}/a?b=c"])
+    assert result.stdout == f"308 https://{SHOP}/a?b=c"
+
+
+def test_a_websocket_carries_data_in_both_directions(site):
+    upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg=="
+    with site.connect(SHOP) as connection:
+        connection.sendall(f"GET / HTTP/1.1\r\nHost: {SHOP}\r\n{upgrade}\r\n\r\n".encode())
+        assert connection.recv(4096).startswith(b"HTTP/1.1 101")
+        connection.sendall(b"\x81\x02hi")
+        assert connection.recv(4096) == b"\x81\x02hi"
+
+
+def test_a_task_that_needs_30_seconds_to_start_loses_no_request(site):
+    started = time.monotonic()
+    with site.steady_posts() as versions:
+        assert site.release("shop", web=server(IMAGE, "slow", delay=30)) == {"converged"}
+    assert versions["slow"] - started > 30
+
+
+def test_a_release_that_changes_its_port_loses_no_request(site):
+    with site.steady_posts() as versions:
+        assert site.release("shop", web=server(IMAGE, "moved", port=3000)) == {"converged"}
+    assert "moved" in versions
+
+
+def test_adding_and_removing_a_broken_application_loses_no_request_of_another(site):
+    with site.steady_posts() as versions:
+        site.release("blog", web=server(IMAGE, "blog", status=500))
+        assert site.verify("blog") == [("https://blog.example.com", "failed", 500)]
+        docker(site.ingress.witness.manager(), "service", "rm", "blog_web")
+        publish_routes(site.leader, print)
+        assert site.post("blog.example.com")[0] == 404
+    assert "blog" not in versions
+
+
+def test_a_task_that_listens_only_on_loopback_fails_and_the_old_one_serves(site):
+    web = server(IMAGE, "local", port=9000)
+    web |= {"command": ["/app/busybox", "httpd", "-fp", "127.0.0.1:9000"], "healthcheck": {"retries": 3}}
+    with site.steady_posts():
+        assert site.release("shop", web=web) == {"failed"}
+        assert site.verify("shop") == [(f"https://{SHOP}", "ok", 200)]
+        assert site.release("shop", web=server(IMAGE, "fixed", port=2000)) == {"converged"}
+
+
+def test_updating_the_ingress_to_haproxy_3_loses_no_request(site, monkeypatch, tmp_path):
+    assert not ensure_ingress(site.leader, site.table.plan(), print)
+    monkeypatch.setenv("QUORATE_INGRESS_IMAGE", push_haproxy(site.ingress.witness.manager(), tmp_path))
+    with site.steady_posts():
+        assert ensure_ingress(site.leader, site.table.plan(), print)
+        assert site.release("shop", web=server(IMAGE, "last", port=4000)) == {"converged"}
