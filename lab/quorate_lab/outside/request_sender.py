@@ -41,7 +41,11 @@ class RequestSender:
 
     @cached_property
     def _tls(self) -> ssl.SSLContext | None:
-        return ssl.create_default_context(cadata=self.certificates) if self.url.startswith("https:") else None
+        if not self.url.startswith("https:"):
+            return None
+        context = ssl.create_default_context(cadata=self.certificates)
+        context.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # The lab's certificates name an absent issuer.
+        return context
 
     def send_all(self) -> None:
         """Send HTTP requests until standard input closes. The process then waits for those in flight."""
