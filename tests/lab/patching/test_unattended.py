@@ -61,6 +61,9 @@ def test_without_workers_a_bad_image_costs_one_manager_and_a_good_one_replaces_a
         new = cluster.publish_images(good)
         assert set(cluster.upgrade()["replaced"]) == after.keys()
         assert set(cluster.images(managers).values()) <= new
+        if managers == 1:
+            cluster.quorate(f"cluster verify --cluster {CLUSTER}")
+            cluster.quorate("image prune --newest 0 --days 0 --yes --region us-east-1")
 
 
 def test_a_run_that_is_killed_at_each_step_is_finished_by_the_next(tmp_path):
