@@ -4,6 +4,7 @@ init/             create a project
 doctor/           check tools, credentials and the AWS account
 image/            build, publish, roll back and prune node images
 cluster/          drain, scale, roll, inspect and connect to a running cluster
+unattended/       upgrade a cluster from a scheduler, and roll back a faulty image
 deploy/           deploy and roll back Compose files
 advise/           recommend and apply task sizes
 stack/            repair a stack's state after a killed `pulumi up`
