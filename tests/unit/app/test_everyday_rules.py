@@ -159,16 +159,13 @@ def test_a_paused_release_is_not_resumed(adjust):
 
 
 def test_new_tasks_neither_miss_their_data_nor_join_another_writer():
-    def codes(spec, *others):
-        return [finding.code for finding in volume_findings({"shop_web": spec}, others)]
+    def codes(spec):
+        return [finding.code for finding in volume_findings({"shop_web": spec})]
 
     pinned = service(mount=LOCAL, pin=HOME).spec
     assert codes(pinned) == codes(service("web", 0, LOCAL).spec) == []
     assert codes(service(mount=LOCAL).spec) == ["not-pinned"]
     assert codes({**pinned, "UpdateConfig": {"Order": "start-first"}}) == ["pin-start-first"]
-    assert codes(pinned, SwarmService("x", 1, one_off(service("web", 0, LOCAL, pin=HOME)).spec)) == [
-        "volume-busy"
-    ]
 
 
 def test_a_scaled_count_lasts_until_the_count_in_the_file_changes():

@@ -46,7 +46,7 @@ def parser() -> Parser:
     parser.add_argument("--no-entrypoint", action="store_true", help="Run the command without the entrypoint")
     parser.add_argument("--json", action="store_true", help="Print a job's result as JSON")
     cluster_common.add_check(parser)
-    cluster_common.add_timeout(parser, "Time to wait for a job's result")
+    cluster_common.add_timeout(parser, "Time to wait for a job's result, or for a deployment")
     return parser
 
 
@@ -54,10 +54,8 @@ def run(argv: Sequence[str]) -> int:
     arguments = execute.parse_command(parser(), argv, "web")
     application, table = common.open_application(arguments)
 
-    from quorate.operations.app.daily.one_off_spec import plan_one_off
-    from quorate.operations.app.daily.one_off_task import OneOffTask
+    from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
     from quorate.operations.app.daily.services import select_services
-    from quorate.operations.deploy.stack_specs import container_of, mounts_of
     from quorate.swarm.state.migrations import is_migration
 
     with application_errors(application), common.open_leader(table) as leader:
@@ -81,19 +79,21 @@ def run(argv: Sequence[str]) -> int:
         if not arguments.words and not sys.stdin.isatty():
             # A shell without input would succeed, as if the service's own command had run.
             raise UsageError(f"{arguments.service} is not a job. Name a command after `--`, such as sh")
-        with_mounts = [other.id for other in services if mounts_of(other.spec)]
-        tasks = leader.ask(lambda engine: engine.task_history(with_mounts))
-        plan = plan_one_off(service, services, tasks, volumes=not arguments.no_volumes)
-        for note in plan.notes:
+        plan = partial(
+            read_plan, application=application, name=arguments.service, volumes=not arguments.no_volumes
+        )
+        task = OneOffTask(table, leader, leader.ask(plan), partial(complain, _PROGRAM))
+        if not arguments.check:
+            task.reserve_volumes(application.stack, arguments.timeout, plan)
+        for note in task.plan.notes:
             complain(_PROGRAM, note)
         if arguments.check:
             print(printable(f"{arguments.service} would get a one-off task with {service.image}"))
             return EXIT_SUCCESS
-        task = OneOffTask(table, leader, plan, partial(complain, _PROGRAM))
-        return _execute(task, container_of(service.spec).get("Command"), arguments)
+        return _execute(task, arguments)
 
 
-def _execute(task: OneOffTask, entrypoint: Sequence[str] | None, arguments: argparse.Namespace) -> int:
+def _execute(task: OneOffTask, arguments: argparse.Namespace) -> int:
     from quorate.operations.app.daily.one_off_task import inspect_container
 
     with (
@@ -104,7 +104,7 @@ def _execute(task: OneOffTask, entrypoint: Sequence[str] | None, arguments: argp
         for path in () if arguments.no_volumes else anonymous:
             complain(_PROGRAM, f"{path} is a new anonymous volume, without the data of the service")
         if arguments.words and not arguments.no_entrypoint:
-            arguments.words = [*command_prefix(entrypoint or image_entrypoint), *arguments.words]
+            arguments.words = [*command_prefix(task.plan.entrypoint or image_entrypoint), *arguments.words]
         return execute.run_in_task(login, arguments, _PROGRAM)
 
 

@@ -10,16 +10,14 @@ from quorate.operations.app.daily.services import select_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.followed_pins import runs_to_completion
 from quorate.operations.deploy.scaled_counts import with_scaled_count
-from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_force_update
+from quorate.operations.deploy.stack_specs import container_of, with_force_update
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.followed_pins import followed_pin
-from quorate.swarm.state.one_off import one_off_of
 from quorate.swarm.state.pins import pin_of, starts_first
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
-from quorate.swarm.state.volumes import zonal_volumes
 
 
 def restart_specs(
@@ -67,22 +65,13 @@ def scale_specs(
     return specs
 
 
-def volume_findings(specs: Mapping[str, Raw], services: Sequence[SwarmService]) -> Iterator[Finding]:
-    """Report the `specs` whose tasks could miss their data or share it. `services` are the swarm's."""
-    held = {
-        mount.get("Source", ""): other.name
-        for other in filter(one_off_of, services)
-        for mount in mounts_of(other.spec)
-        if not mount.get("ReadOnly")
-    }
+def volume_findings(specs: Mapping[str, Raw]) -> Iterator[Finding]:
+    """Report the services whose new tasks could miss their data or share it."""
     for name, spec in specs.items():
         service = SwarmService(name, 0, spec)
         if service.replicas == 0:
             continue
         local = named_mounts(service)
-        for source in sorted(held.keys() & {*local, *zonal_volumes(service.template)}):
-            cause = f"the one-off task {held[source]} can write to {source}"
-            yield Finding("volume-busy", name, cause, "Wait until its command has ended")
         if local and not (pin_of(spec) or any(followed_pin(spec)) or service.is_global):
             yield Finding("not-pinned", name, f"{name} could start on a node without the data of {local[0]}")
         if local and starts_first(spec):

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.errors import Failed
 from quorate.operations.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET
-from quorate.operations.deploy.stack_specs import mounts_of, with_container
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.swarm.state.followed_pins import at_current_home, followed_pin
 from quorate.swarm.state.job_runs import run_spec, schedule_of
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX, one_off_of
@@ -37,6 +37,8 @@ class OneOff:
 
     spec: Raw
     notes: Sequence[str]
+    entrypoint: Sequence[str] | None
+    """The original service's, if it overrides the image's."""
 
 
 def plan_one_off(
@@ -80,7 +82,8 @@ def plan_one_off(
         },
     }
     # Docker's DNS also resolves a container's hostname.
-    return OneOff(with_container(spec, {**_IDLE, "Mounts": [*mounts, _BUSYBOX], "Hostname": ""}), notes)
+    idle = with_container(spec, {**_IDLE, "Mounts": [*mounts, _BUSYBOX], "Hostname": ""})
+    return OneOff(idle, notes, container_of(service.spec).get("Command"))
 
 
 def _users(

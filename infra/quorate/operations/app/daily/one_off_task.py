@@ -9,15 +9,22 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 
 from quorate.errors import Failed, QuorateError
-from quorate.operations.app.daily.one_off_spec import OneOff
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.one_off_spec import OneOff, plan_one_off
+from quorate.operations.app.daily.services import select_services
 from quorate.operations.cluster.access.engine_api import EngineApi
 from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
 from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, find_service
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.check.volumes import exclusive_volumes
+from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.revisions import UNSTORED
+from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.retry import Deadline
 from quorate.swarm.state.job_runs import REQUEST_SECONDS
 from quorate.swarm.state.one_off import LABEL_ATTACHED, START_SECONDS
 from quorate.swarm.state.services import ServiceTask
@@ -33,6 +40,26 @@ class OneOffTask:
     leader: LeaderCalls
     plan: OneOff
     say: Callable[[str], None]
+
+    def reserve_volumes(
+        self, stack: str, timeout: float, plan_again: Callable[[StackEngine], OneOff]
+    ) -> None:
+        """If the task needs a volume to itself, create its service under the stack's lock.
+
+        Later deployments and one-off tasks then see that service, so the command needs no lock.
+        """
+        if exclusive_volumes(self.plan.spec):
+            job = StackDeploy(
+                self.leader,
+                stack,
+                UNSTORED,
+                prune=False,
+                deadline=Deadline(timeout),
+                say=lambda _, text: self.say(text),
+            )
+            with job.locked():
+                self.plan = self.leader.ask(plan_again)
+                self.leader.ask(self._create)
 
     @contextmanager
     def login(self) -> Iterator[TaskLogin]:
@@ -108,6 +135,14 @@ class OneOffTask:
 
     def _remove(self, engine: StackEngine) -> None:
         engine.remove_service(self._name)
+
+
+def read_plan(engine: StackEngine, application: Application, name: str, *, volumes: bool) -> OneOff:
+    """Plan a one-off task of a service from the swarm's present state."""
+    services = engine.services()
+    (service,) = select_services(application, services, [name])
+    tasks = engine.task_history([other.id for other in services if mounts_of(other.spec)])
+    return plan_one_off(service, services, tasks, volumes=volumes)
 
 
 def inspect_container(login: TaskLogin) -> tuple[list[str], list[str]]:

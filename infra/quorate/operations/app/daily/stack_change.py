@@ -99,7 +99,7 @@ class StackChange(StackDeploy):
         prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
         # The other hazards were accepted when the services were deployed.
         findings = [f for f in prepared.preview.findings if f.level is Level.PROBLEM or f.code in _DATA_LOSS]
-        findings += volume_findings(prepared.specs.services, self._ask(StackEngine.services))
+        findings += volume_findings(prepared.specs.services)
         changes = tuple(change for change in prepared.preview.changes if change.service in specs)
         self.outcome.preview = replace(prepared.preview, changes=changes, findings=findings)
         return replace(prepared, preview=self.outcome.preview)

@@ -48,6 +48,7 @@ CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
     anonymous_volumes.check_anonymous_volumes,
     volumes.check_replaced_mounts,
     volumes.check_split_volumes,
+    volumes.check_one_off_volumes,
     data_warnings.check_local_data,
     # What would not run as the file says
     dropped_settings.check_bind_sources,

@@ -19,10 +19,11 @@ from quorate.placement.filters import suits
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state import services as swarm
 from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.one_off import one_off_of
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
-from quorate.swarm.state.volumes import volume_place
+from quorate.swarm.state.volumes import VolumePlace, local_mount, volume_place
 
 
 def new_volumes(context: Context) -> Iterator[NewVolume]:
@@ -92,6 +93,31 @@ def check_split_volumes(context: Context) -> Iterator[Finding]:
                 "Constrain them to one node, or use shared storage. With `pinVolumes`, jobs follow the data"
             )
             yield Finding("volume-split", services[0].name, cause, remedy)
+
+
+def check_one_off_volumes(context: Context) -> Iterator[Finding]:
+    """Refuse to start a service on data that a one-off task has open."""
+    held = {
+        source: other.name
+        for other in filter(one_off_of, map(swarm.read_service, context.live.values()))
+        for source in exclusive_volumes(other.spec)
+    }
+    for service in context.services:
+        if service.replicas != 0 and context.plan.migrations.get(service.name) != "skip":
+            for source in sorted(held.keys() & exclusive_volumes(service.spec)):
+                cause = f"{service.name} needs {source}, which the one-off task {held[source]} is using"
+                yield Finding("volume-busy", service.name, cause, "Wait until its command has ended")
+
+
+def exclusive_volumes(spec: Raw) -> set[str]:
+    """Return a service's durable volumes, and the local data that it can write to."""
+    return {
+        mount["Source"]
+        for mount in mounts_of(spec)
+        if mount.get("Source")
+        if volume_place(mount) is VolumePlace.ATTACHED
+        or (local_mount(mount, "") and not mount.get("ReadOnly"))
+    }
 
 
 def check_unusable_mounts(context: Context) -> Iterator[Finding]:
