@@ -8,10 +8,12 @@ from collections.abc import Mapping
 from contextlib import suppress
 
 from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import nearest, on_interrupt
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
+from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
 from quorate.operations.app.variables.usage import released_names
 from quorate.operations.cluster.request_table import RequestTable
@@ -25,7 +27,8 @@ def change_variables(arguments: argparse.Namespace, wanted: Mapping[str, str | N
     application, table = common.open_application(arguments)
     store = VariableStore(table, application)
     before = store.read()
-    _validate(application, table, before, wanted)
+    with application_errors(application):
+        _validate(application, table, before, wanted)
     actions = {name: _action(before, name, value) for name, value in sorted(wanted.items())}
     if not before.in_use and not arguments.check:
         store.claim()
@@ -62,7 +65,9 @@ def _validate(
             running = specs() if table.report() else []
         require_owner(application, running)
     for name in {name for name in wanted if wanted[name] is None} - before.values.keys() - before.unset:
-        if name not in (released := released_names(running or specs())):
+        if name not in referenced_names(application) and name not in (
+            released := released_names(running or specs())
+        ):
             raise Failed(
                 f"{name} is neither stored nor part of the running release"
                 f"{nearest(name, {*before.values, *released})}. If the files need it, store an empty value "

@@ -56,7 +56,7 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
     except UsageError as error:
         message = _mask(values)(str(error).replace(str(view), ""))
         if "required variable" in message or f"{DOTENV} not found" in message:
-            message += ". Store variables with `quorate variables set NAME` or `import FILE`"
+            message += ". Run `quorate variables set NAME` or `quorate variables import FILE`"
         if "neither an image nor a build" in message:
             message += f". If you have deleted the service, delete it from {OVERLAY_FILE} too"
         raise UsageError(message) from None

@@ -53,8 +53,9 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     if resolved.ignored:
         cause = f"variables are stored, so the shell's are ignored: {', '.join(sorted(resolved.ignored))}"
         yield Finding("variables-local", stack, cause)
+    released = released_names(draft.running.values())
     for name in sorted(resolved.unset - stored.unset):
-        if name not in referenced and not _CONVENTIONAL_NAME.fullmatch(name):
+        if name not in referenced | released and not _CONVENTIONAL_NAME.fullmatch(name):
             cause = "a value has a $ before a word that is not a variable, and Compose removes both"
             remedy = "`docker compose config` names it. Write $$ in YAML, and use single quotes in env files"
             yield Finding("variable-unset", stack, cause, remedy)
@@ -63,12 +64,20 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
         else:
             remedy = f"Set it in {DOTENV}, or write ${{NAME:-}} if it may be empty"
             yield Finding("variable-unset", stack, f"the files need {name}, which is not set", remedy)
-    # While `.env` is the source, removing a line from it is deliberate. A machine without the file is not.
-    if stored.in_use or not (application.root / DOTENV).is_file():
-        known = {*resolved.values, *stored.unset, *(resolved.unset if stored.in_use else ())}
-        for name in sorted(released_names(draft.running.values()) - known):
+    known = {*resolved.values, *stored.unset, *(resolved.unset if stored.in_use else ())}
+    for name in sorted(released - known):
+        cause = f"the running release has {name}, which is not stored"
+        if stored.in_use:
             remedy = f"{store}, or release without it after `quorate variables unset NAME{env}`"
-            cause = f"the running release has {name}, which is not stored"
+            yield Finding("variable-missing", stack, cause, remedy)
+        elif (application.root / DOTENV).is_file():
+            # Removing a line from the file is deliberate. A machine without the file is not.
+            yield Finding("variables-local", stack, f"the new release no longer has {name}")
+        else:
+            remedy = (
+                f"Provide {DOTENV}, or store all variables with `quorate variables import FILE{env}`. To "
+                f"release without it, create an empty {DOTENV}"
+            )
             yield Finding("variable-missing", stack, cause, remedy)
 
 
