@@ -41,7 +41,7 @@ def _is_called(draft: Draft, name: str, texts: dict[str, str]) -> bool:
         return True
     host = re.escape(name)
     address = re.compile(
-        rf"(?://|@|(?:host|hostname|addr|address|server)=){host}(?![\w.-]|:[^\s/]*@)"
+        rf"(?://|@|(?:host|hostname|addr|address|server)=){host}(?![\w.@-]|:[^\s/]*@)"
         rf"|(?<![\w./-]){host}:\d+(?![\w@])",
         re.IGNORECASE,
     )
