@@ -12,6 +12,7 @@ from typing import Any
 
 from quorate.cli import output
 from quorate.cli.app import common
+from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs, require_converged
@@ -43,13 +44,14 @@ def reported_release(arguments: argparse.Namespace) -> Iterator[Release]:
                 policy=policy,
                 timeout=arguments.timeout,
                 check=arguments.check,
-                delete_volumes=delete_volumes,
+                delete_volumes=[application.service(application.short_name(name)) for name in delete_volumes],
                 say=output.print_event,
                 approve=report.approve,
                 conclude=report.conclude,
                 result=result,
             )
         except QuorateError as raised:
+            raised.args = (for_application(application, str(raised)),)
             error = raised
         except KeyboardInterrupt:
             raise KeyboardInterrupt(report.interruption()) from None
@@ -67,7 +69,7 @@ class _Report:
     def approve(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
         """Print the preview and the findings. Raises Failed if any of those is refused."""
         self._print(preview_lines(preview, rollback=bool(self.result.target)) if preview else ())
-        self._print(finding_lines(findings, self.policy))
+        self._print(for_application(self.application, line) for line in finding_lines(findings, self.policy))
         if refused := {finding.cause: finding for finding in findings if self.policy.refuses(finding)}:
             hazards = sorted({found.code for found in refused.values() if found.level is Level.HAZARD})
             allow = " ".join(f"--allow {code}" for code in hazards)
@@ -91,6 +93,8 @@ class _Report:
         if not self.result.outcome.written:
             return "No service was changed"
         back = self._rollback_command()
+        if back and self.result.is_restoring:
+            return f"The release has failed, and its rollback may be incomplete. To finish it: {back}"
         return "The submitted updates continue. Run the same command again to finish" + (
             f". To roll back: {back}" if back else ""
         )
@@ -114,7 +118,12 @@ class _Report:
         result = self.result
         for name in result.migrated:
             yield f"Migration {self.application.short_name(name)} has run, and its changes stay applied"
-        if result.restored:
+        migrations = result.outcome.preview.migrations if result.outcome.preview else {}
+        if any(p.state == "failed" and p.service in migrations for p in result.outcome.services):
+            yield "Any changes that the failed migration has committed stay applied"
+        if result.unchanged:
+            yield f"The services are still at revision {result.unchanged}"
+        elif result.restored:
             yield f"The previous release, revision {result.restored}, is running"
         elif result.not_restored:
             yield f"Not rolled back: {result.not_restored}"

@@ -58,6 +58,9 @@ class ReleaseResult:
     """The last good revision before this release."""
     restored: int = 0
     """The revision that is running after a failure."""
+    unchanged: int = 0
+    """The revision that a failed release has left as it was."""
+    is_restoring: bool = False
     not_restored: str = ""
     """Why a failed release is still in place."""
     needs_downgrade: bool = False
@@ -125,6 +128,8 @@ class Release:
             require_owner(self.application, state.specs.values())
             target = self._find_target(number, state)
             self.result.target = target.number
+            current = former_revision(self._revisions(), {})
+            self.result.previous = current.number if current and not current.has(target.specs) else 0
             job, findings = self._job(target.number), list(downgrades(target, state))
             if self.check:
                 self._check(job, findings)
@@ -192,7 +197,7 @@ class Release:
     def _deploy(
         self, job: StackDeploy, approve: Callable[[DeployPreview], None], mask: Callable[[str], str]
     ) -> None:
-        job.run(approve)
+        replace(job, mask=mask).run(approve)
         outcome = job.outcome
         probe = partial(ProbeOutput(self.table).describe, mask=lambda text: mask(outcome.mask(text)))
         outcome.services = with_probe_output(outcome.services, probe)
@@ -207,21 +212,22 @@ class Release:
             if target is None:
                 result.not_restored = "there is no earlier good release"
                 return
+            # A few rejected tasks are enough to displace the last one that ran from Swarm's history.
+            tasks = {**result.outcome.seen_tasks, **{task.id: task for task in state.tasks}}
+            state = replace(state, tasks=tuple(tasks.values()))
             risks = [finding.cause for finding in downgrades(target, state)]
             result.previous, result.needs_downgrade = target.number, bool(risks)
             if result.outcome.is_migrating:
                 result.not_restored = "a migration is still running"
             elif is_running(target, state):
-                result.previous, result.not_restored = (
-                    0,
-                    f"the services are still at revision {target.number}",
-                )
+                result.previous, result.unchanged = 0, target.number
             elif risks or not roll_back:
                 result.not_restored = risks[0] if risks else "--no-rollback was given"
             else:
                 self.say(
                     self.application.stack, f"the release has failed; restoring revision {target.number}"
                 )
+                result.is_restoring = True
                 deadline = Deadline(max(self.timeout, _ROLLBACK_SECONDS))
                 job = replace(self._job(target.number), outcome=DeployOutcome(), deadline=deadline)
                 self._deploy(job, lambda _preview: None, released_mask(target.specs))

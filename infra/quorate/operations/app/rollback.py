@@ -37,11 +37,14 @@ def previous_release(
 
 def downgrades(target: Revision, state: StackState) -> Iterator[Finding]:
     """Report each service whose data another image than the target's may have opened."""
-    for service in state.services:
-        spec = target.specs.get(service.name)
-        if spec is None or is_migration(service) or not _data(spec) & _data(service.spec):
-            continue
-        if _image(spec) != _image(service.spec) and _may_have_started(service, _image(spec), state):
+    removed = target.specs.keys() - state.specs.keys() - target.migrations
+    for service in (service for service in state.services if not is_migration(service)):
+        # A new service may be a removed one under another name.
+        specs = [target.specs[name] for name in {service.name} & target.specs.keys() or removed]
+        images = {_image(spec) for spec in specs if _data(spec) & _data(service.spec)} - {
+            _image(service.spec)
+        }
+        if any(_may_have_started(service, image, state) for image in images):
             cause = f"{service.name} has started on a new image, which may have converted its data"
             remedy = f"Deploy a fix, or check that the image of revision {target.number} can read the data"
             yield Finding("data-downgrade", service.name, cause, remedy)

@@ -24,6 +24,8 @@ from quorate.operations.app.variables.usage import track_variables
 from quorate.operations.deploy.findings import Finding, InvalidFiles
 from quorate.operations.deploy.read.files import ComposeFiles, read_files
 
+_REMEDIES = {"revision-not-converged": "Choose one that `quorate history` lists as good"}
+"""These replace remedies that name an option of `cluster deploy`."""
 _UNPRINTABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 """JSON leaves these as they are, but YAML refuses or folds them."""
 
@@ -66,5 +68,6 @@ def for_user(application: Application, findings: Iterable[Finding]) -> list[Find
         if finding.code != "local-data":
             name = application.short_name(finding.subject)
             file, line = sources.locate("services", name) if finding.file else ("", 0)
-            adapted.append(replace(finding, file=file, line=line))
+            remedy = _REMEDIES.get(finding.code, finding.remedy)
+            adapted.append(replace(finding, remedy=remedy, file=file, line=line))
     return adapted

@@ -50,6 +50,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.migrations import is_stalled
+from quorate.swarm.state.services import ServiceTask
 from quorate.swarm.state.stacks import StackState
 
 T = TypeVar("T")
@@ -82,6 +83,8 @@ class DeployOutcome:
     logs: dict[str, list[str]] = field(default_factory=dict)
     mask: SecretMask = field(default_factory=SecretMask, repr=False)
     findings: Sequence[Finding] = ()
+    seen_tasks: Mapping[str, ServiceTask] = field(default_factory=dict, repr=False)
+    """The last known state of each task by ID, including those that Swarm has since deleted."""
 
     @property
     def is_migrating(self) -> bool:
@@ -112,6 +115,8 @@ class StackDeploy:
     delete_volumes: Sequence[str] = field(default=(), kw_only=True)
     origin: Origin = field(default=Origin(), kw_only=True)
     migrate_for_images: bool = field(default=False, kw_only=True)
+    mask: Callable[[str], str] = field(default=str, kw_only=True)
+    """Hides values in the errors of tasks."""
     review: Callable[[], Mapping[str, str]] | None = field(default=None, kw_only=True)
     """A last test once all services have converged, which returns a reason for each that fails it.
 
@@ -286,6 +291,7 @@ class StackDeploy:
             before=before,
             rollback=self._request.rollback,
             explain=HealthStops(self._request).review,
+            mask=self.mask,
             migrations=MigrationRuns(
                 self._ask, self.say, self.stack, prepared, volumes, lambda: self.leader.docker_host
             ),
@@ -324,6 +330,7 @@ class StackDeploy:
         """Complete the outcome, withdraw the migrations that have not started, and log the end."""
         outcome, former = self.outcome, history.former
         outcome.services, outcome.not_updated = rollout.services, rollout.waiting
+        outcome.seen_tasks = rollout.seen_tasks
         outcome.revision, outcome.former = history.revision or None, former
         # Only a recorded deployment knows which of its new services exist.
         present = rollout.state.specs.keys() | (() if history.revision else prepared.order)

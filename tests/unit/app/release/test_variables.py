@@ -130,3 +130,44 @@ def test_an_error_of_compose_prints_no_value(shop, line):
     (shop.folder / "other.env").write_text(f"{line}\n")
     result = shop.release({"web": service(env_file="other.env")})
     assert result.code != 0 and "hunter22" not in result.output
+
+
+def test_a_needed_name_can_be_unset_and_the_shell_does_not_fill_it(shop, monkeypatch):
+    shop.write({"web": service(environment={"NEEDED": "${NEEDED}", "PASSED": None})})
+    monkeypatch.setenv("NEEDED", "shell")
+    monkeypatch.setenv("PASSED", "shell")
+
+    shop.succeed("variables", "unset", "NEEDED")
+    shop.succeed("deploy")
+
+    assert "shell" not in shop.environment("shop_web").values()
+
+
+def test_allow_does_not_drop_a_released_name_of_an_included_file(shop):
+    (shop.folder / "db.yaml").write_text("services: {db: {image: db, environment: [KEY=$TOKEN]}}")
+    (shop.folder / ".env").write_text("TOKEN=hunter22\n")
+    shop.given({}, include=["db.yaml"])
+    shop.succeed("variables", "set", "OTHER=1")
+
+    result = shop.run("deploy", "--allow", "variable-unset")
+
+    assert result.code == 1 and "need TOKEN" in result.stdout
+
+
+def test_a_shell_variable_can_be_dropped_without_storing_the_others(shop, monkeypatch):
+    monkeypatch.setenv("OLD", "value")
+    shop.given({"web": service("${OLD}")})
+
+    assert "create an empty .env" in shop.release({"web": service()}).stdout
+    (shop.folder / ".env").touch()
+    assert "no longer has OLD" in shop.succeed("deploy").stdout
+
+
+def test_a_task_error_prints_no_value(shop, monkeypatch):
+    (shop.folder / ".env").write_text("KEY=hunter22\n")
+    error = 'starting container failed: exec: "KEY=hunter22": executable file not found'
+    monkeypatch.setattr(shop.swarm, "_pull", lambda task: shop.swarm._set(task, "failed", error))
+
+    result = shop.release({"web": service(command="KEY=${KEY} serve")}, "--json")
+
+    assert "executable file not found" in result.stderr and "hunter22" not in result.output

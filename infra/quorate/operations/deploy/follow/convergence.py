@@ -72,6 +72,14 @@ def progress_text(progress: ServiceProgress) -> str:
     return "; ".join([*parts, progress.reason] if progress.reason else parts)
 
 
+def with_masked_error(progress: ServiceProgress, mask: Callable[[str], str]) -> ServiceProgress:
+    """Hide values in a task's error, which can quote its command. Keep what `with_probe_output` looks for."""
+    if progress.task is None:
+        return progress
+    error = UNHEALTHY.join(map(mask, progress.task.error.split(UNHEALTHY)))
+    return replace(progress, task=replace(progress.task, error=error))
+
+
 def with_probe_output(
     services: Sequence[ServiceProgress], describe: Callable[[str, str], str]
 ) -> list[ServiceProgress]:

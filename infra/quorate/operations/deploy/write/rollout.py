@@ -7,7 +7,12 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
 from quorate.operations.deploy.check.prepare import Prepared
-from quorate.operations.deploy.follow.convergence import Convergence, ServiceProgress, progress_text
+from quorate.operations.deploy.follow.convergence import (
+    Convergence,
+    ServiceProgress,
+    progress_text,
+    with_masked_error,
+)
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.plan.replica_counts import present_counts
@@ -27,7 +32,7 @@ class Rollout:
     """The writes of one deployment. `ask` calls the leader, and `say` takes a subject and a message.
 
     `state` is the stack's latest snapshot, and `services` the progress of the services written so far.
-    `explain` adds what only the nodes know about a failed task.
+    `explain` adds what only the nodes know about a failed task, and `mask` hides values in its error.
     """
 
     def __init__(
@@ -42,10 +47,12 @@ class Rollout:
         rollback: bool,
         migrations: MigrationRuns | None = None,
         explain: Callable[[ServiceProgress], ServiceProgress] = lambda progress: progress,
+        mask: Callable[[str], str] = str,
     ) -> None:
         self.state = before
+        self.seen_tasks = {task.id: task for task in before.tasks}
         self.services: Sequence[ServiceProgress] = ()
-        self._ask, self._say, self._stack = ask, say, stack
+        self._ask, self._say, self._stack, self._mask = ask, say, stack, mask
         self._prepared, self._rollback, self._explain = prepared, rollback, explain
         self._migrations = migrations or MigrationRuns(ask, say, stack, prepared)
         names = () if rollback else prepared.preview.migrations
@@ -114,6 +121,7 @@ class Rollout:
 
     def _look(self) -> None:
         self.state = self._ask(partial(StackEngine.stack, name=self._stack))
+        self.seen_tasks |= {task.id: task for task in self.state.tasks}
 
     def _show(self, name: str, text: str) -> None:
         if self._shown.get(name) != text:
@@ -129,9 +137,9 @@ class Rollout:
 
     def _review(self, progress: ServiceProgress) -> ServiceProgress:
         progress = self._explain(progress)
-        if progress.service not in self._prepared.preview.migrations:
-            return progress
-        return self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
+        if progress.service in self._prepared.preview.migrations:
+            progress = self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
+        return with_masked_error(progress, self._mask)
 
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
