@@ -118,12 +118,13 @@ def test_mounted_files_become_configs_and_stored_variables_replace_dotenv(tmp_pa
 
 
 def test_a_small_web_root_is_delivered_and_rejects_writes(tmp_path):
-    write(tmp_path, {"site/index.php": "page"})
+    write(tmp_path, {"site/index.php": "page", "site/.env": "A=private"})
     mount = {"type": "bind", "source": str(tmp_path / "site"), "target": "/var/www/html"}
     draft = draft_of(tmp_path, "", model={"services": {"web": {"volumes": [mount]}}})
     translate(draft)
     assert delivered(draft, "configs") == {"/var/www/html/index.php": "page"}
     assert draft.services["web"]["volumes"][0]["read_only"]
+    assert draft.document["secrets"] == {}
 
 
 def test_all_findings_are_located_and_the_rest_can_still_be_checked(tmp_path):
@@ -186,3 +187,14 @@ def test_pipes_and_links_that_leave_the_repository_are_not_read(tmp_path):
     for name in ("link", "pipe"):
         with pytest.raises(ValueError, match="not a regular file in the repository"):
             read_mounted(tmp_path / "shop" / name, "/a", tmp_path / "shop", read_only=True)
+
+
+@pytest.mark.parametrize("local", [{}, {".env": "A=laptop"}])
+def test_with_stored_variables_no_secret_or_directory_has_the_local_dotenv(tmp_path, local):
+    write(root := tmp_path / "shop", local | {"../stored": "A=stored"})
+    mount = {"type": "bind", "source": str(root), "target": "/app", "read_only": True}
+    web = {"volumes": [mount], "secrets": [{"source": "env", "target": "/env"}]}
+    model = {"services": {"web": web}, "secrets": {"env": {"file": str(root / ".env")}}}
+    draft = draft_of(root, "", model=model, dotenv=tmp_path / "stored")
+    assert translate(draft) == []
+    assert delivered(draft, "secrets") == {"/env": "A=stored"}

@@ -10,7 +10,7 @@ from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.mounts import private_file, translate_mounts
 from quorate.operations.app.translate.services import add_aliases, translate_service
-from quorate.operations.app.translate.sources import Sources, unescaped
+from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.unsupported_keys import REPLACEMENTS, SUPPORTED_KEYS
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE
@@ -59,7 +59,12 @@ def _scope_names(draft: Draft) -> None:
 def _translate_files(draft: Draft, sources: Sources) -> Iterator[Finding]:
     """Give each config and secret a file, which is the only source that the Docker CLI knows."""
     for section in ("configs", "secrets"):
+        # Docker would also upload those that no service mounts, such as a build's credentials.
+        used = {entry["source"] for service in draft.services.values() for entry in service.get(section, ())}
+        draft.document[section] = {key: item for key, item in draft.document[section].items() if key in used}
         for name, definition in draft.document[section].items():
+            if draft.dotenv and definition.get("file") == escaped(draft.application.root / ".env"):
+                definition["file"] = private_file(draft, f"{section}/{name}", draft.dotenv.read_bytes())
             variable, content = definition.pop("environment", ""), unescaped(definition.pop("content", ""))
             file = unescaped(definition.get("file", ""))
             if section == "secrets" and LABEL_SOURCE in definition.get("labels", {}):

@@ -78,14 +78,17 @@ def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None
         for entry in service.get(key, ())
         if "target" in entry
     ]
-    read_only = bool(mount.get("read_only"))
+    read_only, is_web_root = bool(mount.get("read_only")), bool(WEB_ROOT.search(mount["target"]))
+    # A web server would publish the file, and stored variables must not mix with this machine's.
+    if is_web_root or (draft.dotenv and source == draft.application.root):
+        taken.append(f"{unescaped(mount['target'])}/.env")
     for file in read_mounted(source, unescaped(mount["target"]), repository, read_only=read_only):
         if not any(file.target.is_relative_to(target) for target in taken):
             _attach(draft, name, file)
     if source.is_dir():
         # As on the laptop, the mount hides the image's own files, such as a default configuration.
         # An upload to a web root must fail, or it would be lost at the next restart.
-        read_only = read_only or bool(WEB_ROOT.search(mount["target"]))
+        read_only = read_only or is_web_root
         service["volumes"].append({"type": "tmpfs", "target": mount["target"], "read_only": read_only})
 
 
