@@ -102,6 +102,8 @@ def test_a_volume_a_count_or_a_single_zone_prevents_a_second_replica(tmp_path):
         ({"image": "postgres:18-alpine"}, ["/var/lib/postgresql"]),
         ({"image": "pgvector/pgvector:0.8.0-pg16"}, ["/var/lib/postgresql/data"]),
         ({"image": "docker.io/library/mysql", "command": ["--flag"]}, ["/var/lib/mysql"]),
+        ({"image": "postgres:17", "environment": {"PGDATA": "/pg"}}, ["/pg"]),
+        ({"image": "postgres", "environment": {"PGDATA": "/var/lib/postgresql/a"}}, ["/var/lib/postgresql"]),
         ({"image": "postgres:17", "command": ["pg_dump"]}, []),
         ({"image": "mysql", "tmpfs": ["/var/lib/mysql"]}, []),
         ({"volumes": [{"type": "bind", "source": "/var/lib/docker", "target": "/var/lib/docker"}]}, []),
@@ -136,3 +138,29 @@ def test_a_mount_is_dropped_only_if_the_image_has_it_at_that_path(tmp_path, dock
     assert image_contains(build, tmp_path / "src", "/app/src") is contained
     write(tmp_path, {".dockerignore": "/src/\n"})
     assert not image_contains(build, tmp_path / "src", "/app/src")
+
+
+@pytest.mark.parametrize(
+    ("source", "others", "dropped"),
+    [
+        ("instance/site.db", {"db": {"image": "mysql"}}, False),
+        ("instance", {"db": {"image": "mysql"}}, False),
+        (".", {"cache": {"image": "redis"}}, False),
+        (".", {"db": {"image": "mysql"}}, True),
+    ],
+)
+def test_a_mount_that_keeps_a_sqlite_database_is_not_dropped(tmp_path, source, others, dropped):
+    write(tmp_path, {"Dockerfile": "FROM a\nCOPY . /app", "instance/site.db": "SQLite format 3\0"})
+    mount = {"type": "bind", "source": str(tmp_path / source), "target": f"/app/{source}"}
+    web = BUILT | {"build": {"context": str(tmp_path)}, "volumes": [mount]}
+    decided = decisions(tmp_path, web=web, **others).services["web"]
+    assert (bool(decided.drop_mounts), bool(decided.replicas)) == (dropped, dropped)
+    finding = translate(draft_of(tmp_path, "", model={"services": {"web": web}}))[-1]
+    assert finding.code == "unusable-mount" and "site.db is a SQLite database" in finding.cause
+
+
+def test_a_source_mount_is_dropped_if_the_sqlite_database_has_its_own(tmp_path):
+    write(tmp_path, {"Dockerfile": "FROM a\nCOPY . /app", "data/site.db": "SQLite format 3\0"})
+    mounts = [{"type": "bind", "source": f"{tmp_path}{end}", "target": f"/app{end}"} for end in ("", "/data")]
+    web = decisions(tmp_path, web={"build": {"context": str(tmp_path)}, "volumes": mounts}).services["web"]
+    assert (web.drop_mounts, list(web.volumes)) == (["/app"], ["/app/data"])

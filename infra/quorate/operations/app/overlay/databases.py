@@ -41,4 +41,5 @@ def database_of(service: Model) -> Database | None:
         return Database()
     is_older = major and int(major[1]) < _POSTGRES_WITH_NEW_PATH
     default = "/var/lib/postgresql/data" if is_older else "/var/lib/postgresql"
-    return Database("" if service.get("environment", {}).get("PGDATA") else default)
+    own = service.get("environment", {}).get("PGDATA") or default
+    return Database(own if own.startswith("/") and not own.startswith(f"{default}/") else default)

@@ -14,7 +14,7 @@ from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.overlay.databases import database_of
 from quorate.operations.app.overlay.image_contents import image_contains
 from quorate.operations.app.storage import is_data, managed_volumes
-from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of
+from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import unescaped
 from quorate.scaling.scale_labels import scale_labels
@@ -119,11 +119,14 @@ def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: Servi
     service = services[name]
     same_image = (other for other in services.values() if other.get("image", "") == service.get("image"))
     build = next((other["build"] for other in (service, *same_image) if "build" in other), None)
+    has_server = any(database and database.data for database in map(database_of, services.values()))
     dropped = [
         mount
         for mount in service["volumes"]
         if build and mount["type"] == "bind" and not mount["source"].endswith("/.env")
         if image_contains(build, Path(unescaped(mount["source"])), unescaped(mount["target"]))
+        # Beside a database server, a file that merely lies in the source tree is a leftover.
+        if (has_server and mount["source"] == build["context"]) or not _keeps_sqlite(service, mount)
     ]
     if dropped:
         # These volumes shield dependencies from a source mount. Kept, they would never be updated.
@@ -132,6 +135,16 @@ def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: Servi
         ]
     decided.drop_mounts = [mount["target"] for mount in dropped]
     service["volumes"] = [mount for mount in service["volumes"] if mount not in dropped]
+
+
+def _keeps_sqlite(service: Model, mount: Model) -> bool:
+    """Without such a mount, each container would write to its own copy, and every release would delete it."""
+    if mount["type"] != "bind" or mount.get("read_only"):
+        return False
+    source, target = Path(unescaped(mount["source"])), PurePosixPath(mount["target"])
+    inner = [m["target"] for m in service["volumes"] if not target.is_relative_to(m["target"])]
+    paths = (target / file.relative_to(source) for file in sqlite_files(source))
+    return any(not any(map(path.is_relative_to, inner)) for path in paths)
 
 
 def _name_anonymous_volumes(model: Model, name: str, decided: ServiceDecisions) -> None:
@@ -169,5 +182,5 @@ def _http_port(service: Model) -> int:
 def _can_replicate(service: Model) -> bool:
     deploy = service["deploy"]
     has_count = "scale" in service or deploy.keys() & {"replicas", "mode"} or scale_labels(deploy["labels"])
-    has_volume = any(mount["type"] == "volume" for mount in service["volumes"])
+    has_volume = any(m["type"] == "volume" or _keeps_sqlite(service, m) for m in service["volumes"])
     return not (has_count or has_volume or "network_mode" in service)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import stat
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -17,6 +18,7 @@ CONFIGURATION_PATH = re.compile(
 )
 """Container directories that programs only read, even if the mount is writable."""
 WEB_ROOT = re.compile(r"/(html|htdocs)/?$")
+_SQLITE = b"SQLite format"
 _PLACEHOLDERS = frozenset({".DS_Store", ".gitignore", ".gitkeep", ".keep"})
 
 
@@ -37,6 +39,8 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
     """Raises ValueError with the reason why the path cannot become configs, or OSError."""
     if not source.exists():
         raise ValueError("it does not exist")
+    for path in () if read_only else sqlite_files(source):
+        raise ValueError(f"{path.name} is a SQLite database, which needs a named volume for its directory")
     paths = list(islice(_walk(source), MAX_FILES + 1)) if source.is_dir() else [source]
     if len(paths) > MAX_FILES:
         raise ValueError(f"it has more than {MAX_FILES} files")
@@ -51,11 +55,22 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
         if status.st_size > MAX_BYTES:
             raise ValueError(f"{path.name} has {status.st_size:,} bytes, and the limit is {MAX_BYTES:,}")
         content = path.read_bytes()
-        if not read_only and (content.startswith(b"SQLite format") or (path == source and not content)):
+        if not read_only and (content.startswith(_SQLITE) or (path == source and not content)):
             raise ValueError(f"{path.name} is a writable data file, and a copy would be read-only")
         destination = PurePosixPath(target, path.relative_to(source))
         files.append(MountedFile(destination, content, executable=bool(status.st_mode & stat.S_IXUSR)))
     return files
+
+
+def sqlite_files(source: Path) -> Iterator[Path]:
+    """Yield the databases, including empty ones, at `source` or up to two levels below it."""
+    with suppress(OSError):
+        for path in (source, *source.glob("[!.]*"), *source.glob("[!.]*/[!.]*")):
+            if path.suffix in {".db", ".sqlite", ".sqlite3"} and path.is_file():
+                with path.open("rb") as stream:
+                    header = stream.read(len(_SQLITE))
+                if header in {b"", _SQLITE}:
+                    yield path
 
 
 def _walk(directory: Path) -> Iterator[Path]:
