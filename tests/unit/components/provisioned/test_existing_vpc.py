@@ -147,6 +147,9 @@ def test_a_subnet_without_egress_is_refused_and_its_route_is_named(account: Acco
     assert f"{vpc.tables['use1-az1']} has no default route" in none
     assert f"routes to {vpc.internet}, but nodes have no public address" in internet
     assert f"routes to {deleted}, which is deleted" in deleted_gateway
+    first, last = account.refused(network=vpc.network, egress="public")
+    assert f"{vpc.tables['use1-az1']} does not route 0.0.0.0/0 to an internet gateway" in first
+    assert vpc.tables["use1-az4"] in last
 
 
 def test_a_nat_gateway_shared_by_zones_is_refused_unless_egress_is_set_to_single(
