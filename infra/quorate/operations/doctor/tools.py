@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from quorate.operations.cluster.access import session_manager
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.image import packer
+from quorate.project import find_project
 
 TIMEOUT_SECONDS = 30
 NO_UPDATE_CHECKS = {"CHECKPOINT_DISABLE": "1", "PULUMI_SKIP_UPDATE_CHECK": "true"}
@@ -79,7 +80,8 @@ def check_tool(tool: Tool) -> Check:
 
 def check_pulumi_login() -> Check:
     """Check that Pulumi has a backend for the stack's state."""
-    succeeded, output = run_tool([PULUMI.name, "whoami", "--non-interactive"])
+    folder = ["--cwd", str(project.root)] if (project := find_project()) else []  # It may name a backend.
+    succeeded, output = run_tool([PULUMI.name, "whoami", "--non-interactive", *folder])
     if succeeded:
         return Check("pulumi login", Status.OK, f"logged in as {output:.200}")
     fix = "Run `pulumi login`, `pulumi login s3://BUCKET` or `pulumi login --local`"

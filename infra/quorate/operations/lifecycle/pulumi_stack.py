@@ -74,7 +74,8 @@ class PulumiStack:
         return str(json.loads(self._read("whoami", "--json"))["url"])
 
     def state(self) -> StackState:
-        if self.was_interrupted and (backend := self.backend()).startswith("file://"):
+        backend = self.backend()  # Without a login, other Pulumi commands may choose a backend themselves.
+        if self.was_interrupted and backend.startswith("file://"):
             # An empty metadata file from a killed write makes the intact state unreadable.
             folder = self._root / Path(backend.removeprefix("file://")).expanduser()
             for file in folder.glob(f".pulumi/stacks/*/{self._name.rpartition('/')[2]}.json*.attrs"):
@@ -97,7 +98,7 @@ class PulumiStack:
                 raise
             output.seek(0)
             text = output.read().decode(errors="replace")
-        steps = json.loads(text[text.find("\n{") + 1 :])["steps"]  # The first run also prints pip's output.
+        steps = json.loads(text[text.find("\n{") + 1 :]).get("steps", ())  # pip's output may precede it.
         return [
             f"{step['op']} {name_of(step['urn'])}" for step in steps if step["op"] not in ("same", "read")
         ]

@@ -14,6 +14,7 @@ from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.operations.waiting import polls
 from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.state.inventories import NodeInventory
 
 _TERMINATION_SECONDS = 300.0
 _DATA_TYPES = {
@@ -24,9 +25,10 @@ _DATA_TYPES = {
 
 def local_data(account: Account) -> Iterator[str]:
     """Yield the data on the nodes' own disks, as the leader has last seen it."""
-    inventories = {}
+    inventories: dict[str, NodeInventory] = {}
     with suppress(ValueError):
-        inventories = (account.has_table() and account.table.read_item(INVENTORY_ITEM, decode)) or {}
+        if account.has_table():
+            inventories = account.table.read_item(INVENTORY_ITEM, decode) or {}
     for instance in account.instances():
         if inventory := inventories.get(instance):
             yield from (f"{mount} on {instance}" for mount in (*inventory.data, *inventory.replicated))
