@@ -49,6 +49,7 @@ def _parser() -> argparse.ArgumentParser:
     add = parser.add_argument
     add("--region", default=os.environ.get("AWS_REGION"), help="AWS region (default: AWS_REGION)")
     add("--size", choices=("trial", "production"), default="trial", help="production adds a drill")
+    add("--engine", choices=("debian", "docker"), default="debian", help="Source of Docker Engine on AWS")
     add("--directory", type=Path, metavar="DIR", help="A new directory for the state, logs and reports")
     add("--check", action="store_true", help="Only print the cost")
     add("--yes", action="store_true", help="Do not ask for confirmation")
@@ -103,7 +104,7 @@ def _test(arguments: argparse.Namespace) -> int:
         if not run.account:
             with run.step("quorate lab start"):
                 lab.start(run)
-        run_steps(run)
+        run_steps(run, arguments.engine)
         code = 0
     except StepFailed as error:
         report(f"failed: {error}")
@@ -138,8 +139,6 @@ def _require_account(run: Run) -> None:
 
 def _print_cost(run: Run) -> None:
     if run.account:
-        if run.size == "trial" and not shutil.which("aws"):
-            raise StepFailed("removing a trial cluster needs the AWS CLI. Install it first")
         cost = json.loads(run.execute(*init_command(run), "--check", "--json", cwd=run.directory))["cost"]
         extra = "the image build, data transfer" + (", a load balancer" if run.size == "production" else "")
         report(f"This creates a {run.size} cluster in account {run.account}, region {run.region}.")

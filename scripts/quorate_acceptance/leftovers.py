@@ -13,7 +13,7 @@ from typing import Any
 import jmespath
 from botocore.exceptions import BotoCoreError, ClientError
 
-from quorate_acceptance.run import Run
+from quorate_acceptance.run import CREATE, Run
 
 _TAGGED = (
     ("instance", "describe_instances", "Reservations[].Instances[?State.Name!='terminated'][].InstanceId"),
@@ -34,6 +34,7 @@ _NAMED = (
     ("log group", "logs", "describe_log_groups", "logGroups[].logGroupName"),
     ("alarm", "cloudwatch", "describe_alarms", "MetricAlarms[].AlarmName"),
     ("dashboard", "cloudwatch", "list_dashboards", "DashboardEntries[].DashboardName"),
+    ("repository", "ecr", "describe_repositories", "repositories[].repositoryName"),
     ("topic", "sns", "list_topics", "Topics[].TopicArn"),
 )
 
@@ -101,11 +102,6 @@ def snapshots(run: Run) -> list[str]:
     return found
 
 
-def groups(run: Run) -> list[dict[str, Any]]:
-    filters = [{"Name": "tag:quorate:cluster", "Values": [run.cluster]}]
-    return _search(run, "autoscaling", "describe_auto_scaling_groups", "AutoScalingGroups", Filters=filters)
-
-
 def buckets(run: Run) -> list[str]:
     names = _named(run, "s3", "list_buckets", "Buckets[].Name")
     return [name for name in names if name.startswith(f"{run.cluster}-backups")]
@@ -130,7 +126,7 @@ def keys(run: Run) -> list[str]:
 
 def _builders(run: Run) -> list[str]:
     """A build removes its instance unless it is killed. The instance has no tag that names the run."""
-    if run.status_of("quorate image build") != "failed":
+    if run.status_of(CREATE) != "failed":
         return []
     filters = [{"Name": "tag-key", "Values": ["quorate:build"]}]
     return _search(run, "ec2", *_TAGGED[0][1:], Filters=filters)

@@ -19,6 +19,7 @@ import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
 RECORD = "run.json"
+CREATE = "quorate up"
 POLL_SECONDS = 10
 _TAIL_LINES = 25
 

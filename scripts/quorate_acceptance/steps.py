@@ -7,16 +7,15 @@ from typing import Any
 
 import yaml
 
+from quorate.operations.image.variables import PROJECT_FILE, write_variables
 from quorate_acceptance import lab
 from quorate_acceptance.access import OPERATOR, acting_as, create_roles
 from quorate_acceptance.application import ROLE, check_application
-from quorate_acceptance.run import Run, StepFailed
+from quorate_acceptance.run import CREATE, Run, StepFailed
 
-BOOT_SECONDS = 900
 TARGET_SECONDS = 600
 """New load balancer targets are reported to take about three minutes to become healthy."""
 LISTENER = {"name": "web", "port": 80, "target": 8080, "pools": ["general"], "health": {"port": 8080}}
-CREATE = "pulumi up"
 
 
 def init_command(run: Run) -> list[str]:
@@ -24,23 +23,18 @@ def init_command(run: Run) -> list[str]:
     return ["quorate", "init", str(run.project), *options]
 
 
-def run_steps(run: Run) -> None:
+def run_steps(run: Run, engine_source: str = "debian") -> None:
     """Create a cluster and test it. Raises StepFailed at the first failure."""
     with run.step("quorate init"):
         run.execute(*init_command(run), cwd=run.directory)
         zones = _configure(run)["quorate:zones"]
-    with run.step("quorate doctor"):
-        run.execute("quorate", "doctor", "--fix")
-    if run.account:
-        with run.step("quorate image build"):
-            run.execute("quorate", "image", "build", "--prefix", run.image_prefix)
+        write_variables("engine", run.project / PROJECT_FILE, {"engine_source": engine_source})
     with run.step(CREATE):
-        run.execute("pulumi", "stack", "init", "test", "--non-interactive")
-        run.execute("pulumi", "up", "--yes", "--skip-preview", "--non-interactive")
+        run.execute("quorate", "up", "--yes")
     with run.step("exported policies"):
         create_roles(run)
     with run.step("quorate cluster status"), acting_as(run, OPERATOR):
-        run.execute("quorate", "cluster", "status", retry_seconds=BOOT_SECONDS)
+        run.execute("quorate", "cluster", "status", retry_seconds=60)
     with run.step("pulumi preview"):
         run.execute("pulumi", "preview", "--expect-no-changes", "--non-interactive")
     image = _image(run)

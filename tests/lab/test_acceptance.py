@@ -48,7 +48,7 @@ def test_the_acceptance_script_passes_and_leaves_nothing(tmp_path, size):
         print(output)
         assert process.wait() == 0 and output.endswith("Nothing is left.\n")
     steps = statuses(tmp_path / "run")
-    assert steps["quorate cluster verify"] == steps["volume restore"] == steps["pulumi destroy"] == "ok"
+    assert steps["quorate cluster verify"] == steps["volume restore"] == steps["quorate down"] == "ok"
     assert ("quorate cluster drill" in steps) is (size == "production")
     assert json.loads((tmp_path / "run/verify.json").read_text())["schema"] == 1
 
@@ -56,14 +56,14 @@ def test_the_acceptance_script_passes_and_leaves_nothing(tmp_path, size):
 def test_the_acceptance_script_removes_a_partly_created_stack_after_an_interrupt(tmp_path):
     state = tmp_path / "run/.pulumi/stacks"
     with running(tmp_path / "run") as process:
-        read_until(process, "pulumi up")
+        read_until(process, "quorate up")
         eventually(
             lambda: any("aws:s3/bucket:Bucket" in file.read_text() for file in state.glob("*/test.json")), 300
         )
         process.send_signal(signal.SIGTERM)
         output = process.stdout.read()
         assert process.wait() == 130 and output.endswith("Nothing is left.\n"), output
-    assert statuses(tmp_path / "run")["pulumi destroy"] == "ok"
+    assert statuses(tmp_path / "run")["quorate down"] == "ok"
 
 
 def test_the_cleanup_option_removes_the_cluster_of_a_killed_acceptance_run(tmp_path):
@@ -73,4 +73,4 @@ def test_the_cleanup_option_removes_the_cluster_of_a_killed_acceptance_run(tmp_p
         command = [SCRIPT, "--cleanup", tmp_path / "run"]
         result = subprocess.run(command, capture_output=True, text=True, check=False)
     assert result.returncode == 0 and result.stdout.endswith("Nothing is left.\n"), result
-    assert statuses(tmp_path / "run")["pulumi destroy"] == "ok"
+    assert statuses(tmp_path / "run")["quorate down"] == "ok"
