@@ -30,6 +30,21 @@ class LabProject:
         return self.installation.run("sh", "-ec", script, cwd=self.root, **options).stdout
 
 
+def write_application(root, busybox):
+    """Create a repository whose page lists the files in its image, and that has a database."""
+    root.mkdir()
+    serve = 'CMD ["httpd", "-f", "-p", "8000", "-h", "/site"]'
+    (root / "Dockerfile").write_text(
+        f"FROM {busybox}\nCOPY . /site\nRUN ls -A /site >/site/index.html\n{serve}\n"
+    )
+    web = {"build": ".", "ports": ["8000:8000"]}
+    database = {"image": busybox, "command": ["sleep", "86400"], "volumes": ["data:/data"]}
+    (root / "compose.yaml").write_text(
+        json.dumps({"services": {"web": web, "db": database}, "volumes": {"data": {}}})
+    )
+    return root
+
+
 @contextmanager
 def lab_project(installation, parent):
     """Create the local tutorial's project, and take its lab down afterwards."""

@@ -23,13 +23,14 @@ from quorate.operations.image.variables import own_variables, read_variables, wr
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
 
+from ..pulumi_cli.command import built_program
 from .installation import run
 from .tutorial import commands
 
 USER = {"user": "nobody", "group": "nogroup", "extra_groups": []}
 BASE_AMI = "debian-13-amd64-20990101-1"
 TOOLS = ("packer", "ssh", "scp", "sftp")
-"""Everything on the user's PATH."""
+"""Everything on the user's PATH, until Pulumi is added."""
 
 
 @pytest.fixture
@@ -77,7 +78,7 @@ def ssm_agent_url(tmp_path):
 
 
 @pytest.mark.timeout(1200)
-def test_image_build_pins_its_inputs_builds_an_ami_and_publishes_it(
+def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     without_extras, home, instance, aws, ssm_agent_url
 ):
     ec2 = aws("ec2")
@@ -92,6 +93,10 @@ def test_image_build_pins_its_inputs_builds_an_ami_and_publishes_it(
         "AWS_ENDPOINT_URL": ec2.meta.endpoint_url,
         "AWS_ACCESS_KEY_ID": "lab",
         "AWS_SECRET_ACCESS_KEY": "lab",
+        "PULUMI_BACKEND_URL": f"file://{home}",
+        "PULUMI_CONFIG_PASSPHRASE": "",
+        "PULUMI_SKIP_UPDATE_CHECK": "true",
+        "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
     }
 
     def execute(command, **options):
@@ -99,15 +104,16 @@ def test_image_build_pins_its_inputs_builds_an_ami_and_publishes_it(
         executable = without_extras.commands / program
         return without_extras.run(executable, *arguments, env=environment, **USER, **options)
 
-    init, cd, _login, doctor, build_images, up = commands("aws", "Create the cluster")
+    _init, up = commands("aws", "Create the cluster")
     parent = home / "my projects"
     run("mkdir", parent, **USER)
-    execute(init.replace("eu-central-1", "us-east-1"), cwd=parent)
-    project = parent / cd.removeprefix("cd ")
-    checks = json.loads(execute(f"{doctor} --json", cwd=project, code=1).stdout)["checks"]
+    execute("quorate init mine --region us-east-1", cwd=parent)
+    project = parent / "mine"
+    checks = json.loads(execute("quorate doctor --fix --json", cwd=project, code=1).stdout)["checks"]
     statuses = {check["name"]: check["status"] for check in checks}
-    # Pulumi is not among this user's tools.
     assert [statuses[name] for name in ("pulumi", "packer", "credentials")] == ["failed", "ok", "ok"]
+    shutil.copy(f"{built_program()}/pulumi", home / "bin")
+    (project / ".venv").symlink_to(without_extras.prefix)
     variables = project / "image.pkrvars.hcl"
     write_variables(
         "region",
@@ -123,15 +129,15 @@ def test_image_build_pins_its_inputs_builds_an_ami_and_publishes_it(
         },
     )
 
-    build = execute(f"{build_images} --json", cwd=project)
+    # This user has no language host for Pulumi. test_pulumi_project.py continues from a published image.
+    build = execute(f"{up} --yes", cwd=project, code=1)
 
+    assert "$ pulumi up --yes" in build.stderr, build.stdout + build.stderr
+    assert json.loads(execute(f"{up} --check --json", cwd=project).stdout)["steps"] == ["create the cluster"]
     pins = own_variables("base", variables)
     assert (pins["source_ami_name"], pins["ssm_agent_version"]) == (BASE_AMI, "3.3.1.0")
-    (published,) = json.loads(build.stdout)["parameters"]
     parameter = aws("ssm").get_parameter(Name="/quorate/images/manager:stack.mine-trial")["Parameter"]
-    assert parameter["Value"] == published["image"]
-    assert up in build.stderr
-    (image,) = ec2.describe_images(ImageIds=[published["image"]])["Images"]
+    (image,) = ec2.describe_images(ImageIds=[parameter["Value"]])["Images"]
     assert {"Key": "quorate:git", "Value": __version__} in image["Tags"]
     (reservation,) = ec2.describe_instances()["Reservations"]
     assert reservation["Instances"][0]["State"]["Name"] == "terminated"

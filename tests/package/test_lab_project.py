@@ -12,11 +12,6 @@ from .lab_project import lab_project
 from .tutorial import commands
 
 
-def test_the_aws_tutorials_deploy_commands_are_also_in_the_local_tutorial():
-    local = commands("local", "Deploy a service") + commands("local", "Drain a node")
-    assert set(commands("aws", "Deploy a service")) <= set(local)
-
-
 def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_path):
     _init, _cd, doctor, up = commands("local", "Create the cluster")
     push, deploy, forward, curl = commands("local", "Deploy a service")

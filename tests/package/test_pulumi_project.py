@@ -1,61 +1,105 @@
-"""The real Pulumi engine runs a generated project, with the installed lab's provider."""
+"""Follow the AWS tutorial with the real Pulumi CLI, and with the installed lab as the account."""
 
 import json
+import os
 import shlex
+import signal
+import subprocess
+from pathlib import Path
 
+import pytest
 import yaml
 
-from quorate_lab.lab import DEFAULT_PORT, Lab
+from quorate_acceptance.leftovers import find_leftovers
+from quorate_acceptance.run import Run
+from quorate_lab.aws_services import AWS_SERVICES
+from quorate_lab.lab import Lab
 
+from ..image.build.packages import served
+from ..lab.waiting import eventually
 from ..pulumi_cli.command import built_program
 from .installation import CHECKOUT, SYSTEM_PATH, install_into_venv
-from .lab_project import lab_project
+from .lab_project import LabProject, lab_project, write_application
 from .tutorial import commands
 
 
-def test_the_pulumi_cli_creates_and_destroys_the_cluster_that_quorate_init_generates(from_wheel, tmp_path):
-    _init, _cd, login, _doctor, _build, up = commands("aws", "Create the cluster")
-    select, show_destroy, destroy = commands("aws", "Remove the cluster")
-    with lab_project(from_wheel, tmp_path) as project:
-        install_into_venv(project.root / ".venv", "--requirements", project.root / "requirements.txt")
-        project.quorate("lab start")
-        lab = Lab(project.root / ".lab")
-        stack_file = project.root / "Pulumi.lab.yaml"
-        # Another lab on this machine may have the default port.
-        stack_file.write_text(
-            stack_file.read_text().replace(f"http://127.0.0.1:{DEFAULT_PORT}", lab.endpoint)
-        )
-        environment = pulumi_environment(project, tmp_path)
+@pytest.mark.timeout(1800)
+def test_up_resumes_a_killed_update_and_down_leaves_nothing(from_wheel, tmp_path):
+    init, up = commands("aws", "Create the cluster")
+    down, delete_data = commands("aws", "Remove the cluster")
+    up += " --no-deploy"  # tests/lab/test_up.py deploys.
+    shop = LabProject(from_wheel, write_application(tmp_path / "shop", "busybox"))
+    (tmp_path / "github/repos/acme").mkdir(parents=True)
+    repository = {"id": 22, "full_name": "Acme/Shop", "owner": {"id": 11}, "default_branch": "main"}
+    (tmp_path / "github/repos/acme/shop").write_text(json.dumps(repository))
+    with lab_project(from_wheel, tmp_path) as account, served(tmp_path / "github") as github:
+        account.quorate("lab start")
+        lab, folder = Lab(account.root / ".lab"), shop.root / ".quorate"
+        environment = pulumi_environment(from_wheel, folder, tmp_path) | {"GITHUB_API_URL": github}
+        exports = shlex.split(account.quorate("lab env", env=environment))
+        environment |= dict(word.split("=", 1) for word in exports if "=" in word)
 
         def run(command):
-            """Run a Pulumi command, with the lab's stack in place of the tutorial's."""
-            return project.shell(f"{command.replace('trial', 'lab')} --non-interactive", env=environment)
+            return json.loads(shop.run(f"{command} --json", env=environment))
 
-        run(f'{login} "${{PULUMI_BACKEND_URL:?}}"')
-        run("pulumi stack init lab")
-        run(f"{up} --yes --skip-preview")
+        run(f"{init.replace('eu-central-1', 'us-east-1')} --stack test --github acme/shop")
+        install_into_venv(folder / ".venv", "--requirements", folder / "requirements.txt")
+        stack = yaml.safe_load((file := folder / "Pulumi.test.yaml").read_text())
+        stack["config"] |= {
+            "quorate:protect": False,
+            "aws:endpoints": [dict.fromkeys(AWS_SERVICES, lab.endpoint)],
+        }
+        file.write_text(yaml.safe_dump(stack))
+        # test_ami_build.py covers the build. Lab nodes boot only the cloud's built-in image.
+        lab.aws.client("ssm").put_parameter(
+            Name="/quorate/images/manager", Type="String", Value="ami-785db401"
+        )
 
-        assert sorted(lab.wait_healthy().spread.values()) == [1, 2, 2]
-        assert json.loads(run("pulumi stack output --json"))["cluster"] == "mine-lab"
-        run("pulumi preview --expect-no-changes")
+        kill_during_update(shop, f"{up} --yes", environment, lab)
+        assert run(f"{up} --yes")["steps"] == ["create the cluster"]
+        assert sorted(lab.wait_healthy().spread.values()) == [1, 1, 1]
+        assert run(up)["steps"] == []
+        role = lab.aws.client("iam").get_role(RoleName="shop-test-github-deploy")["Role"]
+        assert "Acme@11/Shop@22" in json.dumps(role["AssumeRolePolicyDocument"])
+        assert role["Arn"] in (shop.root / ".github/workflows/quorate-deploy.yml").read_text()
 
-        run(select)
-        assert "aws autoscaling" in run(show_destroy)
-        run(f"{destroy} --yes --skip-preview")
+        assert {item["kind"] for item in run(f"{down} --yes")["left"]} == {
+            "backup bucket",
+            "key",
+            "identity provider",
+            "validation record",
+        }
+        audit = Run(tmp_path, "shop", None, "us-east-1", "small")
+        audit.environment = environment
+        assert [line.split()[0] for line in find_leftovers(audit)] == ["bucket", "KMS", "KMS"]
+        assert [item["kind"] for item in run(f"{delete_data} --yes")["left"]] == [
+            "identity provider",
+            "validation record",
+        ]
+        assert find_leftovers(audit) == []
 
-        assert lab.aws.client("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"] == []
-        assert lab.aws.client("dynamodb").list_tables()["TableNames"] == []
+
+def kill_during_update(shop, command, environment, lab):
+    """Kill `quorate up` and Pulumi while resources are being created, as a power failure would."""
+    environment = shop.installation.environment | environment
+    with subprocess.Popen(shlex.split(command), cwd=shop.root, env=environment) as process:
+        eventually(lambda: process.poll() or lab.aws.client("s3").list_buckets()["Buckets"], 600)
+        assert process.poll() is None
+        (lock,) = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://")).glob(
+            ".pulumi/locks/**/*.json"
+        )
+        process.kill()
+        os.killpg(json.loads(lock.read_text())["pid"], signal.SIGKILL)
 
 
-def pulumi_environment(project, directory):
+def pulumi_environment(installation, project, directory):
     """Put the Pulumi CLI on PATH, with the tests' language host in the project's virtual environment."""
-    runtime = yaml.safe_load((project.root / "Pulumi.yaml").read_text())["runtime"]
-    python = project.root / runtime["options"]["virtualenv"] / "bin/python"
+    python = project / ".venv/bin/python"
     command = shlex.join([str(python), "-P", str(CHECKOUT / "tests/pulumi_cli/language_host.py")])
     host = directory / "pulumi-language-python"
     host.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
     host.chmod(0o755)
     return {
-        "PATH": f"{project.installation.commands}:{built_program()}:{directory}:{SYSTEM_PATH}",
+        "PATH": f"{installation.commands}:{built_program()}:{directory}:{SYSTEM_PATH}",
         "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
     }

@@ -28,16 +28,19 @@ def test_the_stack_file_in_the_readme_provisions_five_managers_and_a_pool():
     assert len(stack.of("aws:autoscaling/group:Group")) == 5 + 1
 
 
-def test_the_aws_tutorial_shows_the_stack_file_that_init_writes(tmp_path, monkeypatch):
-    shown = stack_in((ROOT / "docs/start/aws.md").read_text())
-    _quorate, _init, *arguments = shlex.split(commands("aws", "Create the cluster")[0])
-    monkeypatch.chdir(tmp_path)
-    assert init.run([*arguments, "--zones", *shown["quorate:zones"]]) == 0
-    assert yaml.safe_load((tmp_path / "mine/Pulumi.trial.yaml").read_text())["config"] == shown
+def test_the_aws_tutorial_shows_the_costs_that_init_prints(tmp_path, capsys):
+    def cost(size, *options):
+        zones = "use1-az1" if size == "trial" else "use1-az1,use1-az2,use1-az4"
+        options += ("--region=us-east-1", f"--zones={zones}", f"--size={size}", "--check", "--json")
+        init.run([str(tmp_path / "mine"), *options])
+        return f"{json.loads(capsys.readouterr().out)['cost']['monthly']:.0f}"
+
+    for options in ([], ["--domain=example.com"]):
+        row = " | ".join(cost(size, *options) for size in ("trial", "small", "production"))
+        assert f"| {row} |" in (ROOT / "docs/start/aws.md").read_text()
 
 
-def test_the_aws_commands_in_the_readme_are_those_of_the_tutorial():
+def test_the_aws_commands_in_the_readme_are_those_of_a_tutorial():
     block = README.partition("## Run on AWS")[2].split("```")[1].removeprefix("sh\n")
-    *create, deploy = (shlex.join(shlex.split(line, comments=True)) for line in block.splitlines())
-    assert create == commands("aws", "Create the cluster")
-    assert deploy in commands("aws", "Deploy a service")
+    shown = [shlex.join(shlex.split(line, comments=True)) for line in block.splitlines()]
+    assert shown == commands("aws", "Create the cluster")
