@@ -37,6 +37,18 @@ def figures() -> list[Figure]:
             lab.down()
 
 
+def wait_for_convergence(engine: StackEngine, stack: str) -> None:
+    written = engine.stack(stack)
+    convergence = Convergence(list(written.specs), StackState(), written)
+
+    def converged() -> bool:
+        time.sleep(0.15)  # With the pause in `until`, this is the command's polling interval.
+        progress = convergence.look(engine.stack(stack), time.monotonic())
+        return all(entry.state == "converged" for entry in progress)
+
+    until(converged)
+
+
 def measure(lab: Lab, file: Path, runs: int) -> Figure:
     service = {
         "image": lab.image(),
@@ -58,15 +70,7 @@ def measure(lab: Lab, file: Path, runs: int) -> Figure:
 
     def plain(stack: str) -> None:
         run("docker", "--host", host, "stack", "deploy", "--compose-file", file, stack)
-        written = engine.stack(stack)
-        convergence = Convergence(list(written.specs), StackState(), written)
-
-        def converged() -> bool:
-            time.sleep(0.15)  # With the pause in `until`, this is the command's polling interval.
-            progress = convergence.look(engine.stack(stack), time.monotonic())
-            return all(entry.state == "converged" for entry in progress)
-
-        until(converged)
+        wait_for_convergence(engine, stack)
 
     def seconds(deploy: Callable[[str], None]) -> float:
         stack, start = f"bench{next(numbers)}", time.perf_counter()

@@ -25,6 +25,7 @@ import idle_leader
 import load_step
 import logs
 import pools
+import release
 import restore
 import role_issuer
 import role_start
@@ -98,6 +99,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "election": healing.elections,
     "restore": restore.figures,
     "deploy": deploy.figures,
+    "release": release.figures,
     "drains": drains.figures,
     "pools": pools.figures,
     "load-step": load_step.figures,
