@@ -131,12 +131,20 @@ def test_a_release_that_changes_its_port_loses_no_request(site):
 
 def test_adding_and_removing_a_broken_application_loses_no_request_of_another(site):
     with site.steady_posts() as versions:
-        site.release("blog", web=server(IMAGE, "blog", status=500))
+        own_check = {"test": ["CMD", "/app/busybox", "true"], "interval": "1s"}
+        site.release("blog", web=server(IMAGE, "blog", status=500) | {"healthcheck": own_check})
         assert site.verify("blog") == [("https://blog.example.com", "failed", 500)]
         docker(site.ingress.witness.manager(), "service", "rm", "blog_web")
         publish_routes(site.leader, print)
         assert site.post("blog.example.com")[0] == 404
     assert "blog" not in versions
+
+
+def test_a_task_that_answers_500_gets_no_request_and_the_old_one_serves(site):
+    with site.steady_posts():
+        web = server(IMAGE, "broken", port=3000, status=500) | {"healthcheck": {"retries": 3}}
+        assert site.release("shop", web=web) == {"failed"}
+        assert site.release("shop", web=server(IMAGE, "moved", port=3000)) == {"converged"}
 
 
 def test_a_task_that_listens_only_on_loopback_fails_and_the_old_one_serves(site):
