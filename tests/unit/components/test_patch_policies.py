@@ -36,7 +36,6 @@ def allows(action, resource, key="unrelated"):
         ("DeleteVolume", "volume", BUILD, DATA),
         ("DeregisterImage", "image", IMAGE, NODE),
         ("DeleteSnapshot", "snapshot", IMAGE, DATA),
-        ("CreateTags", "snapshot", "unrelated", DATA),
     ],
 )
 def test_ec2_changes_are_limited_by_tag(action, resource, own, foreign):
@@ -49,3 +48,16 @@ def test_the_role_writes_only_its_image_parameter_and_cannot_retag_a_node():
     assert not allows("ssm:PutParameter", "parameter/quorate/images/worker")
     assert not allows("ec2:CreateTags", "instance/x", NODE)
     assert not allows("iam:PassRole", "role/x")
+
+
+def test_only_an_untagged_encrypted_copy_can_get_the_tag_that_allows_its_deletion():
+    def may_tag(volume="vol-ffffffff", encrypted="true", tag="unrelated"):
+        ec2 = ARNS.regional("ec2")
+        keys = [("ec2:ParentVolume", f"{ec2}:volume/{volume}"), ("ec2:Encrypted", encrypted), (tag, "shop")]
+        request = AccessRequest("ec2:CreateTags", f"{ec2}:snapshot/x", context(keys), frozenset("*"))
+        return decide(POLICY, request).allowed
+
+    assert may_tag()
+    assert not may_tag(volume="vol-0123456789abcdef0")
+    assert not may_tag(encrypted="false")
+    assert not may_tag(tag=DATA)

@@ -66,13 +66,16 @@ def _images(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     images, snapshots = _any_owner(arns, "image"), _any_owner(arns, "snapshot")
     own = {f"aws:ResourceTag/{_IMAGE_TAG}": "false"}
     managing = ["ec2:CreateTags", "ec2:DeleteSnapshot", "ec2:DeregisterImage", "ec2:ModifyImageAttribute"]
-    # The snapshots of an encrypted copy have no tags until Packer adds them.
+    # The snapshots of an encrypted copy have no tags until Packer adds them. Whatever the role can tag, it
+    # can also delete, so exclude the snapshots of real volumes: a copy has this placeholder as its volume.
+    copied = {"ec2:ParentVolume": f"arn:{arns.region.partition}:ec2:*:*:volume/vol-ffffffff"}
+    encrypted = {"ec2:Encrypted": "true"}
     untagged = {f"aws:ResourceTag/{tag}": "true" for tag in ("Name", TAG_CLUSTER, TAG_DATA_OF)}
     key_uses = ["kms:CreateGrant", "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKey*", "kms:ReEncrypt*"]
     keys = allow("ImageKeys", key_uses, settings.image_keys, StringLike={"kms:ViaService": "ec2.*"})
     return [
         allow("CreateImages", ["ec2:CopyImage", "ec2:CreateImage"], [images, snapshots]),
-        allow("TagCopies", ["ec2:CreateTags"], snapshots, Null=untagged),
+        allow("TagCopies", ["ec2:CreateTags"], snapshots, ArnLike=copied, Bool=encrypted, Null=untagged),
         allow("ManageImages", managing, [images, snapshots], Null=own),
         *([keys] if settings.image_keys else []),
     ]
