@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -31,6 +32,7 @@ CURRENT_VERSIONS = ["$Latest", "$Default"]
 VALIDATION_TIMEOUT_SECONDS = 120.0
 POLL_SECONDS = 1.0
 LABEL_LIMITS = frozenset({"ParameterMaxVersionLimitExceeded", "ParameterVersionLabelLimitExceeded"})
+_REFERENCE = re.compile(r"resolve:ssm:(.+?)(:[^:/]+)?")
 
 
 @dataclass(frozen=True)
@@ -108,10 +110,18 @@ class ImageRegion:
                     for instance in reservation["Instances"]:
                         if instance["State"]["Name"] != "terminated":
                             used[instance["ImageId"]] = f"instance {instance['InstanceId']}"
-            for templates in self._ec2.get_paginator("describe_launch_templates").paginate():
-                for template in templates["LaunchTemplates"]:
-                    used |= self._images_of(template["LaunchTemplateId"], template["LaunchTemplateName"])
-            return used
+        return used | {image: user for image, user in self._template_images() if image.startswith("ami-")}
+
+    def parameters_in_use(self) -> set[str]:
+        """Return the parameters from which current launch templates read their image, without labels."""
+        matches = (_REFERENCE.fullmatch(image) for image, _ in self._template_images())
+        return {match[1] for match in matches if match}
+
+    def _template_images(self) -> Iterator[tuple[str, str]]:
+        with translate_image_errors(f"AMI usage in {self.name}"):
+            for page in self._ec2.get_paginator("describe_launch_templates").paginate():
+                for entry in page["LaunchTemplates"]:
+                    yield from self._images_of(entry["LaunchTemplateId"], entry["LaunchTemplateName"]).items()
 
     def _images_of(self, template_id: str, name: str) -> dict[str, str]:
         response = self._ec2.describe_launch_template_versions(
@@ -120,7 +130,7 @@ class ImageRegion:
         images = (
             version["LaunchTemplateData"].get("ImageId", "") for version in response["LaunchTemplateVersions"]
         )
-        return {image: f"launch template {name}" for image in images if image.startswith("ami-")}
+        return dict.fromkeys(images, f"launch template {name}")
 
     def has_cluster(self, cluster: str) -> bool:
         """Return whether the cluster has an instance in this region."""

@@ -133,9 +133,13 @@ def prune(
     parameters = [parameter_of(prefix, role) for role in roles]
     named = {image for name in parameters if (image := region.published(name).current)}
     named |= {image for name in parameters for image in region.labelled_images(name)}
-    decisions = judge(
-        region.images(), rule, in_use=region.images_in_use(), published=named, now=datetime.now(UTC)
-    )
+    images, in_use = region.images(), region.images_in_use()
+    others = {name for name in region.parameters_in_use() if name.rpartition("/")[2] in roles} - {*parameters}
+    if others:
+        # The patch role cannot read the parameters of another prefix, so keep all that they might name.
+        own = {image for name in parameters for image in region.versions(name).values()}
+        in_use = {image.id: f"possibly by {min(others)}" for image in images if image.id not in own} | in_use
+    decisions = judge(images, rule, in_use=in_use, published=named, now=datetime.now(UTC))
     if really:
         for decision in decisions:
             if decision.stays is None:

@@ -59,6 +59,9 @@ class ClusterImages:
         used = {image for name in users for image in self._in_service(name)} or {was.previous or ""}
         available = {image.id for image in self._region.images() if image.state == "available"}
         candidates, versions = (available & used) - {was.current}, self._region.versions(parameter)
+        if was.previous and was.previous in candidates:
+            # A later one may have been withdrawn, and remain only on a node that could not be replaced.
+            candidates = {was.previous}
         version = max((number for number, image in versions.items() if image in candidates), default=0)
         if not version:
             return ""

@@ -13,6 +13,8 @@ from quorate.contract.reports import Report, ReportedManager, ReportedPool, Repo
 from quorate.errors import Failed
 from quorate.operations.cluster.pools.group import Launch
 from quorate.operations.image.amis import ImageRegion
+from quorate.operations.image.publish import prune
+from quorate.operations.image.retention import RetentionRule
 from quorate.operations.unattended.images import ClusterImages
 
 ROLES = {None: "manager", "general": "worker"}
@@ -112,3 +114,28 @@ def test_a_new_agent_is_recognized_by_the_images_revision(cluster):
     for revision, changes in (("1.0", False), ("1.1", True)):
         cluster.publish(revision)
         assert cluster.images().agent_changes() is changes
+
+
+def test_an_image_that_was_withdrawn_is_not_restored_because_a_node_still_runs_it(cluster):
+    cluster.launch("worker", cluster.publish())
+    list(cluster.images().roll_back("general"))
+    cluster.publish()
+
+    list(cluster.images().roll_back("general"))
+
+    assert cluster.published() == cluster.old
+
+
+def test_pruning_keeps_the_images_of_a_cluster_with_another_prefix(cluster):
+    expired, _, _ = (cluster.publish()["worker"] for _ in range(3))
+    other = cluster.ec2.register_image(Name="other")["ImageId"]
+    cluster.ec2.create_tags(Resources=[other], Tags=[{"Key": "quorate:image", "Value": "worker"}])
+
+    def deletable_with(source):
+        data = {"ImageId": f"resolve:ssm:{source}"}
+        cluster.ec2.create_launch_template(LaunchTemplateName=secrets.token_hex(4), LaunchTemplateData=data)
+        decisions = prune(cluster.region, list(ROLES.values()), RetentionRule(0, 0), prefix="/images")
+        return {decision.image.id for decision in decisions if not decision.stays} & {expired, other}
+
+    assert deletable_with("/images/worker:stack.shop") == deletable_with("/aws/debian") == {expired, other}
+    assert deletable_with("/arm/worker:stack.blog") == {expired}
