@@ -62,7 +62,7 @@ class Operator:
 
 @pytest.fixture
 def operator(tmp_path, monkeypatch, capsys):
-    tools = {"pulumi": PULUMI, "packer": "echo 1.6.6", "ssh": "echo 9.2", "python3": "echo 3.11.2"}
+    tools = {"pulumi": PULUMI, "packer": "echo Packer v1.6.6", "ssh": "echo 9.2", "python3": "echo 3.11.2"}
     for name, script in tools.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)

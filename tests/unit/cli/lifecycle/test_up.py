@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.lifecycle import up
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
 from quorate.operations.doctor import build_tools
 from quorate.operations.lifecycle.pulumi_stack import open_stack
 
@@ -98,3 +98,10 @@ def test_the_builder_must_run_and_should_emulate_the_nodes(tmp_path, monkeypatch
     monkeypatch.setattr(build_tools, "run_tool", lambda _: (True, output))
     *_, builder = build_tools.check_build_tools(tmp_path, "x86_64")
     assert (builder.name, builder.status) == ("builder", status)
+
+
+@slow
+def test_a_missing_image_is_built_first_and_a_failed_build_creates_no_cluster(operator):
+    with pytest.raises(QuorateError, match="AMI"):  # The account has no Debian image to build from.
+        up.run(["--yes"])
+    assert operator.pulumi_calls() == ["stack"]
