@@ -1,7 +1,6 @@
 """`quorate deploy` builds with a real BuildKit, and the nodes pull from the lab's ECR."""
 
 import json
-import re
 from pathlib import Path
 
 import pytest
@@ -44,7 +43,7 @@ COMPOSE = {
 
 def running(developer):
     tasks = developer.tasks()
-    assert not [task["Status"] for task in tasks if re.search("image|auth", task["Status"].get("Err", ""))]
+    assert not [task["Status"] for task in tasks if task["Status"]["State"] == "rejected"]
     return {task["ID"] for task in tasks if task["DesiredState"] == "running"}
 
 

@@ -19,6 +19,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from quorate.contract.labels import LABEL_APP_PREFIX
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.reruns import finished_slots, may_finish, rerun_reason, was_rejected
 from quorate.swarm.state.service_state import Phase, ServiceState, is_outdated, is_periodic, service_state
@@ -37,6 +38,7 @@ PULLED = frozenset({"ready", "starting", "running"})
 """Task states after the image pull. New credentials make Swarm replace tasks in earlier states."""
 LONG_RUN_SECONDS = 3600.0
 """How long a task must run before its service counts as a server, although its policy lets it finish."""
+_PULL_SECONDS = 600.0
 _RETRY_SECONDS = 60.0
 """How long after its rejection new credentials may start work that runs once. Nobody waits for it later."""
 
@@ -116,10 +118,21 @@ def next_step(
         return LoginWait(f"{reason}. {outlook}", on_demand=True) if expiring else None
     if _paused_without_login(service, tasks, registry, on_demand=context.on_demand):
         return LoginStep.WRITE
-    step = _for_misplaced(service, tasks) if misplaced else LoginStep.WRITE
+    write = None if _pulls_with_own_token(service, tasks, context.utc) else LoginStep.WRITE
+    step = _for_misplaced(service, tasks) if misplaced else write
     # Swarm also pauses an update when a new task exits as intended, which is no reason to wait.
     expiring = expiring or service_state(service, tasks).phase is Phase.WAITING
     return _update_in_the_way(service, tasks, outdated=outdated, expiring=expiring) or step
+
+
+def _pulls_with_own_token(service: SwarmService, tasks: Sequence[ServiceTask], utc: float) -> bool:
+    """`quorate deploy` supplies a token. Another one would replace a task in the middle of its pull."""
+    recent = [task for task in tasks if utc - task.created < _PULL_SECONDS]
+    return (
+        any(label.startswith(LABEL_APP_PREFIX) for label in service.labels)
+        and any(task.wanted == "running" and task.stays and task.state not in PULLED for task in recent)
+        and not any(task.state == "rejected" for task in recent)
+    )
 
 
 def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: RenewalContext) -> str:
