@@ -130,7 +130,7 @@ def _pulls_with_own_token(service: SwarmService, tasks: Sequence[ServiceTask], u
     recent = [task for task in tasks if utc - task.created < _PULL_SECONDS]
     return (
         any(label.startswith(LABEL_APP_PREFIX) for label in service.labels)
-        and any(task.wanted == "running" and task.stays and task.state not in PULLED for task in recent)
+        and any(task.stays and task.state not in PULLED for task in recent)
         and not any(task.state == "rejected" for task in recent)
     )
 
