@@ -5,9 +5,10 @@ bake could read the Compose files itself, but it would take their variables from
 
 from __future__ import annotations
 
+import csv
 import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.masking import SecretMask
 from quorate.operations.programs import output_of, run_logged
+from quorate.yaml_limits import read_limited
 
 _COPIED = (
     *("context", "dockerfile", "dockerfile_inline", "target", "args", "labels", "network"),
@@ -64,8 +66,7 @@ def bake(
     file, log = draft.folder / "bake.json", draft.folder / "build.log"
     named = {_target_name(name): target for name, target in targets.items()}
     file.write_text(json.dumps({"target": _map_text(named, _as_template)}))
-    # BuildKit prints each step with its arguments expanded.
-    mask = SecretMask(value.encode() for target in targets.values() for value in target["args"].values())
+    mask = SecretMask(value for target in targets.values() for value in _private_values(target))
     shown: set[str] = set()
 
     def new_step(line: str) -> str | None:
@@ -88,6 +89,14 @@ def bake(
             say(f"{mask(line):.1000}")
         remedy = next(text for sign, text in _REMEDIES.items() if re.search(sign, "\n".join(lines)))
         raise Failed(f"the build failed, and no service was changed. {remedy}")
+
+
+def _private_values(target: Model) -> Iterator[bytes]:
+    """BuildKit prints each step with its arguments expanded, and a step can print a secret."""
+    yield from (value.encode() for value in target["args"].values())
+    for _, source in csv.reader(target["secret"]):
+        if (file := Path(source.removeprefix("src="))).is_file():
+            yield read_limited(file)
 
 
 def _secret(draft: Draft, reference: Model) -> str:
