@@ -352,10 +352,13 @@ class Orchestrator:
 
     def write(self, service, spec, login):
         """Replace a service's spec. This ends its current update, and starts a job again."""
-        for task in service.replacements:
-            while task.replaces:
-                self._want(task.replaces.pop(), "shutdown")
         service.previous, service.spec, service.login = (service.spec, service.login), spec, login
+        # `useExistingTask`: a slot keeps only a task of the new spec if it has one, even if that is failing.
+        for tasks in () if service.is_job else self._slots(service).values():
+            wanted = [task for task in tasks if task.is_wanted]
+            if clean := next((task for task in wanted if not self._is_dirty(service, task)), None):
+                for task in (task for task in wanted if task is not clean):
+                    self._want(task, "shutdown")
         service.version, service.updated = next(self.indexes), self.now
         service.iteration += service.is_job
         service.update, service.replacements, service.needs_reconciling = "", [], True

@@ -198,6 +198,14 @@ def test_both_ports_are_routed_until_a_release_ends(site):
     assert site.destinations() == ["shop_web:3000"]
 
 
+def test_the_port_of_the_serving_task_stays_routed_through_failed_releases(site):
+    site.release("shop", web=web())
+    for port in ("3000", "4000"):
+        site.release("shop", web=web(port=port, script="exit 1"))
+        assert "running" in [task.state for task in site.cluster.engine.stack("shop").tasks]
+        assert site.destinations() == [f"shop_web:{port}", "shop_web:8000"]
+
+
 def test_the_loser_of_a_race_for_a_host_is_refused_until_the_claim_expires(site):
     shop, blog = (site.planned(stack, web=web("example.com")) for stack in ("shop", "blog"))
     with site.routing(shop):

@@ -11,7 +11,7 @@ import os
 import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import astuple
+from dataclasses import astuple, replace
 
 from quorate.contract.plan import Plan
 from quorate.errors import Failed, QuorateError
@@ -29,12 +29,14 @@ from quorate.operations.app.routes.ingress_specs import (
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.labels import Route, routes_of, taken_hosts
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.revisions import read_revisions
+from quorate.operations.deploy.stack_specs import container_of
 from quorate.operations.programs import output_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
-from quorate.swarm.state.services import HALTED, UPDATING, SwarmService, read_service
-from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.services import HALTED, UPDATING, Raw, SwarmService, read_service
+from quorate.swarm.state.stacks import LABEL_STACK, StackState, by_path
 
 _IMAGE, _IMAGE_VARIABLE = "haproxy:3.0", "QUORATE_INGRESS_IMAGE"
 _CLAIMS = ("quorate.route-claim", "true")
@@ -164,7 +166,23 @@ def _served(service: SwarmService, *, is_claimed: bool) -> list[Route]:
 
 
 def _services(engine: StackEngine) -> list[SwarmService]:
-    return sorted(map(read_service, engine.objects("service").values()), key=lambda service: service.created)
+    services = sorted(map(read_service, engine.objects("service").values()), key=lambda s: s.created)
+    return [
+        replace(s, former_spec=_serving_spec(engine, s)) if s.update in UPDATING | HALTED else s
+        for s in services
+    ]
+
+
+def _serving_spec(engine: StackEngine, service: SwarmService) -> Raw:
+    """Swarm remembers one previous spec. After two failed updates, the serving tasks have an older one."""
+    if not (stack := service.labels.get(LABEL_STACK)) or not routes_of({service.name: service.spec}):
+        return service.former_spec
+    state = engine.stack(stack)
+    running = (task for task in state.tasks_of(service) if task.state == "running" and task.stays)
+    serving = [by_path(task.template["ContainerSpec"]) for task in running if task.id in state.outdated]
+    earlier = (revision.specs.get(service.name) for revision in reversed(read_revisions(engine, stack)))
+    specs = filter(None, (service.former_spec, *earlier))
+    return next((spec for spec in specs if by_path(container_of(spec)) in serving[:1]), service.former_spec)
 
 
 def _present_image(state: StackState) -> str:
