@@ -23,6 +23,7 @@ from quorate.operations.deploy.stack_specs import driver_of, mounts_of
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.durable_mounts import DurableMount
+from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 
 DEFAULT_GIB = 20
@@ -73,7 +74,7 @@ def is_data(name: str, service: Model) -> bool:
 def assign_storage(draft: Draft) -> list[Finding]:
     """Set the drivers in `draft.document`. Raises Unknown if the existing volumes cannot be read."""
     assignment = _Assignment(draft, Sources(draft.application))
-    findings = list(assignment.unmanaged_data())
+    findings = [*assignment.unmanaged_data(), *assignment.foreign_data()]
     for volume in list(managed_volumes(draft.document)):
         findings += assignment.assign(volume)
     return findings
@@ -128,6 +129,32 @@ class _Assignment:
                         f"Set its `external: false` or `x-quorate: {{storage: pinned}}` in {OVERLAY_FILE}"
                     )
                     yield self.sources.finding("storage-undecided", ("volumes", key), cause, remedy)
+
+    def foreign_data(self) -> Iterator[Finding]:
+        """A fixed name or an NFS path can lead a staging copy or another project to production's data."""
+        application, live = self.draft.application, self.draft.live
+        mounts = (mount for service in self.draft.services.values() for mount in service.get("volumes", ()))
+        written = {m.get("source") for m in mounts if m["type"] == "volume" and not m.get("read_only")}
+        for key, definition in self.draft.document["volumes"].items():
+            name, options = (
+                definition.get("name", application.service(key)),
+                definition.get("driver_opts", {}),
+            )
+            is_remote = options.get("type", "").startswith(("nfs", "cifs"))
+            stacks = {
+                (spec.get("Labels") or {}).get(LABEL_STACK, service)
+                for service, spec in live.items()
+                for mount in mounts_of(spec)
+                if (mount.get("Source") == name and ".Service." not in name)
+                or (is_remote and driver_of(mount)[1] == options)
+            }
+            if key in written and stacks and application.stack not in stacks:
+                cause = (
+                    f"volume {key} has the data of {min(stacks)}, and {application.stack} would write to it"
+                )
+                file = f"compose.quorate.{application.env}.yaml" if application.env else OVERLAY_FILE
+                remedy = f"Give it another `{'driver_opts.device' if is_remote else 'name'}` in {file}"
+                yield self.sources.finding("volume-in-use", ("volumes", key), cause, remedy)
 
     @cached_property
     def _stored(self) -> KnownData:

@@ -57,6 +57,7 @@ HAZARDS = frozenset(
         "variable-misread",
         "variable-unread",
         "variable-unset",
+        "volume-in-use",
         "volume-replaced",
         "volume-shadowed",
         "volume-split",

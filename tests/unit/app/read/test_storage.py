@@ -13,6 +13,7 @@ from quorate.errors import Unknown
 from quorate.operations.app.storage import EFS_SERVICE, assign_storage
 from quorate.operations.app.translate import translate
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.stacks import LABEL_STACK
 
 from .projects import Table, draft_of
 
@@ -30,7 +31,8 @@ def durable(**options):
 
 def running(driver, **options):
     mount = {"Source": "shop_data", "VolumeOptions": {"DriverConfig": {"Name": driver, "Options": options}}}
-    return {"shop_0": {"TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}}
+    template = {"ContainerSpec": {"Mounts": [mount]}}
+    return {"shop_0": {"Labels": {LABEL_STACK: "shop"}, "TaskTemplate": template}}
 
 
 def assign(root, users=({},), recorded="", definition=None, **fields):
@@ -81,3 +83,16 @@ def test_each_environment_has_an_efs_directory_that_is_created_first(tmp_path):
     assert draft.document["volumes"]["data"]["driver_opts"]["device"] == ":/shop-test_data"
     assert draft.services[EFS_SERVICE]["command"][-1] == "/efs/shop-test_data"
     assert draft.services["0"]["depends_on"] == {EFS_SERVICE: {"condition": "service_completed_successfully"}}
+
+
+@pytest.mark.parametrize(
+    ("definition", "options"),
+    [({"external": True, "name": "shop_data"}, {}), ({"driver_opts": NFS}, NFS)],
+)
+def test_a_stack_needs_consent_to_start_writing_to_the_data_of_another(tmp_path, definition, options):
+    given = {"definition": definition, "recorded": "pinned", "env": "test", "live": running("", **options)}
+    assert assign(tmp_path, **given)[1] == ["volume-in-use"]
+    reader = {"volumes": [USER["volumes"][0] | {"read_only": True}]}
+    assert assign(tmp_path, [reader], **given)[1] == []
+    given["live"]["shop-test_0"] = given["live"]["shop_0"] | {"Labels": {LABEL_STACK: "shop-test"}}
+    assert assign(tmp_path, **given)[1] == []
