@@ -117,7 +117,7 @@ def _remove(
         if destroy:
             destroy()
         if arguments.delete_data:
-            found = delete_data(account, common.say)
+            found = delete_data(account, found, common.say)
             for parameter in image_parameters(stack):
                 ImageRegion.of(account.region).remove_labels(parameter, account.cluster)
         else:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from quorate.errors import Failed
 from quorate.operations.lifecycle.account import Account
@@ -21,11 +21,18 @@ _DELETIONS: dict[str, tuple[str, str, str, dict[str, object]]] = {
 """By kind: the action, its argument for the ID, its error for a deleted resource, and further arguments."""
 
 
-def delete_data(account: Account, say: Callable[[str], None]) -> list[Retained]:
+def delete_data(account: Account, shown: Collection[Retained], say: Callable[[str], None]) -> list[Retained]:
     """Delete everything that is not shared, and return all that was found. The first error ends this."""
     require_removed(account)
     # Another cluster may have adopted volumes since the user saw the list.
     found = find_retained(account)
+    for item in found:
+        # Scheduled snapshots continue until the stack is gone.
+        if not item.shared and item.kind != "snapshot" and item not in shown:
+            raise Failed(
+                f"cluster {account.cluster} is removed, but {item.kind} {item.id} was not listed for "
+                "deletion, so no retained data was deleted. Run this command again to see the new list"
+            )
     for item in found:
         if item.shared:
             continue

@@ -47,8 +47,12 @@ def find_retained(account: Account) -> list[Retained]:
                 used_keys.add(entry.get("KmsKeyId"))
             if shared or not is_own:
                 users[f"{kind} {entry[field]}"] = entry.get("KmsKeyId", "")
-    found += [Retained("backup bucket", name, shared=_user_of(name, users)) for name in _buckets(account)]
-    found += _repositories(account)
+    buckets = account.call("s3.list_buckets", "Buckets[].Name")
+    backups = {name: _user_of(name, users) for name in _own_buckets(account, buckets)}
+    found += [Retained("backup bucket", name, shared=user) for name, user in backups.items()]
+    users |= {f"bucket {name}": name for name in buckets if name not in backups}
+    # Restored services still refer to this cluster's images.
+    found += _repositories(account, "a restored cluster may run its images" if any(backups.values()) else "")
     path = f"/quorate/{account.cluster}/variables/"
     names = account.call("ssm.get_parameters_by_path", "Parameters[].Name", Path=path, Recursive=True)
     found += [Retained("variable", name, billed=False) for name in names]
@@ -104,9 +108,9 @@ def _other_clusters(account: Account) -> Iterator[tuple[str, str]]:
         yield f"cluster {cluster}", json.dumps([plan, policy])
 
 
-def _buckets(account: Account) -> Iterator[str]:
+def _own_buckets(account: Account, buckets: list[str]) -> Iterator[str]:
     stem = re.sub("[_-]+", "-", account.cluster.lower())[:30]
-    for name in account.call("s3.list_buckets", "Buckets[].Name"):
+    for name in buckets:
         if not name.startswith(stem) or "-backups" not in name:
             continue
         tags = _tags(
@@ -118,7 +122,7 @@ def _buckets(account: Account) -> Iterator[str]:
                 yield name
 
 
-def _repositories(account: Account) -> Iterator[Retained]:
+def _repositories(account: Account, shared: str) -> Iterator[Retained]:
     for name, arn in account.call(
         "ecr.describe_repositories", "repositories[].[repositoryName, repositoryArn]"
     ):
@@ -128,7 +132,7 @@ def _repositories(account: Account) -> Iterator[Retained]:
             "ecr.list_tags_for_resource", "tags", ["RepositoryNotFoundException"], resourceArn=arn
         )
         if (owner := _tags(tags).get(TAG_CLUSTER)) == account.cluster:
-            yield Retained("repository", name)
+            yield Retained("repository", name, shared=shared)
         elif owner is None:
             yield Retained("repository", name, shared="Quorate did not create it")
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
-from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM
+from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, ITEM_KEY
 from quorate.contract.reports import OLD_SECONDS
 from quorate.errors import Failed, Unknown
 from quorate.operations.lifecycle.account import Account
@@ -47,9 +47,23 @@ def stack_data(state: StackState) -> list[str]:
 def destroy(account: Account, pulumi: PulumiStack) -> None:
     """Run `pulumi destroy` with the steps of the stack output `destroy`."""
     claim = account.table.get(CLAIM_ITEM) if account.has_table() else None
+    requested_earlier = claim and account.table.get(DISSOLVE_ITEM)
     if claim and "cluster_id" in claim:
         account.table.write(DISSOLVE_ITEM, cluster_id=claim["cluster_id"]["S"])
-    pulumi.apply("destroy", lambda: _release_without_leader(account))
+    try:
+        pulumi.apply("destroy", lambda: _release_without_leader(account))
+    except BaseException:
+        if not requested_earlier:  # Another operator's removal may hold the stack's lock.
+            with suppress(Unknown):
+                cancel(account)
+        raise
+
+
+def cancel(account: Account) -> None:
+    """Withdraw the consent to dissolve the swarm. With it, replacing all managers would destroy the swarm."""
+    if account.has_table():
+        key = {ITEM_KEY: {"S": DISSOLVE_ITEM}}
+        account.call("dynamodb.delete_item", TableName=account.table.table, Key=key)
 
 
 def require_removed(account: Account) -> None:

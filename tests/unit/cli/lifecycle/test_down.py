@@ -9,7 +9,7 @@ import pytest
 from quorate.cli.lifecycle import down
 from quorate.contract.cluster_names import TERMINATION_HOOK
 from quorate.contract.inventory import LocalMount, MountKind
-from quorate.contract.items import INVENTORY_ITEM, PLAN_ITEM
+from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, PLAN_ITEM
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.lifecycle import teardown
@@ -172,7 +172,7 @@ def test_a_volume_on_another_instance_is_kept_with_its_key(operator, own):
 
 
 @slow
-def test_a_key_and_backups_that_another_cluster_is_configured_with_are_kept(operator, own):
+def test_the_key_backups_and_images_of_a_restored_cluster_are_kept(operator, own):
     create_group(operator, "next", "next-manager", 1)
     operator.create_table("next")
     RequestTable("next", "us-east-1").write(PLAN_ITEM, document=json.dumps({"key": own["key"]}))
@@ -181,7 +181,7 @@ def test_a_key_and_backups_that_another_cluster_is_configured_with_are_kept(oper
     iam.create_role(RoleName="next-manager", AssumeRolePolicyDocument="{}")
     iam.put_role_policy(RoleName="next-manager", PolicyName="next-backups", PolicyDocument=policy)
     down.run(DELETE)
-    assert surviving(operator, own) == {"key", "bucket", "backup key"}
+    assert surviving(operator, own) == {"key", "bucket", "backup key", "repository"}
 
 
 @slow
@@ -271,3 +271,39 @@ def test_without_a_leader_only_the_clusters_closing_groups_lose_their_hook(opera
     )
     describe = operator.client("autoscaling").describe_lifecycle_hooks
     assert [len(describe(AutoScalingGroupName=name)["LifecycleHooks"]) for _, name, _ in groups] == [0, 1, 1]
+
+
+@slow
+def test_a_failed_destroy_withdraws_the_consent_to_dissolve_the_swarm(operator):
+    operator.set_state(operator.create_table(CLUSTER))
+    table, consents = RequestTable(CLUSTER, "us-east-1"), []
+    table.write(CLAIM_ITEM, cluster_id="swarm")
+
+    def fail(*_):
+        consents.append(table.get(DISSOLVE_ITEM)["cluster_id"]["S"])
+        raise Failed("passphrase must be set")
+
+    with pytest.raises(Failed, match="passphrase"):
+        teardown.destroy(Account(table), mock.Mock(apply=fail))
+    assert consents == ["swarm"] and not table.get(DISSOLVE_ITEM)
+
+
+@slow
+def test_data_that_was_not_listed_for_deletion_is_kept(operator, own, monkeypatch):
+    ec2 = operator.client("ec2")
+    ec2.create_tags(Resources=[own["volume"]], Tags=tags(data_of="successor"))
+
+    def meanwhile(*_):
+        ec2.create_tags(Resources=[own["volume"]], Tags=tags(data_of=CLUSTER))
+
+    monkeypatch.setattr(teardown, "destroy", meanwhile)
+    with pytest.raises(Failed, match=f"volume {own['volume']}"):
+        down.run(DELETE)
+    assert surviving(operator, own) == set(own)
+
+
+@slow
+def test_a_bucket_that_stays_keeps_its_key(operator, own):
+    operator.client("s3").put_bucket_tagging(Bucket=own["bucket"], Tagging={"TagSet": tags(Name="archive")})
+    down.run(DELETE)
+    assert surviving(operator, own) == {"bucket", "backup key"}
