@@ -94,7 +94,9 @@ def quorate(*argv: str) -> None:
         raise error(f"`{command}` failed. Correct the error above, and run this command again to continue")
 
 
-def confirm(arguments: argparse.Namespace, question: str, answer: str = "") -> None:
+def confirm(
+    arguments: argparse.Namespace, question: str, answer: str = "", outcome: str = "Nothing was changed"
+) -> None:
     """Raise Failed unless the user agrees, by typing `answer` if there is one."""
     if arguments.yes:
         return
@@ -104,7 +106,7 @@ def confirm(arguments: argparse.Namespace, question: str, answer: str = "") -> N
     print(question, "" if answer else "[y/N] ", end="", file=sys.stderr, flush=True)
     typed = sys.stdin.readline().strip()
     if not (typed == answer if answer else typed.lower() in ("y", "yes")):
-        raise Failed("not confirmed. Nothing was changed")
+        raise Failed(f"not confirmed. {outcome}")
 
 
 def say(text: str) -> None:

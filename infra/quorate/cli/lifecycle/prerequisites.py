@@ -53,6 +53,7 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
     if (settings := common.settings_of(stack)) and settings.github and not settings.github.repository_id:
         try:
             missing.repository_ids = resolve_repository(settings.github.repository)
+            checks += _check_branch(settings.github.branch, missing.repository_ids.default_branch)
         except QuorateError as error:
             checks.append(
                 Check("github", Status.UNKNOWN if isinstance(error, Unknown) else Status.FAILED, str(error))
@@ -70,6 +71,14 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
             remaining.append(check)
     _require(remaining)
     return missing
+
+
+def _check_branch(trusted: str, default: str) -> Iterator[Check]:
+    """`quorate init` works offline, and may have taken the branch that was checked out."""
+    if trusted != default:
+        message = f"pushes to {trusted} deploy, but the default branch is {default}"
+        fix = "GitHub schedules patching only there. Correct github.branch and quorate-deploy.yml"
+        yield Check("github", Status.WARNING, message, fix)
 
 
 def _check_passphrase(stack: Stack, pulumi: PulumiStack) -> Iterator[Check]:

@@ -21,6 +21,7 @@ from quorate.operations.github.repository import Repository
 from quorate.operations.github.workflows import ACCOUNT_VARIABLE
 from quorate.operations.image.amis import TAG_BUILD, ImageRegion
 from quorate.operations.init.repository import git_root
+from quorate.operations.lifecycle import teardown
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.node_images import follow_published
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack
@@ -41,7 +42,11 @@ def provision(
         steps = [*_preparations(missing, stack, account, pulumi), *_workflow_steps(project, account)]
         if not state.exists:
             steps.insert(0, (f"create stack {stack.name}", partial(pulumi.run, "stack", "init")))
-        changes = pulumi.changes() if state.outputs and not (missing.images or missing.packages) else []
+        changes: list[str] = []
+        if state.outputs and (missing.images or missing.packages):  # A preview needs both.
+            steps.append(("preview the update", partial(_review, arguments, pulumi, changes)))
+        elif state.outputs:
+            changes += pulumi.changes()
         if steps or changes or not state.outputs or state.pending_creates or pulumi.was_interrupted:
             verb = "update" if state.outputs else "create"
             steps.append((f"{verb} the cluster", partial(_update, stack, account, pulumi)))
@@ -137,9 +142,18 @@ def _workflow_steps(project: Project, account: Account) -> Iterator[_Step]:
             yield f"add the account ID to {file.name}, for you to commit", partial(complete, file)
 
 
+def _review(arguments: argparse.Namespace, pulumi: PulumiStack, changes: list[str]) -> None:
+    """Add the preview to `changes`, and ask again if the update does more than create resources."""
+    changes += pulumi.changes()
+    common.print_list("Changes:", changes)
+    if not all(change.startswith("create ") for change in changes):
+        common.confirm(arguments, "Apply these changes?", outcome="The cluster was not updated")
+
+
 def _update(stack: Stack, account: Account, pulumi: PulumiStack) -> None:
     if not (region := ImageRegion.of(account.region)).has_launch_templates(account.cluster):
         follow_published(stack, region)
+    teardown.cancel(account)  # `quorate down` may have been killed.
     pulumi.apply("up")
 
 

@@ -63,7 +63,12 @@ def cancel(account: Account) -> None:
     """Withdraw the consent to dissolve the swarm. With it, replacing all managers would destroy the swarm."""
     if account.has_table():
         key = {ITEM_KEY: {"S": DISSOLVE_ITEM}}
-        account.call("dynamodb.delete_item", TableName=account.table.table, Key=key)
+        account.call(
+            "dynamodb.delete_item",
+            ignore=["ResourceNotFoundException"],
+            TableName=account.table.table,
+            Key=key,
+        )
 
 
 def require_removed(account: Account) -> None:

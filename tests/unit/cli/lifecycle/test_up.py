@@ -4,12 +4,16 @@ import json
 import os
 import socket
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
-from quorate.cli.lifecycle import up
+from quorate.cli.lifecycle import common, prerequisites, up
+from quorate.contract.items import DISSOLVE_ITEM
 from quorate.errors import Failed, QuorateError
+from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.doctor import build_tools
+from quorate.operations.github.repository import Repository
 from quorate.operations.lifecycle.pulumi_stack import open_stack
 
 slow = pytest.mark.slow
@@ -105,3 +109,34 @@ def test_a_missing_image_is_built_first_and_a_failed_build_creates_no_cluster(op
     with pytest.raises(QuorateError, match="AMI"):  # The account has no Debian image to build from.
         up.run(["--yes"])
     assert operator.pulumi_calls() == ["stack"]
+
+
+@slow
+def test_changes_that_are_known_only_after_an_image_build_need_consent(operator, monkeypatch, capsys):
+    operator.set_state(operator.create_table("shop-trial"), cluster="shop-trial")
+    Path("preview.json").write_text(json.dumps({"steps": [{"op": "delete", "urn": "a::b::Group::pool"}]}))
+    monkeypatch.setattr(common, "quorate", lambda *_: publish(operator))
+    monkeypatch.setattr("sys.stdin", mock.Mock(**{"readline.side_effect": ["y\n", "n\n"]}))
+    with pytest.raises(Failed, match="The cluster was not updated"):
+        up.run(["--timeout=1"])
+    assert "delete Group pool" in capsys.readouterr().out and not operator.pulumi_calls()
+
+
+@slow
+def test_up_withdraws_the_consent_that_a_killed_down_has_left(operator):
+    publish(operator)
+    operator.set_state(operator.create_table("shop-trial"))
+    (table := RequestTable("shop-trial", "us-east-1")).write(DISSOLVE_ITEM, cluster_id="swarm")
+    with pytest.raises(Failed, match="nodes are not ready"):
+        up.run(["--yes", "--timeout=1"])
+    assert not table.get(DISSOLVE_ITEM)
+
+
+@slow
+def test_up_warns_if_the_roles_do_not_trust_the_default_branch(operator, monkeypatch, capsys):
+    publish(operator)
+    with Path("Pulumi.trial.yaml").open("a") as file:
+        file.write("  quorate:github: {repository: acme/shop, branch: try-quorate}\n")
+    monkeypatch.setattr(prerequisites, "resolve_repository", lambda name: Repository(name, 1, 2, "main"))
+    up.run(["--check"])
+    assert "try-quorate deploy, but the default branch is main" in capsys.readouterr().out
