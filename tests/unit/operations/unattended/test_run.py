@@ -7,6 +7,7 @@ from unittest.mock import Mock, create_autospec
 import pytest
 
 from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, CRASH_LOOP
+from quorate.contract.forecasts import ServiceForecast
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.requests import Request
 from quorate.errors import Failed, Unknown
@@ -16,6 +17,8 @@ from quorate.operations.unattended import run, workers
 from quorate.operations.unattended.images import ClusterImages
 from quorate.operations.unattended.managers import Managers
 from quorate.operations.unattended.outcome import NewNodeFailed, Skipped
+from quorate.swarm.rules.refusals import service_refusals
+from quorate.swarm.state.services import Leaving
 
 from ..cluster.pools import simulated_pool
 from ..cluster.pools.simulated_pool import NEW, OLD, ORIGINAL
@@ -250,3 +253,9 @@ def test_autoscaling_is_paused_whenever_the_pool_grows(world):
     world.pool.set_desired = lambda count: paused.append(holds[-1].until > 0) or resize(count)
     assert world.upgrade().code == ""
     assert (set(paused), holds[-1].until) == ({True}, 0)
+
+
+@pytest.mark.parametrize("fate", [Leaving.PINNED, Leaving.NOWHERE])
+def test_the_label_gives_no_consent_to_stopping_a_service_that_cannot_move(fate):
+    service = ServiceForecast("db", 1, fate, interruptible=True)
+    assert list(service_refusals(Request("", "roll", unattended=True), [service]))

@@ -68,3 +68,9 @@ def test_a_failed_successor_is_promoted_only_if_its_predecessor_is_gone(proxy, s
 
     roll.old = None
     assert roll.run(5) == {Promote}
+
+
+def test_the_approval_of_a_lost_successor_does_not_pass_to_the_next():
+    roll = Probation()
+    roll.answer = replace(roll.answer, roll=replace(roll.answer.roll, approved="i-lost"))
+    assert not roll.run(50)
