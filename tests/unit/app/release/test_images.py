@@ -115,7 +115,6 @@ def test_buildx_reads_values_as_text_and_secrets_from_stored_variables(shop, mon
     build = {
         "args": ["VALUE", "NOT_SET"],
         "secrets": ["env"],
-       
         "shm_size": "1m",
     }
     compose = {"services": {"a.b": {"build": build}}, "secrets": {"env": {"file": ".env"}}}
