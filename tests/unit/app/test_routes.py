@@ -198,10 +198,11 @@ def test_both_ports_are_routed_until_a_release_ends(site):
     assert site.destinations() == ["shop_web:3000"]
 
 
-def test_the_port_of_the_serving_task_stays_routed_through_failed_releases(site):
+def test_the_serving_task_and_its_route_survive_repeated_failed_releases(site):
     site.release("shop", web=web())
-    for port in ("3000", "4000"):
+    for port in ("3000", "4000", "4000"):
         site.release("shop", web=web(port=port, script="exit 1"))
+        site.cluster.sleep(1)
         assert "running" in [task.state for task in site.cluster.engine.stack("shop").tasks]
         assert site.destinations() == [f"shop_web:{port}", "shop_web:8000"]
 

@@ -26,7 +26,7 @@ from quorate.operations.deploy.read.specs import StackInput, fingerprints_of
 from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
 from quorate.operations.deploy.scaled_counts import keep_scaled_count
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs, with_force_update
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.services import HALTED, START_FIRST, Raw
 from quorate.swarm.state.stacks import StackState
 
 
@@ -84,6 +84,8 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     is_release = not (isinstance(source, Revision) and source.number == UNSTORED)
     specs = _with_adjustments(request, images.specs, current) if is_release else images.specs
     specs = _with_autoscaled_counts(request, specs, current)
+    retried = _retried_updates(specs, before, networks) if request.files else {}
+    specs = replace(specs, services={**specs.services, **retried})
     # Read outside `ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
     schedules = ask(partial(plan_schedules, specs=specs, report=report))
@@ -95,6 +97,12 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     # Compare before adding the constraints for data, which `current` does not have either.
     changes = [migrations.describe(change) for change in _changes(request, source, specs, current)]
     changes = [jobs.describe(change, before, rollback=request.rollback) for change in changes]
+    changes = [
+        ServiceChange(change.service, "update", ("its paused update starts again",))
+        if change.service in retried and change.action == "unchanged"
+        else change
+        for change in changes
+    ]
     changes = [
         change
         if change.service in migrations.completed
@@ -163,6 +171,21 @@ def _with_adjustments(request: DeployRequest, specs: StackSpecs, current: Mappin
         restarts = current[name]["TaskTemplate"].get("ForceUpdate", 0)
         services[name] = with_force_update(spec, restarts) if request.rollback and restarts else spec
     return replace(specs, services=services)
+
+
+def _retried_updates(specs: StackSpecs, before: StackState, networks: Mapping[str, Raw]) -> dict[str, Raw]:
+    """Force a new task where the same start-first update has failed before.
+
+    Swarm would otherwise adopt the failing task, and stop the serving one at once (`useExistingTask`).
+    """
+    retried = {}
+    for service in (s for s in before.services if s.update in HALTED and s.name in specs.services):
+        spec, tasks = specs.services[service.name], before.tasks_of(service)
+        serves = any(t.state == "running" and t.stays and t.id in before.outdated for t in tasks)
+        starts_first = (spec.get("UpdateConfig") or {}).get("Order") == START_FIRST
+        if serves and starts_first and not replaces_tasks(spec, service.spec, networks):
+            retried[service.name] = with_force_update(spec, service.template.get("ForceUpdate", 0) + 1)
+    return retried
 
 
 def _with_autoscaled_counts(
