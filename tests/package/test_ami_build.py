@@ -93,6 +93,7 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
         "AWS_ENDPOINT_URL": ec2.meta.endpoint_url,
         "AWS_ACCESS_KEY_ID": "lab",
         "AWS_SECRET_ACCESS_KEY": "lab",
+        "PULUMI_HOME": str(home / ".pulumi"),  # Pulumi ignores HOME.
         "PULUMI_BACKEND_URL": f"file://{home}",
         "PULUMI_CONFIG_PASSPHRASE": "",
         "PULUMI_SKIP_UPDATE_CHECK": "true",
