@@ -185,6 +185,13 @@ class ComputeBackend(EC2Backend):
             dependencies.refuse_release(self, allocation_id)
         super().release_address(address, allocation_id)
 
+    def create_image(self, instance_id: str, *args: Any, **kwargs: Any) -> Ami:
+        """Keep the root device's name, as EC2 does."""
+        image = super().create_image(instance_id, *args, **kwargs)
+        if source := self.amis.get(self.get_instance(instance_id).image_id):
+            image.root_device_name = source.root_device_name
+        return image
+
     def describe_images(self, *args: Any, **kwargs: Any) -> list[Ami]:
         machine_images.add_public_images(self)
         return super().describe_images(*args, **kwargs)
