@@ -48,6 +48,10 @@ STAGES = {
         "lab/cluster/test_role_credentials.py::test_managers_issue_a_role_only_to_the_node_that_runs_the_task",
         "lab/cluster/test_verify.py::test_a_healthy_cluster_passes_every_check_and_is_left_unchanged",
     ),
+    "repositories": long_tests(
+        "lab/app/test_django_story.py::test_ten_releases_two_failures_a_rollback_and_staging_drop_no_request",
+        "lab/test_up.py",
+    ),
     "operations": long_tests(
         "lab/cluster/test_operators.py::test_scale_killed_after_each_write_resumes_with_the_nodes_it_had_chosen",
         "lab/agent/test_drains_killed.py::test_a_drain_loses_no_task_when_the_steward_is_killed_after_each_step",

@@ -73,6 +73,10 @@ def test_a_release_and_a_crashing_one_drop_no_request(story):
         story.release()
         story.release_crashing()
 
+    quorate, psql = story.developer.quorate, ("psql", "-tAU", "postgres")
+    assert quorate("exec", "db", "--", *psql, stdin="select 6 * 7").stdout == "42\n"
+    assert "no issues" in quorate("run", "web", "--", "python", "manage.py", "check").stdout
+
 
 @pytest.mark.part("application")
 @pytest.mark.timeout(2400)
