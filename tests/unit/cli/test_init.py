@@ -76,7 +76,7 @@ def test_a_generated_trial_cluster_plus_one_replacement_fits_a_new_accounts_quot
 def test_the_init_cost_estimate_includes_workers_disks_gateways_addresses_and_keys(generate):
     cost = generate(*PRODUCTION, *THREE_ZONES)["cost"]
     hourly = 5 * 0.0208 + 3 * 0.096 + 3 * (0.045 + 0.005)
-    monitoring, logs = 11.28, 8 * 0.53
+    monitoring, logs = 11.68, 8 * 0.53
     assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 4 + monitoring + logs)
 
 

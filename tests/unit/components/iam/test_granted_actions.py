@@ -30,6 +30,7 @@ BY_PARAMETER_STORE = {
 }
 
 
+OF_MONITORING = {"cloudwatch:PutMetricData", "ec2:DescribeImages"}
 # The calls that only a stack with `ingress` makes.
 OF_TARGETS = {
     f"elasticloadbalancing:{call}"
@@ -45,7 +46,8 @@ OF_INGRESS_CHECK = {
 def called(*files: Path) -> set[str]:
     """Return every action that these files call, or by default the agent's gateway."""
     if not files:
-        return called(GATEWAY, TABLE_CLIENT) - {"dynamodb:DeleteItem"}
+        # The agent describes only EC2's images, but ECR has an operation of the same name.
+        return called(GATEWAY, TABLE_CLIENT) - {"dynamodb:DeleteItem", "ecr:DescribeImages"}
     nodes = [node for file in files for node in ast.walk(ast.parse(file.read_text()))]
     texts = {
         node.attr if isinstance(node, ast.Attribute) else node.value
@@ -90,10 +92,7 @@ def granted(deploy: Any, role: str) -> set[str]:
 
 def test_managers_are_granted_exactly_the_aws_calls_that_the_agent_makes(deploy: Any) -> None:
     assert len(called()) > 10
-    assert (
-        granted(deploy, "manager")
-        == called() - {"ecr:GetAuthorizationToken", "cloudwatch:PutMetricData"} - OF_TARGETS
-    )
+    assert granted(deploy, "manager") == called() - {"ecr:GetAuthorizationToken"} - OF_MONITORING - OF_TARGETS
 
 
 def test_the_agent_never_deletes_a_coordination_table_item() -> None:

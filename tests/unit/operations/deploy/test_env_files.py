@@ -107,7 +107,7 @@ def test_a_password_without_a_reference_is_read_as_before(tmp_path, monkeypatch,
 def test_quotes_comments_and_blanks_are_read_as_python_dotenv_reads_them(monkeypatch):
     """Earlier releases used that library."""
     pieces = ["A=", "\nB =", "\nexport C=", "'D'=", "E", *"'\"\\#:= \t\r\n\xa0né", "\r\n", " #", "''", '""']
-    monkeypatch.setattr(env_files, "_read", str)
+    monkeypatch.setattr(env_files, "read_env_text", str)
     generator, accepted = random.Random(0), 0
     for _ in range(1500):
         text = "A=" + "".join(generator.choices(pieces, k=generator.randrange(7)))

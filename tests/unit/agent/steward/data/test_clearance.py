@@ -43,7 +43,11 @@ CALLERS = {
     "complete_lifecycle_action": {"swarm/cloud/aws.py"},
     "set_instance_health": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
     "set_desired_capacity": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
-    "terminate_instance_in_auto_scaling_group": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
+    "terminate_instance_in_auto_scaling_group": {
+        "swarm/cloud/aws.py",
+        "operations/cluster/pools/group.py",
+        "operations/lifecycle/teardown.py",  # `quorate down` names the local data and asks first.
+    },
     # `recover` calls `require_consent`, and an image builder is not a node.
     "terminate_instances": {"operations/cluster/recover/recovery.py", "operations/image/amis.py"},
     "mark_unhealthy": {"agent/steward/apply.py"},
