@@ -12,7 +12,7 @@ from ....memory_swarm.cluster import IMAGE, service
 pytestmark = pytest.mark.slow
 
 MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
-CRASH = "echo no module named redis >&2; exit 3"
+CRASH = "echo no module named redis >&2;" + "echo in the supervisor >&2;" * 60 + "exit 3"
 DATA = {"volumes": {"data": {"driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/"}}}}
 
 

@@ -30,6 +30,8 @@ from quorate.swarm.state.stacks import StackState
 
 WITHDRAWN = "it was withdrawn, so only another deployment starts it"
 _LOG_LINES = 20
+_SERVER_LOG_LINES = 100
+"""A server's supervisor, such as Gunicorn, often prints a long traceback of its own after the cause."""
 _LOG_WINDOW = 1000
 _STALE_NETWORK = re.compile(
     r"^invalid config for network |^(starting container failed: .*)?network \S+ not found"
@@ -119,7 +121,8 @@ class MigrationRuns:
             if found.unread and not found.lines:
                 self.say(name, "cannot read its log from its node")
             else:
-                self._logs[name] = mask_secrets(_last_of_each_stream(found.lines), self.prepared.specs)
+                limit = _LOG_LINES if name in self.prepared.preview.migrations else _SERVER_LOG_LINES
+                self._logs[name] = mask_secrets(_last_of_each_stream(found.lines, limit), self.prepared.specs)
         return self._logs[name]
 
     def _retries_start(self, progress: ServiceProgress, restart: Callable[[], None]) -> bool:
@@ -140,12 +143,12 @@ def _find(state: StackState, name: str) -> SwarmService | None:
     return next((service for service in state.services if service.name == name), None)
 
 
-def _last_of_each_stream(lines: Sequence[LogLine]) -> list[str]:
+def _last_of_each_stream(lines: Sequence[LogLine], limit: int) -> list[str]:
     """Keep an error visible when buffered standard output is flushed after it."""
     remaining = Counter(line.stream for line in lines)
     kept = []
     for line in lines:
-        if remaining[line.stream] <= _LOG_LINES:
+        if remaining[line.stream] <= limit:
             kept.append(line.text)
         remaining[line.stream] -= 1
     return kept
