@@ -32,7 +32,7 @@ def test_every_alarm_notifies_the_configured_address_and_names_a_command_and_run
     assert subscription["Endpoint"] == "ops@example.com"
     alarms = boto("cloudwatch").describe_alarms()["MetricAlarms"]
     dashboard = boto("cloudwatch").get_dashboard(DashboardName=outputs["dashboard"])["DashboardBody"]
-    assert len(alarms) == 14
+    assert len(alarms) == 15
     for alarm in alarms:
         assert alarm["AlarmActions"] == alarm["OKActions"] == [outputs["topic"]]
         assert alarm["StateValue"] == "INSUFFICIENT_DATA" and alarm["WarmUpConfiguration"]
