@@ -35,6 +35,7 @@ CONFIG = {
     "quorate:managers": "1",
     "quorate:survive": "none",
     "quorate:workers": "[]",
+    "quorate:managersSchedulable": "true",
     "quorate:zones": '["use1-az1"]',
     "quorate:ecr": "true",
     "quorate:ingress": json.dumps([LISTENER]),
@@ -75,7 +76,7 @@ def measure(lab: Lab, home: Path, runs: int) -> Figure:
         image = f"{service.image.partition('@')[0]}:{next(versions)}"
         deploy = {"labels": route, "endpoint_mode": "dnsrr", "update_config": {"order": "start-first"}}
         web = {"build": ".", "image": image, "networks": ["default", "quorate-edge"], "deploy": deploy}
-        document = {"services": {"web": web}, "networks": {"quorate-edge": {"external": True}}}
+        document = {"services": {"web": web}, "networks": {"default": {}, "quorate-edge": {"external": True}}}
         (home / stack / "stack.yaml").write_text(json.dumps(document))
         docker = partial(run, stack, "docker", "--config", home / "docker", "--host")
         docker(environment[BUILD_HOST_VARIABLE], "buildx", "bake", "-f", "stack.yaml", "--push")
