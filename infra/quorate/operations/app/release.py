@@ -272,7 +272,8 @@ class Release:
             say=self.say,
             outcome=self.result.outcome,
             readers=replace(
-                cluster_readers(self.table), registry=PullAccess(self.table, self.leader, self.say)
+                cluster_readers(self.table, self.leader),
+                registry=PullAccess(self.table, self.leader, self.say),
             ),
             delete_volumes=self.delete_volumes,
             origin=read_origin(self.table, [str(self.application.files[0])]),

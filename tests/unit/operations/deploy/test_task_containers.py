@@ -14,9 +14,9 @@ def logins(monkeypatch):
     """The hostname of each SSH session to a task's node."""
     hostnames, inspect = [], cluster_readers._inspect_tasks
 
-    def record(table, hostname, task_ids):
+    def record(table, leader, hostname, task_ids):
         hostnames.append(hostname)
-        return inspect(table, hostname, task_ids)
+        return inspect(table, leader, hostname, task_ids)
 
     monkeypatch.setattr(cluster_readers, "_inspect_tasks", record)
     return hostnames
@@ -57,7 +57,7 @@ def test_a_service_whose_volumes_are_all_disposable_is_not_inspected(cluster, lo
 def test_nodes_are_asked_at_the_same_time(cluster, monkeypatch):
     everyone = Barrier(3, timeout=20)
 
-    def inspect(_table, _hostname, task_ids):
+    def inspect(_table, _leader, _hostname, task_ids):
         everyone.wait()
         return {task: {} for task in task_ids}
 

@@ -6,7 +6,7 @@ A pipeline needs no access to the table, so most readers return less instead of 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from functools import cache, partial
 
@@ -15,14 +15,17 @@ from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.plan import Plan
 from quorate.contract.reports import Report
 from quorate.errors import QuorateError, Unknown
-from quorate.operations.cluster.access.node_engine import node_engine
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
+from quorate.operations.cluster.access.node_engine import CALL_SECONDS, node_engine
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.read.pool_growth import read_offers
 from quorate.operations.deploy.read.registry_access import RegistryAccess
 from quorate.operations.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
 from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.services import Raw
 
@@ -68,7 +71,8 @@ class ClusterReaders:
     registry: RegistryAccess = field(default_factory=RegistryAccess, compare=False)
 
 
-def cluster_readers(table: RequestTable) -> ClusterReaders:
+def cluster_readers(table: RequestTable, leader: LeaderCalls | None = None) -> ClusterReaders:
+    """With `leader`, its open connection also serves to inspect the tasks on its own node."""
     return ClusterReaders(
         pools=partial(read_offers, table),
         pinning=read_pinning(table),
@@ -76,7 +80,7 @@ def cluster_readers(table: RequestTable) -> ClusterReaders:
         read_secret=AwsSecrets(table.session).read,
         role_names=partial(read_role_names, table),
         read_report=table.report,
-        inspect_tasks=partial(_inspect_tasks, table),
+        inspect_tasks=partial(_inspect_tasks, table, leader),
     )
 
 
@@ -120,6 +124,13 @@ def read_role_names(table: RequestTable) -> list[str] | None:
     return None if plan is None else [role.name for role in plan.service_roles]
 
 
-def _inspect_tasks(table: RequestTable, hostname: str, task_ids: Sequence[str]) -> dict[str, Raw]:
-    with node_engine(table, hostname) as engine:
+def _inspect_tasks(
+    table: RequestTable, leader: LeaderCalls | None, hostname: str, task_ids: Sequence[str]
+) -> dict[str, Raw]:
+    tunnel = leader.connection if leader else None
+    with (
+        closing(StackEngine(tunnel.docker_host, CALL_SECONDS))
+        if isinstance(tunnel, EngineTunnel) and tunnel.node == hostname and not tunnel.lost
+        else node_engine(table, hostname)
+    ) as engine:
         return {task_id: engine.task_container(task_id) for task_id in task_ids}

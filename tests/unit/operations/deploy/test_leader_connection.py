@@ -1,0 +1,29 @@
+"""Tasks on the leader's node are inspected without a second login."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.operations.cluster.access import node_engine
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
+from quorate.operations.deploy.read.cluster import cluster_readers
+
+from ....memory_swarm.cluster import DOCKER_HOST
+
+
+@pytest.mark.parametrize(
+    ("hostname", "exit_code", "expected"),
+    [("leader", None, []), ("leader", 255, ["leader"]), ("worker", None, ["worker"])],
+)
+def test_only_an_open_connection_to_the_same_node_is_reused(
+    cluster, monkeypatch, hostname, exit_code, expected
+):
+    logins, ssh = [], SimpleNamespace(poll=lambda: exit_code)
+    monkeypatch.setattr(node_engine, "named_node", lambda name, _: logins.append(name))
+    tunnel = EngineTunnel(SimpleNamespace(name="leader"), DOCKER_HOST, (), ssh, ())
+
+    found = cluster_readers(cluster.table, SimpleNamespace(connection=tunnel)).inspect_tasks(
+        hostname, ["gone"]
+    )
+
+    assert (found, logins) == ({"gone": {}}, expected)
