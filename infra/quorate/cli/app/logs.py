@@ -31,13 +31,10 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     application, table = common.open_application(arguments)
 
-    from quorate.operations.app.daily.services import select_services
     from quorate.operations.cluster.logs.service_logs import ServiceLogs
 
     with application_errors(application), common.open_leader(table) as leader:
-        selected = select_services(
-            application, leader.ask(lambda engine: engine.services()), arguments.services
-        )
+        selected = common.read_services(application, leader, arguments.services)
         readers = [
             ServiceLogs(table, service.name, _warn, shared_host=leader.docker_host) for service in selected
         ]

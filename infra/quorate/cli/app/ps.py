@@ -32,13 +32,10 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     application, table = common.open_application(arguments)
 
-    from quorate.operations.app.daily.services import select_services
     from quorate.operations.cluster.service_overview import service_overview
 
     with application_errors(application), common.open_leader(table) as leader:
-        selected = select_services(
-            application, leader.ask(lambda engine: engine.services()), arguments.services
-        )
+        selected = common.read_services(application, leader, arguments.services)
         selectors = [service.id for service in selected] if arguments.services else [application.stack]
         rows = leader.ask(lambda engine: service_overview(engine, selectors, time.time()))
     rows = [row for row in rows if row.stack == application.stack]
