@@ -10,7 +10,8 @@ from quorate.operations.deploy.codes import FORCEABLE_PROBLEMS
 from ....memory_swarm.cluster import IMAGE
 
 ROOT = Path(__file__).parents[4]
-FILES = [*ROOT.glob("examples/*/compose.yaml"), *ROOT.glob("docs/examples/*.yaml")]
+STACKS = [path for path in ROOT.glob("examples/*/compose.yaml") if not path.with_name("Dockerfile").exists()]
+FILES = [*STACKS, *ROOT.glob("docs/examples/*.yaml")]
 NEEDS_OF_THE_CLUSTER = FORCEABLE_PROBLEMS - {"unusable-mount"} | {"missing-network", "missing-secret"}
 
 
