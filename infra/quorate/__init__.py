@@ -13,6 +13,7 @@
     compat/        import paths and names of earlier releases
     durations.py   duration parsing and formatting
     errors.py      user-facing errors and their exit codes
+    manual.py      the topics of `quorate docs`
     project.py     the user's Pulumi project and its stacks
     resources.py   paths of packaged data files
     timestamps.py  the UTC timestamp format

@@ -1,4 +1,4 @@
-"""Locates the playbooks, Packer files, examples and locks that ship with Quorate.
+"""Locates the manual, playbooks, Packer files, examples and locks that ship with Quorate.
 
 A wheel carries them under `quorate/_data` (see pyproject.toml). In a source checkout they are at
 the top level. Treat them as read-only in both cases.

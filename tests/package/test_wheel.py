@@ -12,6 +12,8 @@ SHIPPED = {
     "infra/quorate": "quorate",
     "lab/quorate_lab": "quorate_lab",
     "ansible": "quorate/_data/ansible",
+    "docs": "quorate/_data/docs",
+    "examples": "quorate/_data/examples",
     "images/packer": "quorate/_data/images/packer",
 }
 IMPORT_EVERYTHING = """
@@ -65,6 +67,14 @@ def test_the_installed_planner_writes_its_html_page(without_extras, tmp_path):
     page = (tmp_path / "page.html").read_text()
     assert "[2,2,1]" in page.replace(" ", "")
     assert "<script" in page
+
+
+@pytest.mark.parametrize("installation", ["without_extras", "from_git"])
+def test_the_installed_manual_lists_and_shows_its_topics(request, installation):
+    run = request.getfixturevalue(installation).run
+
+    assert "troubleshooting" in run("quorate", "docs").stdout
+    assert "may_remove(" in run("quorate", "docs", "python").stdout
 
 
 def test_lab_up_without_the_lab_extra_names_the_extra_to_install(without_extras):

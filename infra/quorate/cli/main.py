@@ -43,13 +43,14 @@ COMMANDS = Group(
             Subcommand("lab", "quorate.cli.lab_extra", "Run a cluster on this machine, without AWS"),
             Subcommand("completion", "quorate.cli.completion", "Print a shell completion script"),
         ],
+        "get help": [Subcommand("docs", "quorate.cli.docs", "Read the manual")],
     },
     examples="""\
-quorate init . --cluster mine-prod --region eu-central-1
+quorate init . --region eu-central-1 --domain example.com --size small
+quorate up
 quorate deploy
-quorate init mine --region eu-central-1
-quorate layout check 2,2,1
-quorate cluster status""",
+quorate cluster status
+quorate docs""",
     notes=EXIT_CODES,
 )
 parser = COMMANDS.parser

@@ -1,0 +1,88 @@
+"""`quorate docs`: read the manual."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+from itertools import groupby
+from pathlib import PurePath
+
+from quorate.cli import output
+from quorate.cli.command import Parser, nearest, new_parser
+from quorate.errors import EXIT_SUCCESS, UsageError
+
+_DESCRIPTION = """\
+List the topics of the manual, or show one. A terminal gets formatted text in
+your PAGER, and a pipe gets Markdown."""
+_EXAMPLES = """\
+quorate docs
+quorate docs variables
+quorate docs troubleshooting quorum-is-lost
+cp -r "$(quorate docs --path)/examples/app" shop"""
+
+
+def parser() -> Parser:
+    command = new_parser("quorate docs", _DESCRIPTION, _EXAMPLES)
+    add = command.add_mutually_exclusive_group().add_argument
+    add("--path", action="store_true", help="Print the directory that contains the manual and the examples")
+    add("topic", nargs="?", metavar="TOPIC", help="Page to show (default: list the topics)")
+    command.add_argument("section", nargs="?", default="", metavar="SECTION", help="Show only this section")
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+
+    from quorate import manual
+
+    if arguments.path:
+        print(manual.root())
+    elif arguments.topic is None:
+        listed = [topic for topic in manual.topics().values() if topic.part]
+        width = max(len(topic.name) for topic in listed)
+        for part, topics in groupby(listed, lambda topic: topic.part):
+            print(f"{part}:", *(f"  {topic.name:{width}}  {topic.title}" for topic in topics), "", sep="\n")
+        print("Read one with `quorate docs TOPIC`.")
+    else:
+        name, _, section = arguments.topic.partition("#")
+        show = _page if output.is_terminal(sys.stdout) else print
+        with suppress(BrokenPipeError):  # The reader, such as head, has seen enough.
+            show(_read(name.lower(), manual.anchor(arguments.section or section)))
+    return EXIT_SUCCESS
+
+
+def _read(name: str, section: str) -> str:
+    from quorate.manual import topics
+
+    # The agents and alarms of earlier releases cite a page by its path.
+    if not (topic := topics().get(name) or topics().get(PurePath(name).stem)):
+        near = nearest(name[:80], topics())
+        raise UsageError(f"unknown topic {name!r:.80}{near}. `quorate docs` lists the topics")
+    if section not in (sections := topic.sections()):
+        near, known = nearest(section[:80], sections), ", ".join(filter(None, sections))
+        raise UsageError(f"{topic.name} has no section {section!r:.80}{near}: use one of {known}")
+    return topic.markdown(section)
+
+
+def _page(text: str) -> None:
+    from rich.console import Console, ConsoleOptions, RenderResult
+    from rich.markdown import Markdown, TableElement
+    from rich.table import Table
+    from rich.theme import Theme
+
+    class FoldedTable(TableElement):
+        """Wraps the long words that Rich would truncate, such as configuration keys."""
+
+        def __rich_console__(self, console: Console, options: ConsoleOptions) -> RenderResult:
+            for table in super().__rich_console__(console, options):
+                for column in table.columns if isinstance(table, Table) else ():
+                    column.overflow = "fold"
+                yield table
+
+    Markdown.elements["table_open"] = FoldedTable
+    os.environ["LESS"] = f"-FRX {os.environ.get('LESS', '')}"  # Show styles, and leave short text on screen.
+    console = Console(theme=Theme({"markdown.code": "cyan"}))
+    with console.pager(styles=output.use_color(sys.stdout)):
+        console.print(Markdown(text, code_theme="ansi_dark", hyperlinks=False))
