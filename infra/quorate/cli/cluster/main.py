@@ -13,7 +13,9 @@ from quorate.cli.command import (
 from quorate.cli.group import Group, Subcommand
 
 DESCRIPTION = """\
-Operate a running cluster using only AWS credentials.
+Operate a running cluster with your AWS credentials. Commands that connect to a
+node, such as deploy, services, logs, exec and shell, also need the OpenSSH
+client and the AWS session-manager-plugin. `quorate doctor` checks your tools.
 
 The steward on the leader runs drain, undrain, rebalance and the replacement of
 managers, so they continue if you interrupt the command. Pools are scaled and

@@ -1,4 +1,4 @@
-"""Operate a running cluster using only AWS credentials.
+"""Operate a running cluster through AWS APIs, and SSH over Session Manager.
 
 access/            shell and Docker access through Session Manager
 drill/             cut off a zone and measure the effect
