@@ -42,7 +42,7 @@ config:
       spot: true
       labels:
         interruptible: "true"
-  # Optional load balancer for the workers. See docs/guides/ingress.md.
+  # Optional load balancer for the workers. See `quorate docs ingress`.
   # quorate:ingress:
   #   - {name: web, port: 80, pools: [general]}
   # Hourly backups of the swarm's state. The bucket and its key remain after `pulumi destroy`.

@@ -77,7 +77,7 @@ config:
       type: object
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
-      outside the cluster. See docs/guides/ingress.md. It must be a list of at most 20 listeners {name, port,
+      outside the cluster. See `quorate docs ingress`. It must be a list of at most 20 listeners {name, port,
       protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone}.
     default: []
   deregistrationDelay:
@@ -224,8 +224,8 @@ config:
   permissionsBoundary:
     type: string
     description: >-
-      The permissions boundary for every role that the stack creates. It must allow the actions listed in
-      docs/reference/iam.md. It must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary.
+      The permissions boundary for every role that the stack creates. It must allow the actions listed in `quorate
+      docs iam`. It must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary.
     default: ""
   drainSeconds:
     type: integer
@@ -319,6 +319,6 @@ config:
   github:
     type: object
     description: >-
-      Creates the roles for a repository's GitHub Actions workflows. See docs/apps/ci.md. It must be an object
+      Creates the roles for a repository's GitHub Actions workflows. See `quorate docs ci`. It must be an object
       {repository, branch, environment, ownerId, repositoryId, secrets}.
     default: {}

@@ -89,7 +89,7 @@ class Monitoring(pulumi.ComponentResource):
 
 def _description(alarm: Alarm, arns: Arns) -> str:
     command = f"quorate cluster {alarm.command} --cluster {arns.naming.cluster} --region {arns.region.name}"
-    return f"{alarm.summary}. First run `{command}`. Quorate runbook: docs/operations/{alarm.runbook}"
+    return f"{alarm.summary}. First run `{command}`. Quorate runbook: `quorate docs {alarm.runbook}`"
 
 
 def _dashboard(alarms: Sequence[Alarm], arns: Arns) -> str:

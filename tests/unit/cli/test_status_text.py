@@ -2,11 +2,9 @@
 
 import re
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
-from quorate.cli.cluster.render import problems
 from quorate.cli.cluster.render.status import ClusterState, shown, status_document
 from quorate.contract.backups import BackupConfig, BackupStatus
 from quorate.contract.node_reports import NodeReport
@@ -147,7 +145,7 @@ def warned(*warnings):
 )
 def test_each_problem_is_one_line_with_a_next_step(state, text):
     (line,) = problem_lines(state)
-    assert text in line and re.search(r"`(quorate|pulumi) |docs/", line), line
+    assert text in line and re.search(r"`(quorate|pulumi) ", line), line
     assert not shown(state).startswith("shop: healthy")
     assert len(status_document(state)["problems"]) == 1 and status_document(state)["verdict"] != "healthy"
 
@@ -161,16 +159,6 @@ def test_maintenance_is_shown_but_is_not_a_problem():
 
 def test_an_older_leaders_status_points_to_the_list_of_services():
     assert "Services  not reported; run `quorate cluster services`" in shown(healthy(services=None))
-
-
-def test_the_next_steps_refer_to_existing_pages_and_headings():
-    source = Path(problems.__file__).read_text()
-    source = source.replace("{_TROUBLESHOOTING}", "docs/operations/troubleshooting.md")
-    links = set(re.findall(r"(docs/[\w/-]+\.md)(?:#([\w-]+))?", source))
-    assert len(links) > 5
-    for page, anchor in links:
-        headings = re.findall(r"^#+ (.*)", (Path(__file__).parents[3] / page).read_text(), re.MULTILINE)
-        assert anchor in {"", *(heading.lower().replace(" ", "-") for heading in headings)}, page
 
 
 def test_status_during_a_zone_outage_reports_that_the_quorum_remains():

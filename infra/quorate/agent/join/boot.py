@@ -284,7 +284,7 @@ class Boot:
             f"Refusing to create a second swarm. "
             f"The leader will restore the claim. If it cannot, write the item: id claim, state READY, "
             f"cluster_id of the swarm, addresses as a list of ip:{MANAGER_PORT}. "
-            f"See docs/operations/troubleshooting.md#the-claim-is-missing",
+            f"See `quorate docs troubleshooting the-claim-is-missing`",
         )
         return False
 

@@ -56,7 +56,7 @@ def read_alarms(session: Session, cluster: str) -> tuple[AlarmState, ...]:
 def firing_warning(alarm: AlarmState) -> ReportedWarning:
     """Describe an alarm with the summary and the runbook from its description."""
     summary = alarm.description.partition(". First run ")[0]
-    runbook = alarm.description.partition(_RUNBOOK)[2] or "docs/operations/monitoring.md#alarms"
+    runbook = alarm.description.partition(_RUNBOOK)[2] or "`quorate docs monitoring alarms`"
     return ReportedWarning(
         ALARM_FIRING,
         alarm.name,

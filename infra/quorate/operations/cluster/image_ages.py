@@ -65,7 +65,7 @@ def old_image_warnings(ages: Iterable[ImageAge]) -> list[ReportedWarning]:
             OLD_IMAGE,
             age.image,
             f"{age.description} (limit: {MAX_AGE_DAYS}), so it lacks recent security updates. "
-            "See docs/operations/upgrades.md#patch-the-nodes",
+            "See `quorate docs upgrades patch-the-nodes`",
         )
         for age in ages
         if age.age_days > MAX_AGE_DAYS

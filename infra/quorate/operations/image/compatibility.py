@@ -106,7 +106,7 @@ def require_same_versions(region: str, cluster: str, image: ImageTraits) -> None
             f"Quorate {__version__} with Docker Engine {image.engine}",
             f"cluster {cluster} runs {report.agent or '0.1.0'} with {', '.join(report.manager_engines)}",
             "--keep-versions allows only patches",
-            "Follow docs/operations/upgrades.md to change a version, or restore the requirements and pins",
+            "Follow `quorate docs upgrades` to change a version, or restore the requirements and pins",
         )
 
 

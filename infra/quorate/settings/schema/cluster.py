@@ -349,7 +349,7 @@ class Settings(BaseModel):
         BoundaryArn,
         Field(
             description="The permissions boundary for every role that the stack creates. It must allow "
-            "the actions listed in docs/reference/iam.md."
+            "the actions listed in `quorate docs iam`."
         ),
     ] = ""
     drain_seconds: Annotated[

@@ -57,7 +57,9 @@ class GitHubKeys(BaseModel):
 
 GitHubSetting = Annotated[
     GitHubKeys | None,
-    Field(description="Creates the roles for a repository's GitHub Actions workflows. See docs/apps/ci.md."),
+    Field(
+        description="Creates the roles for a repository's GitHub Actions workflows. See `quorate docs ci`."
+    ),
     Bound(
         "must be an object {repository, branch, environment, ownerId, repositoryId, secrets}",
         "omit it to create no roles",

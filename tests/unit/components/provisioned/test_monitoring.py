@@ -6,6 +6,8 @@ from importlib import import_module
 
 import pytest
 
+from quorate.manual import topics
+
 from ....provisioning.node_calls import NodeCalls
 from ....provisioning.stack import Stack
 from .test_backups import POOL, ROOT
@@ -37,13 +39,13 @@ def test_every_alarm_notifies_the_configured_address_and_names_a_command_and_run
         assert alarm["AlarmActions"] == alarm["OKActions"] == [outputs["topic"]]
         assert alarm["StateValue"] == "INSUFFICIENT_DATA" and alarm["WarmUpConfiguration"]
         assert alarm["AlarmArn"] in dashboard and alarm["MetricName"] in dashboard
-        pattern = r"`quorate cluster (\w+) (.*)`.* (docs/.*)#(.*)"
+        pattern = r"`quorate cluster (\w+) (.*?)`.* `quorate docs (\S+) (\S+)`"
         command, options, page, anchor = re.search(pattern, alarm["AlarmDescription"]).groups()
         assert (
             import_module(f"quorate.cli.cluster.{command}").parser().parse_args(options.split()).cluster
             == "shop"
         )
-        assert f"## {anchor.replace('-', ' ')}\n" in (ROOT / page).read_text().lower().replace("-", " ")
+        assert anchor in topics()[page].sections()
 
 
 def test_only_managers_may_publish_metrics_to_their_namespace_and_from_the_vpc(outputs, cloud):

@@ -39,7 +39,7 @@ def alarm(name, state="OK", cluster="shop"):
         "Namespace": f"Quorate/{cluster}",
         "StateValue": state,
         "StateUpdatedTimestamp": datetime.now(UTC),
-        "AlarmDescription": _description(Alarm(name, None, "A disk is full", "monitoring.md#disk"), ARNS),
+        "AlarmDescription": _description(Alarm(name, None, "A disk is full", "monitoring disk"), ARNS),
         "AlarmActions": [TOPIC, "arn:aws:lambda:us-east-1:123456789012:function:page"],
     }
 
@@ -74,7 +74,7 @@ def test_status_names_the_firing_alarms_of_its_own_cluster_with_their_runbooks(a
     subscribe(aws, CONFIRMED)
     state = read()
     assert [warning.message for warning in state.warnings] == [
-        "alarm worker-disk is firing: A disk is full. See docs/operations/monitoring.md#disk"
+        "alarm worker-disk is firing: A disk is full. See `quorate docs monitoring disk`"
     ]
     assert "Alarms    1 of 2 firing: worker-disk" in shown(state)
 

@@ -57,7 +57,7 @@ def explain_missing_zones(view: VolumeView, draft: VolumeDraft) -> None:
         if zones[service] not in {"", *view.zones} and not draft.registry.active(name):
             draft.waiting[name] = (
                 f"it was in {zones[service]:.40}, which this cluster does not use. See "
-                "docs/operations/restore.md#restore-during-a-zone-outage"
+                "`quorate docs restore restore-during-a-zone-outage`"
             )
 
 

@@ -16,7 +16,7 @@ def backup_lines(
     if state is None:
         return
     if state.config is None:
-        yield "disabled; see docs/operations/backup.md"
+        yield "disabled; see `quorate docs backup`"
     elif (age := state.age(now)) is None:
         yield "none yet; run `quorate cluster backup`"
     else:
@@ -27,5 +27,5 @@ def backup_problem(state: BackupState, now: float, duration: Callable[[float], s
     """Describe a failed or overdue backup with its next step, or return an empty string."""
     if failure := state.status.failure:
         age = duration(max(0.0, now - state.status.failed_at))
-        return f"a backup failed {age} ago: {failure.rstrip('.')}. See docs/operations/backup.md#failures"
+        return f"a backup failed {age} ago: {failure.rstrip('.')}. See `quorate docs backup failures`"
     return f"the next backup is overdue. {NOT_RUNNING}" if state.is_overdue(now) else ""

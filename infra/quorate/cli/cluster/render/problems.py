@@ -18,29 +18,28 @@ if TYPE_CHECKING:
     from quorate.layout.live_tolerance import LiveTolerance
     from quorate.operations.cluster.pools.group_states import GroupState
 
-_TROUBLESHOOTING = "See docs/operations/troubleshooting.md"
-_QUORUM_LOST = f"{_TROUBLESHOOTING}#quorum-is-lost"
-_NOT_REPLACED = f"{_TROUBLESHOOTING}#an-unresponsive-node-is-not-replaced"
-_MANAGERS_MISSING = "Postpone maintenance, and see docs/operations/monitoring.md#managers-are-missing"
+_QUORUM_LOST = "See `quorate docs troubleshooting quorum-is-lost`"
+_NOT_REPLACED = "See `quorate docs troubleshooting an-unresponsive-node-is-not-replaced`"
+_MANAGERS_MISSING = "Postpone maintenance, and see `quorate docs monitoring managers-are-missing`"
 _LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
 _NEXT_STEPS = {
     "drill": "Wait for it to end",
-    "health-check-failed": f"{_TROUBLESHOOTING}#a-service-is-unhealthy",
+    "health-check-failed": "See `quorate docs troubleshooting a-service-is-unhealthy`",
     "invalid-label": "Correct the label, and deploy again",
     "inventory-": "Run `quorate cluster volume list`",
-    "local-data": "See docs/guides/storage.md",
-    "network-": "See docs/operations/networks.md",
+    "local-data": "See `quorate docs storage`",
+    "network-": "See `quorate docs networks`",
     "node-not-replaced": _NOT_REPLACED,
-    "pin-": "See docs/guides/storage.md",
+    "pin-": "See `quorate docs storage`",
     "pool-": "Run `quorate cluster status --scaling`",
     "replacement-paused": _NOT_REPLACED,
-    "role-": "See docs/guides/service-roles.md",
+    "role-": "See `quorate docs service-roles`",
     "skipped": _LEADER_JOURNAL,
-    "volume-waiting": "See docs/operations/monitoring.md#a-task-is-waiting-for-its-volume",
+    "volume-waiting": "See `quorate docs monitoring a-task-is-waiting-for-its-volume`",
     "volume": "Run `quorate cluster volume list`",
     "warnings-omitted": "Fix the others first",
     "zone-imbalance": "Run `quorate cluster nodes`",
-    "": _TROUBLESHOOTING,
+    "": "See `quorate docs troubleshooting`",
 }
 """By the first matching prefix of a warning's code, for a message that names no command or page."""
 
@@ -107,7 +106,11 @@ def _aws_warnings(state: ClusterState) -> _Found:
         yield "no-groups", state.cluster, "the cluster has no Auto Scaling groups. Run `pulumi up --refresh`"
     for group in (group for group in state.groups if group.failure):
         failure = f"{describe_group(group)}; its last activity failed: {group.failure.rstrip('. ')}"
-        yield "launch-failed", group.name, f"{failure}. {_TROUBLESHOOTING}#a-zone-has-no-capacity"
+        yield (
+            "launch-failed",
+            group.name,
+            f"{failure}. See `quorate docs troubleshooting a-zone-has-no-capacity`",
+        )
     for trouble in state.report.troubles if state.report else ():
         yield "leader-error", "leader", f"error on the leader: {trouble.rstrip('. ')}. {_LEADER_JOURNAL}"
     if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):
@@ -123,11 +126,11 @@ def describe_group(group: GroupState) -> str:
 def _node_warnings(state: ClusterState) -> _Found:
     for reason, names in unschedulable_nodes(state.report).items():
         if reason not in {"drain", "pause"}:
-            step = "See docs/operations/networks.md" if "ingress" in reason else _NOT_REPLACED
+            step = "See `quorate docs networks`" if "ingress" in reason else _NOT_REPLACED
             yield "node-unschedulable", names[0], f"unschedulable ({reason}): {some(names)}. {step}"
     for instance, report in state.recent_complaints.items():
         name, age = state.name(instance), rough_duration(max(0.0, state.now - report.at))
-        step = f"Run `quorate cluster shell {name}`, and see docs/operations/monitoring.md"
+        step = f"Run `quorate cluster shell {name}`, and see `quorate docs monitoring`"
         yield "node-report", name, f"{name} reports: {report.failure} ({age} ago). {step}"
 
 

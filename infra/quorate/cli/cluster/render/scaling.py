@@ -13,7 +13,7 @@ from quorate.plurals import counted
 if TYPE_CHECKING:
     from quorate.contract.scaling_reports import ScalingReport
 
-NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see docs/operations/troubleshooting.md"
+NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see `quorate docs troubleshooting`"
 
 
 def is_present(report: ScalingReport, now: float) -> bool:
@@ -35,7 +35,7 @@ def explanations(report: ScalingReport, decisions: int) -> Iterator[str]:
 def scaling_lines(cluster: str, report: ScalingReport | None, now: float, unknown: str) -> Iterator[str]:
     """Yield the output of `status --scaling`."""
     if report is None:
-        nothing = "no service or pool uses autoscaling; see docs/guides/autoscaling.md"
+        nothing = "no service or pool uses autoscaling; see `quorate docs autoscaling`"
         yield f"{cluster}: {'the autoscaling state is unknown' if unknown else nothing}"
         return
     yield f"{cluster}, reported by {report.leader} {max(0.0, now - report.at):.0f} s ago:"

@@ -112,7 +112,7 @@ def _alarms(state: ClusterState) -> list[str]:
     if state.alarms is None:
         return [f"unknown: {state.alarms_unknown}"] if state.alarms_unknown else []
     if not state.alarms:
-        return ["none; see docs/operations/monitoring.md"]
+        return ["none; see `quorate docs monitoring`"]
     firing = [alarm.name for alarm in state.alarms if alarm.firing]
     line = f"{len(firing) or 'none'} of {len(state.alarms)} firing{f': {some(firing, 3)}' * bool(firing)}"
     without_data = sum(alarm.state == "INSUFFICIENT_DATA" for alarm in state.alarms)

@@ -24,7 +24,9 @@ ABOUT = """\
 Calculate how many workers of each instance type a zone needs so that all tasks
 can be scheduled after any one zone fails, in any placement order. Uses the
 reservations, host ports, replicas per node and constraints of a Compose file
-or the running swarm. Exits with 1 if no number of workers is enough."""
+or the running swarm. Exits with 1 if no number of workers is enough.
+
+Run the example in the directory that `quorate docs --path` prints."""
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout pool --compose docs/examples/shop.yaml --zones 3 --top 3",

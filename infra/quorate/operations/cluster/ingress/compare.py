@@ -156,7 +156,11 @@ def _in_services(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str
 def _in_health_service(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
     answering = [port for port in swarm.published if port.answers_checks(listener)]
     if not answering and (node_protocol(listener), listener.target) != ("tcp", listener.health_port):
-        next_step = "Publish it" if listener.own_health else "Deploy the health service of examples/ingress"
+        next_step = (
+            "Publish it"
+            if listener.own_health
+            else "Deploy the health service from `quorate docs ingress-stack`"
+        )
         yield f"no service publishes the health port {listener.health_port}/tcp. {next_step}"
     if listener.own_health:
         return

@@ -165,7 +165,7 @@ def _require_lost_quorum(outage: Outage) -> None:
             f"these managers have not reported the loss of their leader: {describe_states(silent)}. Their "
             "logs may be the newest. Either their zone is unreachable, their engine has failed or is locked, "
             "or their image predates this command. Reboot them, or terminate them to give up their logs. "
-            "See docs/operations/troubleshooting.md",
+            "See `quorate docs troubleshooting`",
             f"{', '.join(sorted(silent))} to report",
             REPORT_WAIT_SECONDS,
         )

@@ -68,7 +68,7 @@ class VolumeClient:
         if (registry := self.table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)) is None:
             raise Unknown(
                 "no leader has registered the durable volumes yet. Check `quorate cluster status`. If the "
-                "leader has an older agent, see docs/operations/upgrade-notes.md#keep-local-volumes"
+                "leader has an older agent, see `quorate docs upgrade-notes keep-local-volumes`"
             )
         return registry
 
