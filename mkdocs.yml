@@ -36,12 +36,10 @@ not_in_nav: /maintainers/  # CONTRIBUTING.md links to these.
 
 nav:
   - index.md
-  - Start:
-      - start/choose.md
+  - start/choose.md
+  - Deploy an application:
       - start/local.md
       - start/aws.md
-      - start/https.md
-  - Applications:
       - apps/releases.md
       - apps/compose.md
       - apps/builds.md
@@ -49,56 +47,49 @@ nav:
       - apps/variables.md
       - apps/commands.md
       - apps/ci.md
-  - Concepts:
-      - concepts/architecture.md
-      - concepts/quorum.md
-      - concepts/glossary.md
-  - Guides:
-      - guides/application.md
-      - guides/migrate.md
-      - guides/deploy.md
-      - guides/jobs.md
-      - guides/service-roles.md
-      - guides/inspect.md
-      - guides/debug.md
-      - guides/access.md
-      - guides/ingress.md
-      - guides/ingress-stack.md
-      - guides/autoscaling.md
-      - guides/storage.md
-      - guides/registries.md
-      - guides/images.md
-      - guides/pulumi.md
-  - Operations:
-      - operations/checklist.md
-      - operations/verify.md
-      - operations/drill.md
-      - operations/maintenance.md
-      - operations/networks.md
-      - operations/monitoring.md
-      - operations/logs.md
-      - operations/backup.md
-      - operations/restore.md
-      - operations/upgrades.md
-      - operations/upgrade-notes.md
-      - operations/troubleshooting.md
-      - operations/acceptance.md
+  - Operate a cluster:
+      - Set up:
+          - concepts/architecture.md
+          - concepts/quorum.md
+          - operations/checklist.md
+          - guides/pulumi.md
+          - guides/images.md
+          - guides/access.md
+          - guides/ingress.md
+          - operations/networks.md
+          - guides/registries.md
+          - guides/migrate.md
+      - Run services:
+          - guides/stacks.md
+          - guides/ingress-stack.md
+          - guides/storage.md
+          - guides/jobs.md
+          - guides/service-roles.md
+          - guides/autoscaling.md
+      - Observe and test:
+          - guides/inspect.md
+          - operations/monitoring.md
+          - operations/logs.md
+          - operations/verify.md
+          - operations/drill.md
+      - Maintain and recover:
+          - operations/maintenance.md
+          - operations/upgrades.md
+          - operations/upgrade-notes.md
+          - operations/backup.md
+          - operations/restore.md
+          - operations/troubleshooting.md
   - Reference:
       - reference/limits.md
       - reference/cli.md
       - reference/configuration.md
       - reference/deploy.md
-      - reference/storage.md
-      - reference/autoscaling.md
-      - reference/ingress.md
-      - reference/nodes.md
-      - reference/drains.md
-      - reference/restore.md
-      - reference/component.md
-      - reference/python.md
-      - reference/planner.md
-      - reference/other-systems.md
       - reference/preflight.md
+      - reference/nodes.md
       - reference/iam.md
       - reference/threat-model.md
+      - reference/planner.md
+      - reference/other-systems.md
+      - reference/python.md
       - reference/benchmarks.md
+      - concepts/glossary.md

@@ -28,7 +28,10 @@ URL = "https://shop.example.com"
 
 
 def test_up_survives_a_kill_at_each_step_and_the_small_size_survives_a_zone(from_wheel, tmp_path):
-    init, up, curl, down = commands("https", "Try your application locally")
+    init, create = commands("local", "Create the cluster")
+    deploy, curl = commands("local", "Deploy the application")
+    (down,) = commands("local", "Remove the cluster")
+    up = create.removesuffix(" --no-deploy")
     shop = LabProject(from_wheel, write_application(tmp_path / "shop", f"{ADDRESS}/busybox"))
     shop.run(init)
     lab = Lab(shop.root / ".quorate/.lab")
@@ -47,6 +50,7 @@ def test_up_survives_a_kill_at_each_step_and_the_small_size_survives_a_zone(from
 
         before = identities(lab)
         assert URL in json.dumps(json.loads(shop.run(f"{up} --json"))["deployment"])
+        assert URL in shop.run(deploy)
         assert identities(lab) == before
 
         lose_a_zone(shop, lab, tmp_path)

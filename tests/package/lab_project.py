@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .installation import Installation
-from .tutorial import commands
 
 
 @dataclass(frozen=True)
@@ -47,10 +46,9 @@ def write_application(root, busybox):
 
 @contextmanager
 def lab_project(installation, parent):
-    """Create the local tutorial's project, and take its lab down afterwards."""
-    init, cd, *_ = commands("local", "Create the cluster")
-    installation.run(*shlex.split(init), cwd=parent)
-    project = LabProject(installation, parent / cd.removeprefix("cd "))
+    """Create the sample project, and take its lab down afterwards."""
+    installation.run("quorate", "init", "mine", "--lab", cwd=parent)
+    project = LabProject(installation, parent / "mine")
     try:
         yield project
     finally:

@@ -1,4 +1,4 @@
-"""Follow the local tutorial on real engines, with an installed Quorate."""
+"""Operate the sample project on real engines, with an installed Quorate."""
 
 import json
 import shlex
@@ -9,26 +9,21 @@ from quorate_lab.hosts.names import Names
 
 from ..lab.waiting import eventually
 from .lab_project import lab_project
-from .tutorial import commands
 
 
-def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_path):
-    _init, _cd, doctor, up = commands("local", "Create the cluster")
-    push, deploy, forward, curl = commands("local", "Deploy a service")
-    status, drain, undrain = commands("local", "Drain a node")
-    zone_down, lab_status, zone_up = commands("local", "Lose a zone")
-    (down,) = commands("local", "Remove the cluster")
+def test_the_sample_project_runs_from_start_to_end_and_cleans_up(installed, tmp_path):
+    forward, curl = "quorate cluster forward hello_web 8080:8080", "curl http://127.0.0.1:8080/"
     with lab_project(installed, tmp_path) as project:
         generated = set(project.root.iterdir())
         state = project.root / ".lab"
 
-        project.run(doctor)
-        assert "mine-lab  healthy  5 managers 2-2-1, 3 workers" in project.run(up)
+        project.quorate("doctor")
+        assert "mine-lab  healthy  5 managers 2-2-1, 3 workers" in project.quorate("lab up")
         assert project.status()["tolerates"] == {"nodes": 2, "zones": 1}
         assert "any one zone" in project.quorate("layout live")
 
-        project.run(push)
-        project.run(deploy)
+        project.quorate("lab image busybox")
+        project.quorate("cluster deploy hello compose.yaml")
         with subprocess.Popen(
             shlex.split(forward), env=installed.environment, cwd=project.root, stdout=subprocess.PIPE
         ) as forwarding:
@@ -41,22 +36,22 @@ def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_
         assert len(before) == 3
 
         worker = before[0]
-        eventually(lambda: project.run(status))
-        project.run(drain.replace("$node", worker))
+        eventually(lambda: project.quorate("cluster status"))
+        project.quorate(f"cluster drain {worker}")
         after = nodes_of_running_tasks(project)
         assert len(after) == 3
         assert worker not in after
         assert docker(project, "node inspect --format {{.Spec.Availability}} " + worker) == ["drain"]
-        project.run(undrain.replace("$node", worker))
+        project.quorate(f"cluster undrain {worker}")
         assert docker(project, "node inspect --format {{.Spec.Availability}} " + worker) == ["active"]
 
-        project.run(zone_down)
-        eventually(lambda: project.run(lab_status, code=1))
+        project.quorate("lab zone down use1-az1")
+        eventually(lambda: project.quorate("lab status", code=1))
         eventually(lambda: project.status()["leader"])
-        project.run(zone_up)
+        project.quorate("lab zone up use1-az1")
 
         assert sweep.find(Names.of(state))
-        project.run(down)
+        project.quorate("lab down")
         assert not sweep.find(Names.of(state))
         assert {path.name for path in state.iterdir()} == {"lab", "lock", "log"}
         assert set(project.root.iterdir()) == generated | {state}

@@ -5,6 +5,18 @@ import shlex
 
 from .installation import CHECKOUT
 
+SAMPLE_SITE = [
+    "quorate init mine --region eu-central-1 --domain app.example.com",
+    "cd mine",
+    "pulumi login",
+    "quorate doctor --fix",
+    "quorate image build",
+    "pulumi up --stack trial",
+    "quorate cluster deploy hello compose.yaml ingress.yaml",
+    "curl --fail --retry 30 --retry-delay 10 --retry-all-errors https://app.example.com/",
+]
+"""`init` in an empty directory, and the next steps that it prints."""
+
 
 def commands(page, heading):
     """Return the command lines of one section, without their comments and output."""

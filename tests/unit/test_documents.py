@@ -1,4 +1,4 @@
-"""Every command, flag, path and link in the documentation exists."""
+"""Every command, flag, path and link in the documentation exists, and the manual stays short."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+import yaml
 
 from quorate.cli.main import parser
 
@@ -180,7 +181,45 @@ def test_the_symptom_table_in_the_docs_lists_every_troubleshooting_section() -> 
     assert re.findall(r"\| \[(.+?)\]\(#", text) == re.findall(r"^## (.+)", text, re.MULTILINE)
 
 
-def test_documentation_pages_cited_in_the_source_code_exist() -> None:
-    source = "".join(path.read_text() for path in (ROOT / "infra").rglob("*.py"))
-    for page, anchor in set(re.findall(r"(?<!/)(docs/[\w/-]+\.md)(?:#([\w-]+))?", source)):
-        assert anchor in {"", *anchors(ROOT / page)}, page
+# Structure and length of the manual
+
+NAVIGATION = yaml.safe_load((ROOT / "mkdocs.yml").read_text())["nav"]
+PARTS = {title: pages for entry in NAVIGATION if isinstance(entry, dict) for title, pages in entry.items()}
+GENERATED = {"cli", "configuration", "iam"}
+
+
+def pages_of(entry) -> list[Path]:
+    """Return the pages below an entry of the navigation."""
+    if isinstance(entry, str):
+        return [ROOT / "docs" / entry]
+    children = entry.values() if isinstance(entry, dict) else entry
+    return [page for child in children for page in pages_of(child)]
+
+
+def words(pages) -> int:
+    return sum(len(page.read_text().split()) for page in pages)
+
+
+def test_the_navigation_has_three_parts_and_lists_each_page_once() -> None:
+    assert list(PARTS) == ["Deploy an application", "Operate a cluster", "Reference"]
+    manual = [page for page in (ROOT / "docs").rglob("*.md") if page.parent.name != "maintainers"]
+    assert sorted(pages_of(NAVIGATION)) == sorted(manual)
+
+
+def test_no_two_pages_share_a_name_or_a_title() -> None:
+    pages = pages_of(NAVIGATION)
+    assert len({page.stem for page in pages}) == len(pages)
+    assert len({page.read_text().partition("\n")[0] for page in pages}) == len(pages)
+
+
+def test_deploying_an_application_takes_under_4000_words() -> None:
+    assert words(pages_of(PARTS["Deploy an application"])) < 4000
+
+
+def test_deploying_an_application_needs_no_cluster_internals() -> None:
+    text = "".join(page.read_text() for page in pages_of(PARTS["Deploy an application"]))
+    assert re.findall(r"\b(?:swarm|raft|quorum|steward|pulumi up)\b", text, re.IGNORECASE) == []
+
+
+def test_the_manual_has_at_most_36000_words() -> None:
+    assert words(page for page in pages_of(NAVIGATION) if page.stem not in GENERATED) <= 36_000

@@ -4,8 +4,6 @@ from quorate_transcripts.scenarios import application, operations, tutorials
 from quorate_transcripts.steps import Scenario
 
 SCENARIOS: dict[str, Scenario] = {
-    "local": tutorials.LOCAL,
-    "aws": tutorials.AWS,
     "outage": tutorials.OUTAGE,
     "application": application.APPLICATION,
     "maintenance": operations.MAINTENANCE,

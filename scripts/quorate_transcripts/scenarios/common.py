@@ -10,10 +10,6 @@ USE_LAB_AWS = Run(
 DEPLOY_HELLO = Run("quorate lab image busybox && quorate cluster deploy hello compose.yaml")
 HEALTHY = Wait("quorate cluster status | grep '^mine-lab: healthy'")
 CHOOSE_WORKER = Run("node=$(quorate cluster nodes general | awk 'NR == 2 {print $1}')")
-PORT_8080_IS_FREE = Wait('[ -z "$(ss --no-header --listening --tcp sport = :8080)" ]')
-
-UNTIL_STOPPED = "timeout 30"
-"""The prefix of a command that runs until Ctrl-C. Its exit code is then 124."""
 
 
 def start_lab(managers: int) -> Scenario:

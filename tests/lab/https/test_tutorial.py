@@ -1,4 +1,4 @@
-"""Follow docs/start/https.md with the Pulumi CLI, up to a verified TLS request from outside."""
+"""Follow the steps that `init` prints with the Pulumi CLI, up to a verified TLS request from outside."""
 
 import json
 import os
@@ -15,7 +15,7 @@ from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ...package.installation import CHECKOUT, run
-from ...package.tutorial import commands
+from ...package.tutorial import SAMPLE_SITE
 from ...pulumi_cli.command import built_program
 from ..cluster.conftest import Witness, folder
 from ..waiting import PATIENCE, eventually
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.part("https")
 
 
 def test_the_eight_commands_of_the_https_tutorial_lead_to_a_verified_https_response(tmp_path):
-    init, cd, login, doctor, build, up, deploy, curl = commands("https", "Create the site")
+    init, cd, login, doctor, build, up, deploy, curl = SAMPLE_SITE
     project = tmp_path / cd.removeprefix("cd ")
     with folder() as directory:
         lab = Lab(directory)

@@ -8,7 +8,7 @@ import yaml
 from quorate.cli import init
 from quorate.errors import UsageError
 
-from ...package.tutorial import commands
+from ...package.tutorial import SAMPLE_SITE
 
 TRIAL = ["--region", "us-east-1", "--zones", "use1-az1"]
 PRODUCTION = ["--region", "us-east-1", "--size", "production", "--zones", "use1-az1,use1-az2,use1-az4"]
@@ -49,9 +49,7 @@ def test_init_with_a_domain_prints_the_https_steps_and_prices_the_load_balancer(
     without = generate(*TRIAL, "--check")["cost"]["monthly"]
     result = generate(*TRIAL, "--domain", "app.example.com")
 
-    tutorial = commands("https", "Create the site")
-    assert len(tutorial) <= 8
-    assert result["next"] == tutorial[1:]
+    assert result["next"] == SAMPLE_SITE[1:]
     assert result["cost"]["monthly"] - without == pytest.approx(16.43 + 3.65, abs=0.02)
 
 
