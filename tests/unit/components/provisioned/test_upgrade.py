@@ -21,6 +21,13 @@ from ....provisioning.running_cluster import RunningCluster
 from ....provisioning.stack import Stack
 from ....pulumi_cli.command import PulumiCli
 
+
+def alarms_of(release):
+    """Return the alarms of a release whose descriptions cite a path instead of `quorate docs`."""
+    resources = recorded_stacks.read(release)["resources"]
+    return [item["name"] for item in resources if "docs/" in item["inputs"].get("alarmDescription", "")]
+
+
 ROOT = Path(__file__).resolve().parents[4]
 SLOTS = [f"manager-use1-az{number}" for number in ("1-1", "1-2", "2-1", "2-2", "4-1")]
 HOOKS = [f"{group}-{hook}" for group in (*SLOTS, "worker-general") for hook in ("launch", "termination")]
@@ -47,7 +54,7 @@ CHANGED_SINCE_0_1_0 = {
 NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "old-image", "worker-disk"]
 CHANGED_SINCE_0_2_0 = {
     "create": [*(f"monitoring-{name}" for name in NEW_ALARMS), "rendezvous-efs"],
-    "update": ["identity-manager", "monitoring"],
+    "update": ["identity-manager", "monitoring", *alarms_of("0.2.0")],
 }
 """New alarms, which the dashboard shows, the file system's item, and the permission for the node list."""
 CHANGED_SINCE_0_3_0 = {
@@ -56,7 +63,7 @@ CHANGED_SINCE_0_3_0 = {
         *2 * ["durable-volumes"],
         "identity-manager",
         "monitoring",
-        "monitoring-snapshot-overdue",
+        *alarms_of("0.3.0"),
         "rendezvous-plan",
     ],
 }
