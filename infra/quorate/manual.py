@@ -90,7 +90,7 @@ def topics() -> dict[str, Topic]:
 def _pages(entry: object, part: str = "") -> Iterator[tuple[Path, str]]:
     if isinstance(entry, dict):
         for heading, child in entry.items():
-            yield from _pages(child, part or heading)
+            yield from _pages(child, f"{part} / {heading}" if part else heading)
     elif isinstance(entry, list):
         for child in entry:
             yield from _pages(child, part)
