@@ -69,7 +69,7 @@ def trust_policy(keys: GitHubKeys, provider: str) -> str:
     claims = {"aud": [AUDIENCE], "sub": [f"repo:{owner}/{name}:{scope}"]}
     if keys.repository_id:
         claims["sub"].append(f"repo:{owner}@{keys.owner_id}/{name}@{keys.repository_id}:{scope}")
-        # Somebody else can register a name that its owner has given up.
+        # Another account can register a name that its owner has released.
         claims["repository_id"] = [str(keys.repository_id)]
     if keys.environment:
         # A pull request's job has the same subject if it names the environment.

@@ -1,4 +1,4 @@
-"""The one way in which every step of a deployment reports something, and the rule for what is refused."""
+"""The findings that each step of a deployment reports, and the rule that refuses a deployment."""
 
 from __future__ import annotations
 

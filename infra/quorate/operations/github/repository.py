@@ -49,7 +49,7 @@ def resolve_repository(name: str) -> Repository:
                 subject, "must be readable", f"GitHub returned status {error.code}", step
             ) from error
         raise Unknown(f"{subject}: no usable response ({error!r:.200}). Try again, or {_BY_HAND}") from error
-    # After a transfer, the old name redirects to a repository that somebody else may control.
+    # After a transfer, the old name redirects to a repository that another account may control.
     if found.name.lower() != name.lower():
         step = "If you trust that repository, put its name in github.repository"
         raise Refused(subject, "must be its current name", f"it has moved to {found.name!r:.150}", step)

@@ -1,4 +1,4 @@
-"""What `deploy` stores in the swarm for the steward: each stack's lock, and its latest deployments.
+"""Records that `deploy` stores in the swarm for the steward: each stack's lock, and its latest deployments.
 
 A pipeline needs no access to the cluster's table, so the steward copies these entries to the event history.
 """

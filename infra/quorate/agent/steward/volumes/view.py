@@ -38,7 +38,7 @@ class VolumeView:
     elsewhere: Mapping[str, str] | None = field(default_factory=dict)
     """With `restoreFrom`: for each unregistered name, the other clusters that have data of that name."""
     snapshots: tuple[EbsSnapshot, ...] | None = None
-    """Those of the unregistered names and of an open request's names, or None until they have been read."""
+    """Snapshots of unregistered volumes and of an open request's volumes, or None until they are read."""
     mounts: Mapping[str, Mounts] = field(default_factory=dict)
     """The nodes' responses, by instance ID."""
     instances: frozenset[str] = frozenset()

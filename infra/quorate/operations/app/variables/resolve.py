@@ -18,7 +18,7 @@ from quorate.operations.deploy.read.compose_document import read_document
 from quorate.operations.masking import SecretMask
 
 _MACHINE = frozenset({"PATH", "HOME", "PWD", "TMPDIR", "DOCKER_CONFIG", "SSH_AUTH_SOCK"})
-"""What Docker Compose itself needs from the shell."""
+"""The variables that Docker Compose itself needs from the shell."""
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)

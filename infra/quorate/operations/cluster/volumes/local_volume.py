@@ -113,7 +113,7 @@ def measure(client: VolumeClient, request: VolumeRequest) -> int:
 
 
 def describe_stream(used_bytes: int) -> str:
-    """Say how long a streamed import keeps its service stopped."""
+    """Describe how long a streamed import keeps its service stopped."""
     return (
         f"the copy takes about {_approximately(used_bytes / _STREAM_BYTES_PER_SECOND)}, or less if the data "
         f"compresses, because Session Manager carries {_STREAM_BYTES_PER_SECOND / 10**6} MB/s. The service "

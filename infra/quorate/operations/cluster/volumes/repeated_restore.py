@@ -24,7 +24,7 @@ def without_repetition(
 ) -> VolumeOperation:
     """Return the preview, without effects if the volume is already its result. Raises Failed if in doubt.
 
-    `chosen` says whether the operator has named the snapshot, and `replaces` is the value of --replace.
+    `chosen` is true if the operator has named the snapshot, and `replaces` is the value of --replace.
     """
     request, registry = preview.request, client.registry()
     volume = registry.active(request.name)

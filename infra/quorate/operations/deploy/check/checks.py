@@ -34,23 +34,23 @@ def _check_scheduling(context: Context) -> Iterable[Finding]:
 
 
 CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
-    # What the engine or the nodes would reject
+    # Settings that the engine or the nodes would reject
     validation.check_objects,
     ports.check_ports,
     host_needs.check_sysctls,
     volumes.check_unusable_mounts,
     service_roles.check_service_roles,
-    # What does not fit
+    # Insufficient capacity
     _check_scheduling,
     host_needs.check_generic_resources,
     addresses.check_network_sizes,
-    # What puts data at risk
+    # Risks to data
     anonymous_volumes.check_anonymous_volumes,
     volumes.check_replaced_mounts,
     volumes.check_split_volumes,
     volumes.check_one_off_volumes,
     data_warnings.check_local_data,
-    # What would not run as the file says
+    # Settings that would not run as written
     dropped_settings.check_bind_sources,
     dropped_settings.check_port_addresses,
     dropped_settings.check_restart,

@@ -58,7 +58,7 @@ class HealthStops:
     """The services that have no health check."""
 
     def review(self, progress: ServiceProgress) -> ServiceProgress:
-        """Correct the error of a service's failed task. Its node is asked once."""
+        """Correct the error of a service's failed task. Its node is queried once."""
         task = progress.task
         if task is None or task.error != _CLEAN_EXIT or progress.service in self._skipped:
             return progress

@@ -32,7 +32,7 @@ from quorate.swarm.state.stacks import StackState
 
 @dataclass(frozen=True, kw_only=True)
 class StackPlan:
-    """What a deployment will write."""
+    """The changes that a deployment will write."""
 
     specs: StackSpecs
     existing: Objects
@@ -50,7 +50,7 @@ class StackPlan:
     recreated: Sequence[str] = ()
     """The IDs of the jobs to remove before they are written."""
     findings: Sequence[Finding] = ()
-    """What the readers and planners have found."""
+    """The findings of the readers and planners."""
 
     @cached_property
     def replaced(self) -> frozenset[str]:

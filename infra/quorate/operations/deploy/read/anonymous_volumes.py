@@ -21,7 +21,7 @@ from quorate.swarm.state.volume_marks import MountClass, marked_class
 _REPORTED_SECONDS = 300.0
 """How long a task must have run before its node's stored inventory is trusted to include it."""
 _SESSIONS = 8
-"""The number of nodes that are asked at the same time."""
+"""The number of nodes that are queried concurrently."""
 _RENEWAL_SECONDS = 10.0
 
 

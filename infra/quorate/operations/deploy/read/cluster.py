@@ -37,7 +37,7 @@ RoleNames = Callable[[], Collection[str] | None]
 
 @dataclass(frozen=True)
 class Pinning:
-    """What the table says about a cluster that sets `pinVolumes`, or may set it.
+    """The table's records of a cluster that sets `pinVolumes`, or may set it.
 
     `plan` and `inventories` are None if they cannot be read. Unless `supported`, the leader ignores the key.
     """
@@ -49,7 +49,7 @@ class Pinning:
 
 @dataclass(frozen=True)
 class VolumeFacts:
-    """What the table says about volumes. Each field is None if it cannot be read."""
+    """The table's records of volumes. Each field is None if it cannot be read."""
 
     plan: Plan | None = None
     registry: VolumeRegistry | None = None

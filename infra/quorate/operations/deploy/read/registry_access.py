@@ -1,4 +1,4 @@
-"""What a deployment knows about images, in addition to the user's `docker login`."""
+"""A deployment's knowledge of images, in addition to the user's `docker login`."""
 
 
 class RegistryAccess:

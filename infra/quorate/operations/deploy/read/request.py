@@ -1,4 +1,4 @@
-"""What the user has asked for, and the gateways through which a deployment reads."""
+"""The user's request, and the gateways through which a deployment reads."""
 
 from __future__ import annotations
 
