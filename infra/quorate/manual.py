@@ -75,12 +75,11 @@ def anchor(title: str) -> str:
 
 @cache
 def topics() -> dict[str, Topic]:
-    """Return the topics in reading order. A repeated file name is prefixed with its directory."""
+    """Return the topics in reading order."""
     parts = dict(_pages(yaml.safe_load(resource_path("mkdocs.yml").read_bytes())["nav"]))
     found: dict[str, Topic] = {}
     for file in dict.fromkeys([*parts, *sorted(resource_path("docs").rglob("*.md"))]):
-        name = f"{file.parent.name}/{file.stem}" if file.stem in found else file.stem
-        found[name] = Topic(name, parts.get(file, ""), file)
+        found[file.stem] = Topic(file.stem, parts.get(file, ""), file)
     for file in sorted(resource_path("examples").rglob("README.md")):
         name = str(file.parent.relative_to(root()))
         found[name] = Topic(name, "Examples" if name in ("examples", "examples/app") else "", file)

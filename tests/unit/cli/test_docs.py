@@ -78,7 +78,7 @@ def test_every_link_becomes_a_command_or_a_path_that_works(shown):
 
 def test_the_list_follows_the_navigation(shown):
     pages = re.findall(r"([\w-]+)\.md$", (ROOT / "mkdocs.yml").read_text(), re.MULTILINE)
-    listed = re.findall(r"^  (?:\w+/)?(\S+)  +\S", shown(), re.MULTILINE)
+    listed = re.findall(r"^  (\S+)  +\S", shown(), re.MULTILINE)
     assert listed[: len(pages)] == pages
 
 
