@@ -41,6 +41,6 @@ def test_the_aws_tutorial_shows_the_costs_that_init_prints(tmp_path, capsys):
 
 
 def test_the_aws_commands_in_the_readme_are_those_of_a_tutorial():
-    block = README.partition("## Run on AWS")[2].split("```")[1].removeprefix("sh\n")
+    block = README.partition("## From a repository to a URL")[2].split("```")[1].removeprefix("sh\n")
     shown = [shlex.join(shlex.split(line, comments=True)) for line in block.splitlines()]
     assert shown == commands("aws", "Create the cluster")
