@@ -10,6 +10,13 @@ from collections.abc import Callable, Iterable
 from quorate.swarm.docker.client import Engine
 from quorate_lab.lab import Lab
 
+ONE_NODE = {
+    "quorate:managers": "1",
+    "quorate:survive": "none",
+    "quorate:workers": "[]",
+    "quorate:managersSchedulable": "true",
+    "quorate:zones": '["use1-az1"]',
+}
 CLUSTER = "quorate-lab"
 
 

@@ -19,7 +19,7 @@ from pathlib import Path
 from unittest import mock
 
 from deploy import wait_for_convergence
-from lab_swarm import CLUSTER
+from lab_swarm import CLUSTER, ONE_NODE
 from pairs import Figure, paired
 from quorate.docker_config import BUILD_HOST_VARIABLE, copy_config
 from quorate.swarm.docker.stack_client import StackEngine
@@ -31,15 +31,7 @@ from quorate_lab.outside.outside_client import OutsideClient
 COMMAND = Path(__file__).resolve().parents[1] / ".venv/bin/quorate"
 NAME = "`quorate deploy` of changed source / `bake --push`, `docker stack deploy` and the same wait"
 LISTENER = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"}
-CONFIG = {
-    "quorate:managers": "1",
-    "quorate:survive": "none",
-    "quorate:workers": "[]",
-    "quorate:managersSchedulable": "true",
-    "quorate:zones": '["use1-az1"]',
-    "quorate:ecr": "true",
-    "quorate:ingress": json.dumps([LISTENER]),
-}
+CONFIG = {**ONE_NODE, "quorate:ecr": "true", "quorate:ingress": json.dumps([LISTENER])}
 DOCKERFILE = """\
 FROM busybox
 COPY index.html /www/

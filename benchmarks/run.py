@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
@@ -29,6 +29,7 @@ import release
 import restore
 import role_issuer
 import role_start
+import slow_link
 import steward_pass
 import volume_move
 import zone_lost
@@ -91,7 +92,7 @@ def swarm() -> list[Figure]:
     return [paired("Running engines to healthy cluster / scripted Docker commands", 2.5, ours, scripted, 5)]
 
 
-PARTS: dict[str, Callable[[], list[Figure]]] = {
+PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "planner": planner,
     "steward-pass": steward_pass.figures,
     "swarm": swarm,
@@ -100,6 +101,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "restore": restore.figures,
     "deploy": deploy.figures,
     "release": release.figures,
+    "slow-link": slow_link.figures,
     "drains": drains.figures,
     "pools": pools.figures,
     "load-step": load_step.figures,
@@ -108,6 +110,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "role-start": role_start.figures,
     "role-issuer": role_issuer.figures,
     "logs": logs.figures,
+    "logs-memory": logs.memory,
     "idle-leader": idle_leader.figures,
     "volume-move": volume_move.figures,
     "zone-lost": zone_lost.figures,
