@@ -14,6 +14,7 @@ from tempfile import TemporaryDirectory, mkdtemp
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.images import build_images
+from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.draft import Draft
@@ -109,6 +110,8 @@ class Release:
             for finding in findings:
                 if finding.code == "image-has-dotenv":  # After the push, this would be too late.
                     self.say(finding.subject, f"warning: {finding.message}")
+            if image_sources(draft):
+                self._pull_access.request_early()
             images = build_images(draft, self.say)
             with self._locked():
                 # The swarm may have changed during the build.
@@ -262,6 +265,10 @@ class Release:
         return replace(self._template, source=source, deadline=Deadline(self.timeout))
 
     @cached_property
+    def _pull_access(self) -> PullAccess:
+        return PullAccess(self.table, self.leader, self.say)
+
+    @cached_property
     def _template(self) -> StackDeploy:
         return StackDeploy(
             self.leader,
@@ -271,10 +278,7 @@ class Release:
             deadline=Deadline(self.timeout),
             say=self.say,
             outcome=self.result.outcome,
-            readers=replace(
-                cluster_readers(self.table, self.leader),
-                registry=PullAccess(self.table, self.leader, self.say),
-            ),
+            readers=replace(cluster_readers(self.table, self.leader), registry=self._pull_access),
             delete_volumes=self.delete_volumes,
             origin=read_origin(self.table, [str(self.application.files[0])]),
             migrate_for_images=True,

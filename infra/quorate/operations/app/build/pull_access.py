@@ -6,7 +6,8 @@ The user's own token can push, so this one comes from the leader, whose role can
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from concurrent.futures import Future
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.contract.repositories import repository_path
@@ -14,6 +15,7 @@ from quorate.errors import Unknown
 from quorate.operations.app.build.plan import UNBUILT_TAG
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.background import in_background
 from quorate.operations.cluster.verify.node_checks import is_simulated
 from quorate.operations.cluster.verify.registry_check import ecr_login
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -29,6 +31,12 @@ class PullAccess(RegistryAccess):
     table: RequestTable
     leader: LeaderCalls
     say: Callable[[str, str], None]
+    _early: Future[str] | None = field(default=None, init=False, repr=False)
+
+    def request_early(self) -> None:
+        """Request the token in the background. If that fails, it is requested again when it is needed."""
+        if self._registry:
+            self._early = in_background(self._request())
 
     def login(self, image: str) -> str:
         return self._token if self._registry and image.startswith(f"{self._registry}/") else ""
@@ -43,12 +51,23 @@ class PullAccess(RegistryAccess):
 
     @cached_property
     def _token(self) -> str:
-        tunnel = self.leader.ask(lambda _: self.leader.connection)
-        assert isinstance(tunnel, EngineTunnel)
+        if self._early and self._early.exception() is None:
+            return self._early.result()
+        request = self._request()
         try:
-            setting = tunnel.run(_READ_ENDPOINT, b"").decode() if is_simulated(self.table) else ""
-            endpoint = setting.strip().partition("=")[2]
-            return ecr_login(tunnel, self._registry, self.table.session.region_name, endpoint)
+            return request()
         except Unknown as error:
             self.say(self.table.cluster, f"warning: new tasks must wait for the steward's ECR token: {error}")
             return ""
+
+    def _request(self) -> Callable[[], str]:
+        """Return a function that uses only the tunnel, and so can run in any thread."""
+        tunnel = self.leader.ask(lambda _: self.leader.connection)
+        registry, region, simulated = self._registry, self.table.session.region_name, is_simulated(self.table)
+
+        def request() -> str:
+            assert isinstance(tunnel, EngineTunnel)
+            setting = tunnel.run(_READ_ENDPOINT, b"").decode() if simulated else ""
+            return ecr_login(tunnel, registry, region, setting.strip().partition("=")[2])
+
+        return request
