@@ -28,10 +28,11 @@ from quorate.operations.cluster.access.engine_api import EngineApi, NotFound
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.swarm.cloud.table import ItemCalls
 from quorate.swarm.docker import client
+from quorate.swarm.docker.batching import BatchingClient
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 
-from .engine import ApiError, MemoryEngine
+from .engine import API_VERSION, ApiError, MemoryEngine
 
 IMAGE = "registry.example.com/shop:1"
 CALLER = "arn:aws:sts::123456789012:assumed-role/deploy/pipeline"
@@ -72,7 +73,7 @@ class MemoryCluster:
     def __init__(self, folder, patch):
         self.folder, self.swarm = folder, MemoryEngine(START)
         self.before_call, self.after_call, self.on_sleep, self.aws_secrets = [], [], [], {}
-        self._files = count(1)
+        self._files, self.round_trips = count(1), 0
         _replace_clock(patch, self)
         _replace_engine(patch, self)
         _replace_aws(patch, self)
@@ -136,6 +137,7 @@ class MemoryCluster:
         response = requests.Response()
         response.status_code, response.url, response.encoding = status, url, "utf-8"
         response.raw = io.BytesIO(b"" if document is None else json.dumps(document).encode())
+        self.round_trips += 1
         for hook in list(self.after_call):
             hook(method, path)
         return response
@@ -185,8 +187,16 @@ def _replace_engine(patch, cluster):
         else:
             raise (NotFound if response.status_code == 404 else Unknown)(response.text)
 
+    def batch(_api, requests):
+        cluster.round_trips -= max(len(requests) - 1, 0)
+        for each in requests:
+            method, body = "POST" if each.body else "GET", json.loads(each.body or "null")
+            yield cluster.request(method, f"/v{API_VERSION}{each.target}", None, body, "")
+
     tunnel = SimpleNamespace(docker_host=DOCKER_HOST)
     patch.setattr(client._Client, "request", request)
+    patch.setattr(BatchingClient, "batch", batch)
+    patch.setattr(EngineApi, "send_ahead", lambda *_: None)
     patch.setattr(EngineApi, "stream", stream)
     patch.setattr(leader_engine, "require_ssh", lambda: None)
     patch.setattr(leader_engine, "_try_managers", lambda *_: tunnel)

@@ -84,7 +84,7 @@ class MemoryEngine(Orchestrator):
                 return list(self.nodes.values())
             case ["services"]:
                 found = [s for s in self.services.values() if _matches(s.spec, filters)]
-                return [self._service_entry(service) for service in found]
+                return [self._service_entry(s) for s in found if s.id in filters.get("id", [s.id])]
             case ["services", key]:
                 return self._service_entry(_found(self.service(key), "service", key))
             case ["tasks"]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from quorate.operations.app.application import Application
     from quorate.operations.cluster.request_table import RequestTable
     from quorate.operations.deploy.leader_calls import LeaderCalls
-    from quorate.swarm.state.services import SwarmService
 
 
 def new_parser(
@@ -73,13 +72,6 @@ def open_leader(table: RequestTable) -> Iterator[LeaderCalls]:
     leader = LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
     with closing(leader):
         yield leader
-
-
-def read_services(application: Application, leader: LeaderCalls, names: Sequence[str]) -> list[SwarmService]:
-    """Return the application's deployed services with these names, or all of them if there is no name."""
-    from quorate.operations.app.daily.services import select_services
-
-    return select_services(application, leader.ask(lambda engine: engine.services()), names)
 
 
 def suggest(arguments: argparse.Namespace, *argv: str) -> str:

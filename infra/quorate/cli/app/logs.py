@@ -31,13 +31,12 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     application, table = common.open_application(arguments)
 
-    from quorate.operations.cluster.logs.service_logs import ServiceLogs
+    from quorate.operations.app.daily.log_readers import log_readers
 
-    with application_errors(application), common.open_leader(table) as leader:
-        selected = common.read_services(application, leader, arguments.services)
-        readers = [
-            ServiceLogs(table, service.name, _warn, shared_host=leader.docker_host) for service in selected
-        ]
+    with (
+        application_errors(application),
+        log_readers(table, application, arguments.services, _warn, follow=arguments.follow) as readers,
+    ):
         print_logs(readers, arguments, application.stack)
     return EXIT_SUCCESS
 

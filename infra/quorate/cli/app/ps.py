@@ -32,13 +32,10 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     application, table = common.open_application(arguments)
 
-    from quorate.operations.cluster.service_overview import service_overview
+    from quorate.operations.app.daily.overview import application_overview
 
     with application_errors(application), common.open_leader(table) as leader:
-        selected = common.read_services(application, leader, arguments.services)
-        selectors = [service.id for service in selected] if arguments.services else [application.stack]
-        rows = leader.ask(lambda engine: service_overview(engine, selectors, time.time()))
-    rows = [row for row in rows if row.stack == application.stack]
+        rows = leader.ask(lambda engine: application_overview(engine, application, arguments.services))
     if arguments.json:
         listed = [asdict(row) | {"service": application.short_name(row.name)} for row in rows]
         print(

@@ -168,7 +168,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     arguments.prune,
                     deadline,
                     output.print_event,
-                    readers=cluster_readers(table),
+                    readers=cluster_readers(table, leader),
                     rerun=arguments.rerun or (),
                     delete_volumes=delete_volumes,
                     origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),

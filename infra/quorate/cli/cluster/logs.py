@@ -76,12 +76,14 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
     """Print the merged lines of the readers, and close them. `stack` is that of an application."""
     from quorate.operations.cluster.logs.line_store import LineStore
     from quorate.operations.cluster.logs.merged_logs import follow_all, with_sources
+    from quorate.operations.cluster.logs.service_logs import request_logs
 
     is_default = arguments.tail is None and arguments.since is None
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
     # A reader such as `head` may stop early.
     with suppress(BrokenPipeError), ExitStack() as opened:
         streams, count = [], 0
+        request_logs(readers, arguments.since, tail)
         for reader in readers:
             opened.callback(reader.close)
             store = opened.enter_context(closing(LineStore()))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
 from quorate.errors import UsageError
+from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_withdrawn
 from quorate.swarm.state.replica_count import configured_count
@@ -68,6 +69,16 @@ def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) 
 
     Raises UsageError for a selector that matches nothing, and otherwise as `Engine` does.
     """
+    if selectors:
+        return read_rows(engine, selectors, now, None)
+    with engine.snapshot(listing("services"), listing("tasks")):
+        return read_rows(engine, selectors, now, {})
+
+
+def read_rows(
+    engine: StackEngine, selectors: Sequence[str], now: float, among: Mapping[str, list[str]] | None
+) -> list[ServiceRow]:
+    """Like `service_overview`. `among` has the filters of a task list that includes all selected services."""
     raws = {raw["ID"]: raw for raw in engine.objects("service").values()}
     every = [read_service(raw) for raw in raws.values()]
     runs: dict[str, list[SwarmService]] = {service.name: [] for service in every if service.is_job}
@@ -76,7 +87,7 @@ def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) 
     services = _select([service for service in every if service.run_of not in runs], selectors)
     owners = {run.id: service.id for service in services for run in (service, *runs.get(service.name, ()))}
     tasks = defaultdict(list)
-    for task in engine.task_history(owners):
+    for task in engine.task_history(owners, among=among):
         tasks[owners.get(task.service)].append(task)
     states = ((s, service_state(s, tasks[s.id], now, runs.get(s.name, ()))) for s in services)
     rows = (_row(service, raws[service.id], state, tasks[service.id]) for service, state in states)

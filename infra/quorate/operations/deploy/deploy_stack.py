@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import TypeVar
@@ -21,7 +21,7 @@ from quorate.operations.deploy.follow.convergence import ServiceProgress
 from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
 from quorate.operations.deploy.history import DeploymentHistory
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.plan.content_names import unused_versions
+from quorate.operations.deploy.plan.content_names import LABEL_VERSION_OF, unused_versions
 from quorate.operations.deploy.plan.migrations import (
     known_migrations,
     running_migrations,
@@ -37,6 +37,7 @@ from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import secret_mask
 from quorate.operations.deploy.read.specs import fingerprints_of, read_specs
 from quorate.operations.deploy.revisions import (
+    LABEL_REVISION_OF,
     Origin,
     Revision,
     read_revisions,
@@ -46,12 +47,14 @@ from quorate.operations.deploy.write.migration_runs import WITHDRAWN, MigrationR
 from quorate.operations.deploy.write.rollout import Rollout
 from quorate.operations.deploy.write.rollout_order import moving_services
 from quorate.operations.masking import SecretMask
-from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.docker.batching import listing
+from quorate.swarm.docker.pipelining import Request
+from quorate.swarm.docker.stack_client import StackEngine, stack_listings
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.migrations import is_stalled
 from quorate.swarm.state.services import ServiceTask
-from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.stacks import LABEL_STACK, StackState
 
 T = TypeVar("T")
 
@@ -59,6 +62,11 @@ _TASK_CREATION_SECONDS = 10.0
 POLLS = Backoff(first=0.25, most=1.5, factor=1.01)
 REGISTRATION_SECONDS = 30.0
 """How long nodes may be unknown to a new leader before it marks them as down."""
+_SHARED_LISTS = (
+    *map(listing, ("networks", "nodes", "services")),
+    listing("tasks", desired_state=["running"]),
+    listing("tasks", desired_state=["ready", "running", "complete"]),
+)
 
 
 @dataclass
@@ -125,23 +133,26 @@ class StackDeploy:
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
-        self._prepare(self._read_source(), self._look())
+        with self._snapshot(
+            *stack_listings(self.stack), listing("configs", label=[f"{LABEL_REVISION_OF}={self.stack}"])
+        ):
+            self._prepare(self._read_source(), self._look())
 
     def run(self, approve: Callable[[DeployPreview], None]) -> None:
         """Deploy unless `approve` raises. Return when no service is converging, or on timeout."""
         with self.locked():
             before = self._wait_until_idle()
             source = self._read_source()
-            prepared = self._prepare(source, before)
+            with self._snapshot():
+                prepared = self._prepare(source, before)
             approve(prepared.preview)
             if prepared.blockers:
                 raise Failed(prepared.blockers[0].message)
-            self._roll_out(source, prepared, before)
-            self._inspect_tasks(prepared, before)
+            after = self._roll_out(source, prepared, before)
+            self._inspect_tasks(prepared, before, after)
 
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
         """Read, plan and check. None of these steps changes the swarm."""
-        self._wait_for_nodes()
         given = read_specs(self._request, source)
         plan = plan_stack(self._request, given, before)
         prepared = check_plan(self._request, plan)
@@ -200,7 +211,8 @@ class StackDeploy:
             self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
             self._lock = lock
             self.leader.renewals.append(lock.renew)
-            yield
+            with self._ask(lambda engine: engine.owning_configs(LABEL_REVISION_OF, self.stack)):
+                yield
         finally:
             if lock.renew in self.leader.renewals:
                 self.leader.renewals.remove(lock.renew)
@@ -254,13 +266,21 @@ class StackDeploy:
             f"{self.stack} has no revision {number} (available: {known}). List them with --revisions"
         )
 
-    def _wait_for_nodes(self) -> None:
-        for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
-            if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
-                break
+    @contextmanager
+    def _snapshot(self, *others: Request) -> Iterator[None]:
+        """Read the lists that the planners and checks share, once the leader knows the state of each node."""
+        with ExitStack() as held:
+            for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
+                held.close()
+                self._ask(lambda engine: held.enter_context(engine.snapshot(*others, *_SHARED_LISTS)))
+                if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
+                    break
+            yield
 
-    def _roll_out(self, source: ComposeFiles | Revision, prepared: Prepared, before: StackState) -> None:
-        """Write and follow, and record the result however the deployment ends."""
+    def _roll_out(
+        self, source: ComposeFiles | Revision, prepared: Prepared, before: StackState
+    ) -> StackState:
+        """Write and follow, and record the result however the deployment ends. Return the last state."""
         restored = source if isinstance(source, Revision) else None
         origin = replace(self.origin, commit=restored.origin.commit) if restored else self.origin
         history = DeploymentHistory(self._ask, self.stack, origin, restored.number if restored else 0)
@@ -279,6 +299,7 @@ class StackDeploy:
         versioned = isinstance(source, ComposeFiles) and has_versions(source, prepared.specs)
         if stage is Stage.CONVERGED and self.prune and versioned:
             self._ask(partial(self._prune_versions, specs=prepared.specs))
+        return rollout.state
 
     def _rollout(self, prepared: Prepared, before: StackState) -> Rollout:
         volumes = volume_reader(self._request, prepared.specs.services)
@@ -355,10 +376,10 @@ class StackDeploy:
         with suppress(QuorateError):
             (self.leader.ask if stage in {Stage.CONVERGED, Stage.TIMED_OUT} else self.leader.ask_once)(finish)
 
-    def _inspect_tasks(self, prepared: Prepared, before: StackState) -> None:
+    def _inspect_tasks(self, prepared: Prepared, before: StackState, after: StackState) -> None:
         """Add what only the nodes know. The deployment's result stands even if the leader is lost now."""
         with suppress(QuorateError):
-            found = new_anonymous_volumes(self._request, before, self._look())
+            found = new_anonymous_volumes(self._request, before, after)
             known = {finding.cause for finding in prepared.preview.findings}
             self.outcome.findings = [finding for finding in found if finding.cause not in known]
 
@@ -369,7 +390,10 @@ class StackDeploy:
 
     def _prune_versions(self, engine: StackEngine, specs: StackSpecs) -> None:
         """Remove the config and secret versions that no service or stored revision needs."""
-        existing = {kind: engine.objects(kind) for kind in FILE_KINDS}
+        own = [LABEL_VERSION_OF, f"{LABEL_STACK}={self.stack}"]
+        existing = {kind: engine.objects(kind, label=own) for kind in FILE_KINDS}
+        if all(existing[kind].keys() <= specs.objects[kind].keys() for kind in FILE_KINDS):
+            return
         users = [spec for revision in read_revisions(engine, self.stack) for spec in revision.specs.values()]
         users += [raw["Spec"] for raw in engine.objects("service").values()]
         for kind, name in unused_versions(self.stack, existing, users):

@@ -75,6 +75,8 @@ class DeploymentHistory:
         """Store the specs that the deployment has written."""
         record = partial(record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints)
         revision = self.ask(partial(record, converged=converged, migrations=migrations, origin=self.origin))
+        if self.revision == revision.number:
+            return  # It has only been marked as converged.
         self.revision = revision.number
         # A deployment that has stopped early may have left the last release as it was. Never skip that one.
         revisions = self.ask(partial(read_revisions, stack=self.stack))

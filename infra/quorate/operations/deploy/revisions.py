@@ -14,6 +14,8 @@ import json
 import zlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
+from functools import lru_cache
+from typing import Any
 
 from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import Fingerprints
@@ -121,15 +123,20 @@ def record_revision(
 
 def former_revision(revisions: Sequence[Revision], specs: Mapping[str, Raw]) -> Revision | None:
     """Return the rollback target: the latest different revision that has converged."""
-    others = [revision for revision in revisions if revision.converged and not revision.has(specs)]
-    return max(others, key=lambda revision: revision.number, default=None)
+    latest_first = sorted(revisions, key=lambda revision: revision.number, reverse=True)
+    return next((other for other in latest_first if other.converged and not other.has(specs)), None)
+
+
+@lru_cache(maxsize=2 * MAX_REVISIONS)
+def _decode(data: bytes) -> Any:
+    return json.loads(gzip.decompress(data))
 
 
 def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig]]:
     found = []
     for config in engine.configs(LABEL_REVISION_OF, stack):
         try:
-            number, content = int(config.name.rpartition(".")[2]), json.loads(gzip.decompress(config.data))
+            number, content = int(config.name.rpartition(".")[2]), _decode(config.data)
             specs, fingerprints = content["specs"], content["fingerprints"]
             migrations = frozenset(content.get("migrations", ()))
             origin = Origin(str(content.get("deployed_by", "")), str(content.get("commit", "")))

@@ -75,6 +75,8 @@ class _Client(APIClient):
 class Engine:
     """A client for one engine. Methods raise Unknown (no response) or EngineRefused (an error response)."""
 
+    _client_type = _Client
+
     def __init__(self, docker_host: str, timeout: float = 5.0) -> None:
         self._timeout = timeout
         self._docker_host = docker_host
@@ -82,7 +84,7 @@ class Engine:
 
     def _client(self) -> _Client:
         if self._api is None:
-            self._api = _Client(base_url=self._docker_host, version="auto", timeout=int(self._timeout))
+            self._api = self._client_type(self._docker_host, version="auto", timeout=int(self._timeout))
             # Searching for proxies and .netrc on every call is slow, and neither applies to a Unix socket.
             self._api.trust_env = not self._docker_host.startswith("unix://")
         return self._api
@@ -302,15 +304,20 @@ class Engine:
         tasks = self._summarize_tasks("running", "ready")
         return tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
 
-    def task_history(self, services: Collection[str]) -> list[ServiceTask]:
-        """Return all tasks of the services with these IDs. Unlike `tasks`, it holds each spec only once."""
+    def task_history(
+        self, services: Collection[str], *, among: Mapping[str, list[str]] | None = None
+    ) -> list[ServiceTask]:
+        """Return all tasks of the services with these IDs. Unlike `tasks`, it holds each spec only once.
+
+        With `among`, they are taken from the list with those filters, which a snapshot may already hold.
+        """
 
         def read(api: _Client) -> list[ServiceTask]:
             tasks, templates = [], dict[str, Raw]()
-            for raw in api.iter_tasks({"service": sorted(services)}):
+            for raw in api.iter_tasks({"service": sorted(services)} if among is None else among):
                 template = raw.get("Spec") or {}
                 tasks.append(read_task({**raw, "Spec": templates.setdefault(repr(template), template)}))
-            return tasks
+            return tasks if among is None else [task for task in tasks if task.service in services]
 
         try:
             return self._ask("task list", read) if services else []

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Callable, Collection, Mapping
+import json
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
+from functools import cached_property
 from http import HTTPStatus
-from typing import Any
+from typing import Any, cast
 
 from quorate.errors import Failed
 from quorate.placement.addresses import NetworkUse
+from quorate.swarm.docker.batching import BatchingClient, listing, raise_refusal
 from quorate.swarm.docker.client import Engine, EngineRefused, _Client
 from quorate.swarm.docker.networks import Networks
+from quorate.swarm.docker.pipelining import Request
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task, unix_time
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
@@ -39,9 +44,27 @@ class SwarmConfig:
 class StackEngine(Engine):
     """A client for a manager's engine. Methods raise Unknown (no response) or EngineRefused."""
 
+    _client_type = BatchingClient
+
     def close(self) -> None:
         if self._api is not None:
             self._api.close()
+
+    @contextmanager
+    def snapshot(self, *listings: Request) -> Iterator[None]:
+        """Read these lists in one round trip, in this order. The block does not see later changes."""
+        with ExitStack() as held:
+            self._call("list", lambda api: held.enter_context(api.snapshot(listings)))
+            yield
+
+    @contextmanager
+    def owning_configs(self, label: str, value: str) -> Iterator[None]:
+        """Read these configs again only after changing one. No other client may write them meanwhile."""
+        self._owned_configs[label, value] = None
+        try:
+            yield
+        finally:
+            self._owned_configs.pop((label, value), None)
 
     def api_version(self) -> str:
         return str(self._call("engine version", lambda api: api.api_version))
@@ -64,9 +87,9 @@ class StackEngine(Engine):
 
         return self._ask(f"GET {url:.80}", call)
 
-    def objects(self, kind: str) -> dict[str, Raw]:
+    def objects(self, kind: str, **filters: list[str]) -> dict[str, Raw]:
         """Return all services, networks, configs or secrets by name. Swarm networks hide local ones."""
-        found = self._call(f"{kind} list", lambda api: getattr(api, f"{kind}s")()) or ()
+        found = self._call(f"{kind} list", lambda api: getattr(api, f"{kind}s")(filters=filters)) or ()
         ordered = sorted(found, key=lambda raw: bool(raw.get("Scope") == "swarm"))
         return {raw.get("Spec", raw)["Name"]: raw for raw in ordered}
 
@@ -101,22 +124,29 @@ class StackEngine(Engine):
         return True
 
     def validate_service(self, spec: Raw) -> None:
-        """Raise EngineRefused if a spec is invalid. Ignores its networks, missing objects and port conflicts.
+        """Raise EngineRefused if a spec is invalid."""
+        for _, refusal in self.invalid_services([spec]):
+            raise refusal
 
-        The API has no dry run. This creates the service with a secret that cannot exist, which SwarmKit
+    def invalid_services(self, specs: Sequence[Raw]) -> Iterator[tuple[str, EngineRefused]]:
+        """Yield each invalid spec's name and error. Ignores networks, missing objects and port conflicts.
+
+        The API has no dry run. This creates each service with a secret that cannot exist, which SwarmKit
         checks after it has validated the spec and before it stores anything.
         """
-        container = spec["TaskTemplate"].get("ContainerSpec") or {}
-        missing = {"SecretID": DRY_RUN_SECRET, "SecretName": DRY_RUN_SECRET, "File": {"Name": DRY_RUN_SECRET}}
-        container = {**container, "Secrets": [*(container.get("Secrets") or ()), missing]}
-        template = {**spec["TaskTemplate"], "ContainerSpec": container, "Networks": None}
-        try:
-            self.create_service({**spec, "TaskTemplate": template, "Networks": None})
-        except EngineRefused as refusal:
-            if DRY_RUN_SECRET not in refusal.said and PORT_IN_USE not in refusal.said:
-                raise
-        else:
-            self.remove_service(spec["Name"])
+        batch, created = [Request("/services/create", _dry_run(spec)) for spec in specs], []
+        with closing(self._call("service create", lambda api: api.batch(batch))) as responses:
+            for name in (spec["Name"] for spec in specs):
+                try:
+                    self._call(f"service create {name}", lambda _: raise_refusal(next(responses)))
+                    created.append(name)
+                except EngineRefused as refusal:
+                    if DRY_RUN_SECRET not in refusal.said and PORT_IN_USE not in refusal.said:
+                        yield name, refusal
+            next(responses, None)  # A finished batch keeps its connection.
+        for name in created:
+            self.remove_service(name)
+        if created:
             raise Failed("this engine cannot validate services. Use `quorate cluster docker -- stack deploy`")
 
     def service(self, name: str) -> SwarmService | None:
@@ -168,9 +198,22 @@ class StackEngine(Engine):
     def stack(self, name: str) -> StackState:
         """Return a stack's services and all their tasks. The result is empty for an unknown stack."""
         own = {"label": f"{LABEL_STACK}={name}"}
-        services = self._call("service list", lambda api: api.services(own))
-        tasks = self._call("task list", lambda api: api.tasks(own))
-        return read_stack(services, tasks, self._call("node list", lambda api: api.nodes()))
+        with self.snapshot(*stack_listings(name)):
+            services = self._call("service list", lambda api: api.services(own))
+            tasks = self._call("task list", lambda api: api.tasks(own))
+            return read_stack(services, tasks, self._call("node list", lambda api: api.nodes()))
+
+    def part_of_stack(self, service_ids: Sequence[str]) -> StackState:
+        """Return these services and their tasks, without hostnames. It is empty if one has been removed."""
+        ids = list(service_ids)
+        try:
+            with self.snapshot(listing("services", id=ids), listing("tasks", service=ids)):
+                services = self._call("service list", lambda api: api.services({"id": ids}))
+                return read_stack(services, self._list_tasks({"service": ids}), ())
+        except EngineRefused as refusal:
+            if refusal.status != HTTPStatus.NOT_FOUND:
+                raise
+        return StackState()
 
     def tasks_of_stopped_services(self, service_ids: Collection[str]) -> dict[ServiceTask, float]:
         """Return the tasks of those services that are not all running, with the time of their last update."""
@@ -210,7 +253,9 @@ class StackEngine(Engine):
 
     def configs(self, label: str, value: str) -> list[SwarmConfig]:
         """Return the configs that carry this label with this value."""
-        return [
+        if (known := self._owned_configs.get((label, value))) is not None:
+            return list(known)
+        found = [
             SwarmConfig(
                 id=raw["ID"],
                 version=raw["Version"]["Index"],
@@ -222,28 +267,37 @@ class StackEngine(Engine):
             )
             for raw in self._call("config list", lambda api: api.configs({"label": f"{label}={value}"}))
         ]
+        if (label, value) in self._owned_configs:
+            self._owned_configs[label, value] = tuple(found)
+        return found
 
     def create_config(self, name: str, labels: Mapping[str, str], data: bytes) -> None:
         """Create a config. The engine returns 409 if the name is taken."""
+        self._forget_configs(labels)
         self._post(f"config create {name}", "/configs/create", _spec(name, labels, data), self._timeout)
 
     def label_config(self, config: SwarmConfig, labels: Mapping[str, str]) -> None:
         """Add labels to a config. Fails if the config has changed since it was read."""
+        self._forget_configs(config.labels)
         path = f"/configs/{config.id}/update?version={config.version}"
         spec = _spec(config.name, {**config.labels, **labels}, config.data)
         self._post(f"config update {config.name}", path, spec, self._timeout)
 
     def remove_config(self, config: SwarmConfig) -> None:
         """Remove a config by ID if it exists, leaving any newer config with the same name."""
+        self._forget_configs(config.labels)
         self._remove(f"config remove {config.name}", lambda api: api.remove_config(config.id))
+
+    @cached_property
+    def _owned_configs(self) -> dict[tuple[str, str], tuple[SwarmConfig, ...] | None]:
+        return {}
+
+    def _forget_configs(self, labels: Mapping[str, str]) -> None:
+        self._owned_configs.update(dict.fromkeys(self._owned_configs.keys() & labels.items()))
 
     def _client(self) -> _Client:
         if self._api is None:
-            # The SDK opens a connection per URL, and each one costs an SSH session and a remote process.
-            api = super()._client()
-            adapter: Any = api.get_adapter(api.base_url)
-            pool = adapter.get_connection(f"{api.base_url}/version")
-            adapter.get_connection = lambda *_: pool
+            cast(BatchingClient, super()._client()).share_connections()
         return super()._client()
 
     def _call(self, action: str, call: Callable[[Any], Any]) -> Any:
@@ -260,3 +314,17 @@ class StackEngine(Engine):
 
 def _spec(name: str, labels: Mapping[str, str], data: bytes) -> Raw:
     return {"Name": name, "Labels": dict(labels), "Data": base64.b64encode(data).decode()}
+
+
+def stack_listings(name: str) -> list[Request]:
+    """Return the lists that `StackEngine.stack` reads."""
+    own = [f"{LABEL_STACK}={name}"]
+    return [listing("services", label=own), listing("tasks", label=own), listing("nodes")]
+
+
+def _dry_run(spec: Raw) -> bytes:
+    container = spec["TaskTemplate"].get("ContainerSpec") or {}
+    missing = {"SecretID": DRY_RUN_SECRET, "SecretName": DRY_RUN_SECRET, "File": {"Name": DRY_RUN_SECRET}}
+    container = {**container, "Secrets": [*(container.get("Secrets") or ()), missing]}
+    template = {**spec["TaskTemplate"], "ContainerSpec": container, "Networks": None}
+    return json.dumps({**spec, "TaskTemplate": template, "Networks": None}).encode()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -28,6 +29,9 @@ class Configs:
 
     def configs(self, label: str, value: str) -> list[SwarmConfig]:
         return [config for config in self.stored.values() if config.labels.get(label) == value]
+
+    def owning_configs(self, _label, _value):
+        return nullcontext()
 
     def create_config(self, name: str, labels: dict, data: bytes) -> None:
         if name in self.stored:

@@ -12,7 +12,7 @@ from .test_pinning import PIN, plan
 
 def prepared(swarm, spec):
     live = {name: {"ID": name, "Spec": service.spec} for name, service in swarm.listed.items()}
-    swarm.objects, swarm.validate_service = lambda _kind: dict(live), lambda _spec: None
+    swarm.objects, swarm.invalid_services = lambda _kind: dict(live), lambda _specs: ()
     swarm.count_addresses = tuple
     return prepare(
         swarm,

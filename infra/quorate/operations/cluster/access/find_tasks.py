@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_JOB_NAME, LABEL_SLOT
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations.cluster.access.engine_api import EngineApi
+from quorate.operations.cluster.access.engine_api import EngineApi, filter_query
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
 from quorate.operations.cluster.access.find_nodes import RunningNode
 from quorate.operations.cluster.access.leader_engine import leader_engine
@@ -73,17 +73,26 @@ def task_name(service: str, slot: int, task_id: str) -> str:
 def find_service(api: EngineApi, name: str) -> ServiceTasks:
     """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
     service = _named_service(api, name)
+    label = [f"{LABEL_JOB_NAME}={service.name}"]
+    of_runs = [(path, filter_query(label=label)) for path in ("/services", "/tasks") if service.is_job]
+    api.send_ahead(("/tasks", filter_query(service=[service.id])), *of_runs, ("/nodes", {}))
     raws, runs = api.get("/tasks", service=[service.id]), dict[str, str]()
     if service.is_job:
-        label = [f"{LABEL_JOB_NAME}={service.name}"]
         runs = {raw["ID"]: raw["Spec"]["Name"] for raw in api.get("/services", label=label)}
         raws += [
             raw for raw in api.get("/tasks", label=label) if raw["ServiceID"] in runs.keys() - {service.id}
         ]
+    return service_tasks(service, runs, raws, api.get("/nodes"))
+
+
+def service_tasks(
+    service: SwarmService, runs: Mapping[str, str], tasks: Sequence[Raw], members: Sequence[Raw]
+) -> ServiceTasks:
+    """Select the tasks of a service and its `runs` from the engine's lists of tasks and of nodes."""
+    raws = [raw for raw in tasks if raw["ServiceID"] == service.id or raw["ServiceID"] in runs]
     containers = {
         raw["ID"]: (raw["Status"].get("ContainerStatus") or {}).get("ContainerID", "") for raw in raws
     }
-    members = api.get("/nodes")
     nodes = {raw["ID"]: _read_node(raw) for raw in members}
     ready = frozenset(raw["ID"] for raw in members if raw["Status"]["State"] == "ready")
     return ServiceTasks(service, tuple(map(read_task, raws)), nodes, ready, containers, runs)

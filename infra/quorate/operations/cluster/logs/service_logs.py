@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
 from itertools import islice
 
 from quorate.errors import Unknown
-from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
+from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent, filter_query
 from quorate.operations.cluster.access.find_tasks import (
     ServiceNotFound,
     ServiceTasks,
@@ -23,6 +23,7 @@ from quorate.operations.cluster.logs.line_store import LineStore
 from quorate.operations.cluster.logs.lines import NANOSECONDS, IncompleteStream, LogLine, SeenLines
 from quorate.operations.cluster.logs.task_logs import (
     OutputPoller,
+    first_request,
     has_started,
     store_lines,
     store_tasks,
@@ -31,7 +32,7 @@ from quorate.operations.cluster.logs.task_logs import (
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.plurals import counted
-from quorate.swarm.state.services import ServiceTask, unix_time
+from quorate.swarm.state.services import Raw, ServiceTask, unix_time
 
 _SERVICE_SILENCE_SECONDS = 4.0
 """Giving up early loses nothing, because the tasks are then read separately."""
@@ -49,6 +50,37 @@ class LineSource:
 
     name: str
     node: str = ""
+
+
+@dataclass(frozen=True)
+class SharedReads:
+    """A connection to the leader that several readers use in turn, and what it has read for one of them."""
+
+    docker_host: str
+    api: EngineApi
+    info: Raw
+    found: ServiceTasks
+
+
+def request_logs(readers: Sequence[ServiceLogs], since: float | None, tail: int | None) -> None:
+    """Send the first request of each reader that shares a connection, so that all take one round trip."""
+    if shares := [reader.shared for reader in readers if reader.shared]:
+        since_ns = _period(shares[0].info, since)[0]
+        paths = (f"/services/{share.found.service.id}" for share in shares if _has_one_stream(share.found))
+        shares[0].api.send_ahead(*(first_request(path, tail, since_ns) for path in paths))
+
+
+def _period(info: Raw, since: float | None) -> tuple[int, int]:
+    """Return the start and the end in nanoseconds, by the cluster's clock, which wrote the timestamps."""
+    now_ns = int(unix_time(info["SystemTime"]) * NANOSECONDS)
+    return now_ns - int(since * NANOSECONDS) if since else 0, now_ns
+
+
+def _has_one_stream(found: ServiceTasks) -> bool:
+    """One stream is faster, but waits for lost nodes, and omits runs and tasks that are not healthy yet."""
+    return not found.runs and not any(
+        task.state == "starting" or (task.node and not found.on_ready_node(task)) for task in found.tasks
+    )
 
 
 @dataclass
@@ -69,8 +101,8 @@ class ServiceLogs:
     _api: EngineApi = field(init=False)
     _found: ServiceTasks | None = None
     _is_closed: bool = field(default=False, init=False)
-    shared_host: str = field(default="", kw_only=True)
-    """An open connection to the leader, which is used until it fails."""
+    shared: SharedReads | None = field(default=None, kw_only=True)
+    """With this, reading needs no login, and following uses the same one until it fails."""
 
     def close(self) -> None:
         self._is_closed = True  # This ends `follow` in another thread.
@@ -84,15 +116,17 @@ class ServiceLogs:
 
     def read_into(self, store: LineStore, since: float | None, tail: int | None) -> None:
         """Like `read`, but in constant memory. The result is `store.last(tail)`."""
-        self._connect()
-        info = self._api.get("/info")
-        # Use the cluster's clock, which wrote the timestamps.
-        self._started_ns = int(unix_time(info["SystemTime"]) * NANOSECONDS)
-        since_ns = self._started_ns - int(since * NANOSECONDS) if since else 0
+        if self.shared:
+            self._docker_host, self._api, info = self.shared.docker_host, self.shared.api, self.shared.info
+        else:
+            self._connect()
+            self._api.send_ahead(("/info", {}), ("/services", filter_query(name=[self.service])))
+            info = self._api.get("/info")
+        since_ns, self._started_ns = _period(info, since)
         is_shipped = info["LoggingDriver"] == "awslogs"
         patience = _SEARCH_SECONDS if since is None and tail is not None else math.inf
         try:
-            found = self._find()
+            found = self._remember(self.shared.found) if self.shared else self._find()
         except ServiceNotFound:
             if not is_shipped or not _SERVICE_NAME.fullmatch(self.service):
                 raise
@@ -111,6 +145,8 @@ class ServiceLogs:
 
     def follow(self) -> Iterator[LogLine]:
         """Yield the lines written since `read`, including those of new tasks, across leader changes."""
+        if self.shared:
+            self._api = self._connection.enter_context(closing(EngineApi(self._docker_host)))
         for _ in polls(_POLL_SECONDS):
             if self._found is None:
                 return
@@ -149,12 +185,14 @@ class ServiceLogs:
 
     def _connect(self) -> None:
         self._connection.close()
-        shared, self.shared_host = self.shared_host, ""
-        self._docker_host = shared or self._connection.enter_context(leader_engine(self.table)).docker_host
+        self._docker_host = self._connection.enter_context(leader_engine(self.table)).docker_host
         self._api = self._connection.enter_context(closing(EngineApi(self._docker_host)))
 
     def _find(self) -> ServiceTasks:
-        self._found = found = find_service(self._api, self.service)
+        return self._remember(find_service(self._api, self.service))
+
+    def _remember(self, found: ServiceTasks) -> ServiceTasks:
+        self._found = found
         self.service = found.service.name
         for task in found.tasks:
             if task.node:
@@ -167,8 +205,7 @@ class ServiceLogs:
     ) -> list[ServiceTask]:
         """Store the lines that the nodes have, and return the tasks that could not be read."""
         lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
-        # One stream is faster, but waits for lost nodes, and omits runs and tasks that are not healthy yet.
-        if not lost and not found.runs and not any(task.state == "starting" for task in found.tasks):
+        if _has_one_stream(found):
             with suppress(Silent, IncompleteStream, NotFound):
                 path = f"/services/{found.service.id}"
                 store_lines(self._api, store, path, tail, since_ns, silence=_SERVICE_SILENCE_SECONDS)

@@ -159,11 +159,19 @@ def stream_lines(
     api: EngineApi, path: str, tail: int | None, since_ns: int, silence: float | None
 ) -> Iterator[LogLine]:
     """Yield the lines of the task or service at `path`. Without a limit on `silence`, follow it."""
+    query = _query(tail, since_ns) | ({"follow": "1"} if silence is None else {})
+    with api.stream(f"{path}/logs", query, silence) as response:
+        yield from parse_stream(response)
+
+
+def first_request(path: str, tail: int | None, since_ns: int) -> tuple[str, dict[str, str]]:
+    """Return the path and the query with which `store_lines` starts."""
+    return f"{path}/logs", _query(tail and tail + 1, since_ns)
+
+
+def _query(tail: int | None, since_ns: int) -> dict[str, str]:
     query = dict.fromkeys(["stdout", "stderr", "timestamps", "details"], "1")
     query["tail"] = "all" if tail is None else str(tail)
     if since_ns > 0:
         query["since"] = f"{since_ns // NANOSECONDS}.{since_ns % NANOSECONDS:09d}"
-    if silence is None:
-        query["follow"] = "1"
-    with api.stream(f"{path}/logs", query, silence) as response:
-        yield from parse_stream(response)
+    return query

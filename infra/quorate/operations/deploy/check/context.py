@@ -37,7 +37,6 @@ from quorate.placement import Occupancy
 from quorate.placement.addresses import NetworkUse
 from quorate.placement.filters import satisfies
 from quorate.placement.offers import Offer
-from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.service_roles import requested_role
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
@@ -223,16 +222,13 @@ def size_limit(kind: str, api_version: str) -> int:
 
 
 def _rejections(engine: StackEngine, specs: StackSpecs) -> Iterator[tuple[str, str]]:
-    for name, spec in sorted(specs.services.items()):
-        try:
-            engine.validate_service(spec)
-        except EngineRefused as error:
-            # The engine reports some invalid specs as internal errors.
-            if error.status > HTTPStatus.NOT_IMPLEMENTED or (
-                error.status == HTTPStatus.INTERNAL_SERVER_ERROR and PASSING.search(error.said)
-            ):
-                raise
-            reason = re.sub(r"^rpc error: code = \w+ desc = ", "", error.said)
-            # The engine quotes the variable's value, which may be secret.
-            template = r"variable \1 is an invalid Go template"
-            yield name, re.sub(r'(?s).*?expanding env "([^=]*)=.*', template, reason)
+    for name, error in engine.invalid_services([spec for _, spec in sorted(specs.services.items())]):
+        # The engine reports some invalid specs as internal errors.
+        if error.status > HTTPStatus.NOT_IMPLEMENTED or (
+            error.status == HTTPStatus.INTERNAL_SERVER_ERROR and PASSING.search(error.said)
+        ):
+            raise error
+        reason = re.sub(r"^rpc error: code = \w+ desc = ", "", error.said)
+        # The engine quotes the variable's value, which may be secret.
+        template = r"variable \1 is an invalid Go template"
+        yield name, re.sub(r'(?s).*?expanding env "([^=]*)=.*', template, reason)

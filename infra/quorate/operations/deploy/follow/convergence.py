@@ -96,7 +96,7 @@ def with_probe_output(
     return result
 
 
-def _at_count(stack: StackState, service: SwarmService) -> bool:
+def is_settled(stack: StackState, service: SwarmService) -> bool:
     """Return whether the service has all of its tasks, and none from a previous spec."""
     ready, wanted = _count(stack, service)
     former = any(task.stays and task.id in stack.outdated for task in stack.tasks_of(service))
@@ -123,7 +123,7 @@ def has_converged(stack: StackState) -> bool:
     Counting running tasks is not enough, because a crash-looping task also runs intermittently.
     """
     return all(
-        _at_count(stack, service)
+        is_settled(stack, service)
         and not any(_has_failed(stack, service, task) for task in stack.tasks_of(service))
         for service in stack.services
     )
@@ -154,6 +154,7 @@ class Convergence:
         self._excused: set[str] = set()
         self._converged: set[str] = set()
         self._stable: dict[str, tuple[frozenset[str], float]] = {}
+        self._stable_at: dict[str, float] = {}
         self._pending: dict[str, float] = {}
         self._first_rejection: dict[str, float] = {}
         self.add(names, written)
@@ -199,6 +200,10 @@ class Convergence:
             for name in self._names
         ]
 
+    def becomes_stable(self, after: float, until: float) -> bool:
+        """Return whether a service completes its period of stability in this interval, if nothing changes."""
+        return any(after < at <= until for at in self._stable_at.values())
+
     def _count(self, stack: StackState, service: SwarmService) -> tuple[dict[str, str], int]:
         return _count(stack, service, must_finish=service.name in self._migrations)
 
@@ -207,7 +212,7 @@ class Convergence:
 
     def _is_stable(self, stack: StackState, service: SwarmService, now: float) -> bool:
         slots, wanted = self._count(stack, service)
-        if not _at_count(stack, service) or len(slots) != wanted:
+        if not is_settled(stack, service) or len(slots) != wanted:
             self._stable.pop(service.id, None)
             return False
         if slots and service.name in self._migrations:
@@ -220,7 +225,8 @@ class Convergence:
         monitor = (
             0 if service.update == "completed" else (service.spec.get("UpdateConfig") or {}).get("Monitor", 0)
         )
-        return now - self._stable[service.id][1] >= max(STABLE_SECONDS, monitor / 1e9)
+        self._stable_at[service.id] = self._stable[service.id][1] + max(STABLE_SECONDS, monitor / 1e9)
+        return now >= self._stable_at[service.id]
 
     def _progress(
         self, stack: StackState, service: SwarmService, stable: bool, now: float

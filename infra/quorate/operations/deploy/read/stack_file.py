@@ -16,6 +16,8 @@ from quorate.placement.compose import read_service
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import by_path
 
+_Loader = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+
 
 @dataclass(frozen=True)
 class FileService:
@@ -54,7 +56,7 @@ def counts_file(stack: str, version: str, counts: Mapping[str, int]) -> str:
 
 def _load(printed: str) -> Raw:
     # Load all values as strings. Docker prints YAML 1.2, where `=` and `<<` are strings; PyYAML reads 1.1.
-    return dict(yaml.load(printed, Loader=yaml.BaseLoader))  # noqa: S506  this loader makes no objects
+    return dict(yaml.load(printed, Loader=_Loader))  # noqa: S506  this loader makes no objects
 
 
 def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:

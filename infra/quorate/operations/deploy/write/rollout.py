@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
@@ -10,6 +11,7 @@ from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import (
     Convergence,
     ServiceProgress,
+    is_settled,
     progress_text,
     with_masked_error,
 )
@@ -20,12 +22,15 @@ from quorate.operations.deploy.read.dependencies import Dependencies
 from quorate.operations.deploy.write.migration_runs import MigrationRuns
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
+from quorate.operations.deploy.write.unchanged import is_unchanged
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
 _Write = Callable[[StackEngine], list[str]]
+_FEW_SERVICES = 10
+_FULL_POLL_SECONDS = 3.0
 
 
 class Rollout:
@@ -63,6 +68,7 @@ class Rollout:
         self._convergence = Convergence((), before, before, awaiting_nodes, names)
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
+        self._polled = -math.inf
 
     @property
     def waiting(self) -> Sequence[str]:
@@ -96,8 +102,11 @@ class Rollout:
 
     def poll(self) -> bool:
         """Report changes in progress. Return whether a service is still converging."""
+        if self._can_skip_poll():
+            return True
         self._look()
-        self.services = [*map(self._review, self._convergence.look(self.state, time.monotonic()))]
+        self._polled = time.monotonic()
+        self.services = [*map(self._review, self._convergence.look(self.state, self._polled))]
         scheduled = {service.name for service in self.state.services if schedule_of(service)}
         for progress in self.services:
             if progress.state == "converged" and progress.service in self._prepared.preview.migrations:
@@ -118,6 +127,23 @@ class Rollout:
             and (servers or progress.service in self._prepared.preview.migrations)
         }
         return {name: lines for name, lines in logs.items() if lines is not None}
+
+    def _can_skip_poll(self) -> bool:
+        """In a large stack, watch only the changing services. Every result comes from a full poll."""
+        now, converging = time.monotonic(), {p.service for p in self.services if p.state == "converging"}
+        if (
+            len(self.state.services) <= _FEW_SERVICES
+            or not converging
+            or now - self._polled >= _FULL_POLL_SECONDS
+            or self._convergence.becomes_stable(self._polled, now)
+        ):
+            return False
+        ids = [s.id for s in self.state.services if s.name in converging and not is_settled(self.state, s)]
+        if not 0 < len(ids) <= _FEW_SERVICES:
+            return not ids
+        part = self._ask(partial(StackEngine.part_of_stack, service_ids=ids))
+        self.seen_tasks |= {task.id: task for task in part.tasks}
+        return bool(part.services) and not any(is_settled(part, service) for service in part.services)
 
     def _look(self) -> None:
         self.state = self._ask(partial(StackEngine.stack, name=self._stack))
@@ -143,6 +169,9 @@ class Rollout:
 
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
+        if self.state.services:
+            self._look()
+        present = {service.name: service for service in self.state.services}
         # The autoscaler may have changed a count while a migration was running.
         labels = {name: prepared.specs.services[name].get("Labels") or {} for name in batch}
         specs = prepared.specs.with_counts(present_counts(labels, self.state.specs, time.time()))
@@ -155,17 +184,24 @@ class Rollout:
             self._order.waiting = [other for other in self._order.waiting if other != name]
             if spec is None:
                 continue
+            live, login = None if migration else present.get(name), specs.logins.get(name, "")
+            keeps_tasks = not migration and name not in prepared.replaced
+            networks = self._ids.get("network", {})
+            if live and keeps_tasks and not login and is_unchanged(spec, live, self.state, networks):
+                continue
             write: _Write = partial(
                 write_service,
                 spec=spec,
-                login=specs.logins.get(name, ""),
+                login=login,
                 skip_unchanged=self._rollback,
-                keeps_tasks=not migration and name not in prepared.replaced,
+                keeps_tasks=keeps_tasks,
+                known=None if self._rollback else live,
             )
             for warning in self._ask(_without_restart(write, spec) if migration else write):
                 self._say(name, warning)
         self._look()
         self._convergence.add(batch, self.state)
+        self._polled = -math.inf
 
 
 def _without_restart(write: _Write, spec: Raw) -> _Write:

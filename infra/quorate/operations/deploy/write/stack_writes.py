@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
+from http import HTTPStatus
 
 from quorate.errors import Failed
+from quorate.operations.deploy.leader_calls import CONCURRENT_WRITE
 from quorate.operations.deploy.stack_specs import container_of, with_container, with_references
 from quorate.operations.waiting import polls
 from quorate.swarm.docker.client import EngineRefused
@@ -38,10 +41,37 @@ def with_ids(spec: Raw, ids: Mapping[str, Mapping[str, str]]) -> Raw:
 
 
 def write_service(
-    engine: StackEngine, spec: Raw, login: str, *, skip_unchanged: bool, keeps_tasks: bool = False
+    engine: StackEngine,
+    spec: Raw,
+    login: str,
+    *,
+    skip_unchanged: bool,
+    keeps_tasks: bool = False,
+    known: SwarmService | None = None,
 ) -> list[str]:
-    """Create or update a service, and return the engine's warnings. Any update runs a job again."""
-    service = engine.service(spec["Name"])
+    """Create or update a service, and return the engine's warnings. Any update runs a job again.
+
+    `known` is a recent copy of the service. It saves a round trip, unless the engine rejects its version.
+    """
+    write = partial(_apply, engine, spec, login, skip_unchanged=skip_unchanged, keeps_tasks=keeps_tasks)
+    if known is not None:
+        try:
+            return write(known)
+        except EngineRefused as refusal:
+            if CONCURRENT_WRITE not in refusal.said and refusal.status != HTTPStatus.NOT_FOUND:
+                raise
+    return write(engine.service(spec["Name"]))
+
+
+def _apply(
+    engine: StackEngine,
+    spec: Raw,
+    login: str,
+    service: SwarmService | None,
+    *,
+    skip_unchanged: bool,
+    keeps_tasks: bool,
+) -> list[str]:
     if service is not None:
         spec = in_live_order(spec, service.spec)
         stopped = service.update in HALTED or service.update.startswith("rollback")

@@ -93,7 +93,14 @@ def read(monkeypatch):
     def read(state, *, name="web", tail=None, shipped=None):
         def task(name, slot):
             status = {"State": "running"}
-            return {"ID": name, "NodeID": name, "Slot": slot, "Status": status, "DesiredState": "running"}
+            return {
+                "ID": name,
+                "ServiceID": "db12345",
+                "NodeID": name,
+                "Slot": slot,
+                "Status": status,
+                "DesiredState": "running",
+            }
 
         def node(name, state):
             return {
@@ -177,7 +184,7 @@ def run_logs(monkeypatch):
         responses = {
             "/info": {"SystemTime": "2027-01-01T00:01:00Z", "LoggingDriver": "local"},
             "/services": [{"ID": "s", "Spec": {"Name": "web", "TaskTemplate": {"LogDriver": driver}}}],
-            "/tasks": [{"ID": "a", "NodeID": "a", "Status": {"State": state}}],
+            "/tasks": [{"ID": "a", "ServiceID": "s", "NodeID": "a", "Status": {"State": state}}],
             "/nodes": [{"ID": "a", "Spec": {}, "Description": {}, "Status": {"State": "ready"}}],
             "/services/s/logs": output,
             "/tasks/a/logs": output,

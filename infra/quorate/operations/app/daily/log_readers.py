@@ -1,0 +1,47 @@
+"""Open the logs of an application's services, with one login and one list of their tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, closing, contextmanager
+
+from quorate.contract.labels import LABEL_JOB_NAME
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.services import select_services
+from quorate.operations.cluster.access.engine_api import EngineApi, filter_query
+from quorate.operations.cluster.access.find_tasks import service_tasks
+from quorate.operations.cluster.access.leader_engine import leader_engine
+from quorate.operations.cluster.logs.service_logs import ServiceLogs, SharedReads
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.state.services import read_service
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_FOLLOWERS_PER_LOGIN = 25
+"""Following a service takes up to two of a login's 64 SSH sessions."""
+
+
+@contextmanager
+def log_readers(
+    table: RequestTable,
+    application: Application,
+    names: Sequence[str],
+    warn: Callable[[str], None],
+    *,
+    follow: bool,
+) -> Iterator[list[ServiceLogs]]:
+    """Yield a reader for each named service, or for all. Raises like `select_services`."""
+    own = {"label": [f"{LABEL_STACK}={application.stack}"]}
+    reads = {"/info": {}, "/services": own, "/tasks": own, "/nodes": {}}
+    with ExitStack() as opened:
+        host = opened.enter_context(leader_engine(table)).docker_host
+        api = opened.enter_context(closing(EngineApi(host)))
+        api.send_ahead(*((path, filter_query(**filters)) for path, filters in reads.items()))
+        info, listed, tasks, nodes = (api.get(path, **filters) for path, filters in reads.items())
+        services, readers = [*map(read_service, listed)], list[ServiceLogs]()
+        for service in select_services(application, services, names):
+            if follow and readers and len(readers) % _FOLLOWERS_PER_LOGIN == 0:
+                host = opened.enter_context(leader_engine(table)).docker_host
+            runs = {run.id: run.name for run in services if run.labels.get(LABEL_JOB_NAME) == service.name}
+            found = service_tasks(service, runs if service.is_job else {}, tasks, nodes)
+            readers.append(ServiceLogs(table, service.name, warn, shared=SharedReads(host, api, info, found)))
+        yield readers

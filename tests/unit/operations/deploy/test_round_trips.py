@@ -1,0 +1,76 @@
+"""What a deployment costs on a slow link, and that its savings hide nothing."""
+
+import pytest
+
+from ....memory_swarm.cluster import service
+
+
+def stack(size, version="1", **others):
+    return {"web": service(version), **{f"app{n}": service() for n in range(size - 1)}, **others}
+
+
+def deploy(cluster, services, *options):
+    """Return the number of round trips."""
+    cluster.round_trips = 0
+    cluster.swarm.writes.clear()
+    result = cluster.deploy(cluster.file(services), *options)
+    assert result.code == 0, result.output
+    return cluster.round_trips
+
+
+def updated(cluster):
+    return [name for *write, name in cluster.swarm.writes if write == ["update", "service"]]
+
+
+def test_round_trips_do_not_grow_with_the_stack(cluster):
+    checks, releases = [], []
+    for size in (11, 22):
+        deploy(cluster, stack(size))
+        checks.append(deploy(cluster, stack(size, "2"), "--check"))
+        releases.append(deploy(cluster, stack(size, "2")))
+        assert updated(cluster) == ["shop_web"]
+    assert checks == [7, 7]
+    assert releases[0] == releases[1]
+
+    cluster.round_trips = 0
+    assert "shop_app20" in cluster.run("cluster", "services").stdout
+    assert cluster.round_trips == 2
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [{"replicas": 2}, {"labels": {"a": ""}}, {"update_config": {"order": "start-first"}}],
+)
+def test_a_change_that_keeps_the_tasks_is_written_and_so_is_its_removal(cluster, settings):
+    deploy(cluster, stack(2))
+    for services in (stack(2, web=service(deploy=settings)), stack(2)):
+        deploy(cluster, services)
+        assert updated(cluster) == ["shop_web"]
+
+
+def test_a_service_that_is_changed_after_the_checks_is_not_skipped(cluster):
+    deploy(cluster, stack(2))
+
+    def label(_method, path):
+        if path.endswith("/services/create"):  # the validation
+            cluster.swarm.service("shop_app0").spec["Labels"]["by-hand"] = "1"
+
+    cluster.after_call.append(label)
+    deploy(cluster, stack(2))
+    assert "by-hand" not in cluster.swarm.service("shop_app0").spec["Labels"]
+
+
+def test_a_large_stack_is_read_less_often_than_its_changing_service(cluster):
+    deploy(cluster, stack(12))
+    paths = []
+    cluster.on_sleep.append(lambda: paths.append("pause"))
+    cluster.before_call.append(lambda _method, path: paths.append(path.rpartition("/")[2]))
+    deploy(cluster, stack(12, web=service("2", deploy={"update_config": {"monitor": "60s"}})))
+    assert paths[paths.index("pause") :].count("nodes") < 0.7 * paths.count("pause")
+
+
+def test_a_large_stack_fails_if_an_unchanged_service_disappears_meanwhile(cluster):
+    deploy(cluster, stack(12))
+    cluster.on_sleep.append(lambda: cluster.engine.remove_service("shop_app3"))
+    result = cluster.deploy(cluster.file(stack(12, "2")))
+    assert result.code == 1 and "another client removed the service" in result.output
