@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -93,6 +94,12 @@ def test_the_summary_gives_each_duration_and_marks_those_over_a_limit(checkout, 
         "c not run",
         "total 152:01, over the limit of 150 minutes",
     ]
+
+
+def test_the_runner_starts_as_the_makefile_calls_it():
+    command = [sys.executable, "-m", "tests.release", "typo"]
+    result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert result.stderr.startswith("unknown stage 'typo'")
 
 
 def test_every_test_and_part_that_a_stage_names_exists():
