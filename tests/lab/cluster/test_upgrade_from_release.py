@@ -1,4 +1,4 @@
-"""A cluster that 0.2.0 provisioned, booted and deployed to is upgraded, or restored, with its database."""
+"""Clusters that an earlier release provisioned, booted and deployed to are upgraded and restored."""
 
 import json
 import os
@@ -9,6 +9,7 @@ from functools import partial
 
 import pytest
 
+from quorate import __version__
 from quorate_lab.hosts.units import IMAGE_PRODUCT
 
 from ...compat.released_code import extract_release
@@ -19,10 +20,11 @@ from .database_cluster import SERVICE, VOLUME, database_cluster
 from .deploying import STACK
 from .operator_user import CLUSTER, REPOSITORY
 from .released_agents import install_released_agent
+from .shop import Shop, shop_cluster
 
 pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1500)]
 
-RELEASE = "877d1ca"
+COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be"}
 PULUMI_UP = """
 import json, pathlib, sys
 from quorate_lab.pulumi_engine import Run
@@ -33,14 +35,18 @@ print(json.dumps(run.up()))
 
 
 class ReleasedCheckout:
-    """The Pulumi program and the CLI of the release."""
+    """The Pulumi program, the agent and the CLI of a release."""
 
-    def __init__(self, directory):
-        self.directory = extract_release(RELEASE, directory, tree="")
+    def __init__(self, version, directory, unknown_keys=()):
+        self.commit, self.unknown_keys = COMMITS[version], unknown_keys
+        self.directory = extract_release(self.commit, directory, tree="")
         (directory / ".venv").symlink_to(REPOSITORY / ".venv")
 
+    def install_agent(self, image):
+        install_released_agent(image, self.commit)
+
     def provision(self, lab, config):
-        known = {key: value for key, value in config.items() if key != "quorate:durableVolumes"}
+        known = {key: value for key, value in config.items() if key not in self.unknown_keys}
         stdin = json.dumps([known, str(lab.directory / "state.json"), lab.endpoint, lab.daemon.nonce])
         environment = os.environ | {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
         return json.loads(self._run([sys.executable, "-c", PULUMI_UP], environment, stdin))
@@ -66,16 +72,16 @@ class ReleasedCheckout:
 
 @pytest.fixture
 def release(tmp_path):
-    return ReleasedCheckout(tmp_path / "release")
+    return ReleasedCheckout("0.2.0", tmp_path / "release", unknown_keys={"quorate:durableVolumes"})
 
 
 @pytest.fixture
 def cluster(release, tmp_path):
-    """A cluster with one manager and one worker, whose local database is taking writes."""
+    """A 0.2.0 cluster with one manager and one worker, whose local database is taking writes."""
     with database_cluster(
         tmp_path,
         pool={"desired": 1, "max": 3, "zones": None},
-        customize=partial(install_released_agent, release=RELEASE),
+        customize=release.install_agent,
         unresponsive=120,
         provision=release.provision,
         backup="true",
@@ -97,12 +103,88 @@ def released_hosts(cluster):
 
 
 def prepare_upgrade(cluster, policy, **keys):
-    """Do steps 2 to 4 of docs/operations/upgrades.md, and give the operator this output as its policy."""
+    """Update the stack, publish new images, and give the operator this output as its policy."""
     config = cluster.config | {f"quorate:{key}": value for key, value in keys.items()}
     assert {change.action for change in cluster.lab.preview(config)} <= {"same", "create", "update"}
-    document = cluster.lab.deploy(config)[policy]
-    cluster.aws("iam").put_user_policy(UserName="operator", PolicyName="quorate", PolicyDocument=document)
+    cluster.outputs = cluster.lab.deploy(config)
+    use_policy(cluster, policy)
     cluster.publish_image()
+
+
+def use_policy(cluster, output):
+    document = cluster.outputs[output]
+    cluster.aws("iam").put_user_policy(UserName="operator", PolicyName="quorate", PolicyDocument=document)
+
+
+def lose_manager(cluster):
+    """Terminate the only manager, and wait for its replacement's engine."""
+    (manager,) = cluster.hosts("manager")
+    cluster.operator.aws("ec2").terminate_instances(InstanceIds=[manager.instance_id])
+    eventually(
+        lambda: (
+            [h.engine and h.instance_id != manager.instance_id for h in cluster.hosts("manager")] == [True]
+        )
+    )
+
+
+def agent_versions(cluster):
+    return [node["agent"] for node in cluster.run("nodes")["nodes"]]
+
+
+def assert_shop_works(shop, serving):
+    """Check the release, its secret, the rows and the role, and that the schedule continues."""
+    runs = shop.runs()
+    eventually(lambda: shop.runs() - runs, pause=2)
+    shop.assert_state(serving, migrations=[1, 2])
+    shop.assert_role_reads_only_its_bucket()
+
+
+def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(tmp_path):
+    release = ReleasedCheckout("0.3.0", tmp_path / "release")
+    as_released = {"customize": release.install_agent, "provision": release.provision}
+    with shop_cluster(tmp_path, pool={"desired": 1}, backup="true", **as_released) as cluster:
+        shop, client, old_cli = Shop(cluster), cluster.client, partial(release.cluster, cluster.operator)
+        for number in (1, 2):
+            cluster.aws("secretsmanager").put_secret_value(SecretId="shop/key", SecretString=f"key-{number}")
+            file = shop.compose_file(number, f"INSERT INTO migrations VALUES ({number})")
+            old_cli("deploy", STACK, file)
+        eventually(shop.runs, pause=2)
+        saved, swarm = list(client.commits), cluster.cluster_ids()
+        snapshot = json.loads(old_cli("volume", "snapshot", VOLUME, "--json"))["snapshot"]
+        backup = json.loads(old_cli("backup", "--json"))["backup"]["id"]
+        eventually(lambda: agent_versions(cluster) == ["0.3.0"] * 2, pause=5)
+
+        # The steps of the upgrade notes. Moving a service with one task needs consent.
+        prepare_upgrade(cluster, "operatorPolicy", ecr="true")
+        assert "--interrupt" in cluster.run("upgrade --check", 1)["refused"]
+        cluster.run("upgrade --interrupt")
+        eventually(lambda: agent_versions(cluster) == [__version__] * 2, pause=5)
+        assert cluster.cluster_ids() == swarm
+        assert_shop_works(shop, serving=2)
+
+        # Neither the unchanged file nor the rollback restarts the database or repeats a migration.
+        session = client.commits[-1].session
+        shop.deploy(file, "--check")
+        shop.deploy(file)
+        shop.deploy("--revision", "1")
+        shop.assert_state(serving=1, migrations=[1, 2])
+        shop.assert_role_reads_only_its_bucket()
+        assert client.commits[-1].session == session
+
+        shop.query("DELETE FROM migrations")
+        shop.restore_snapshot(snapshot, saved)
+        shop.assert_state(serving=1, migrations=[1, 2])
+
+        # The backup predates every node and the restored volume, whose rows must all remain.
+        use_policy(cluster, "recoveryPolicy")
+        lose_manager(cluster)
+        assert cluster.run(f"restore {backup} --yes")["backup"] == backup
+        use_policy(cluster, "operatorPolicy")
+        assert_shop_works(shop, serving=2)
+        assert cluster.cluster_ids() == swarm
+        eventually(lambda: cluster.run("status"), pause=5)
+        denials = cluster.control("GET", "denials")["denials"]
+        assert [denial for denial in denials if "reports-bucket" not in str(denial)] == []
 
 
 def test_upgrading_a_0_2_0_cluster_as_documented_loses_no_acknowledged_row(cluster, tmp_path):
@@ -143,15 +225,10 @@ def test_a_backup_by_the_0_2_0_agent_is_restored_by_the_current_agent(cluster, r
         cluster.docker(cluster.manager(), kind, "create", kind, str(tmp_path / kind))
     before = objects(cluster)
     backup = json.loads(release.cluster(cluster.operator, "backup", "--json"))["backup"]["id"]
-    (manager,), (worker,) = cluster.hosts("manager"), cluster.hosts("worker")
+    (worker,) = cluster.hosts("worker")
 
     prepare_upgrade(cluster, "recoveryPolicy", durableVolumes="false")
-    cluster.operator.aws("ec2").terminate_instances(InstanceIds=[manager.instance_id])
-    eventually(
-        lambda: (
-            [h.engine and h.instance_id != manager.instance_id for h in cluster.hosts("manager")] == [True]
-        )
-    )
+    lose_manager(cluster)
     result = cluster.run(f"restore {backup} --yes")
 
     cluster.lab.wait_healthy()
