@@ -191,6 +191,7 @@ class MemoryEngine(Orchestrator):
                 network["Target"] = _found(found, "network", network["Target"])["Id"]
         container.setdefault("Isolation", "default")
         template.setdefault("ForceUpdate", 0)
+        template.pop("Runtime", None)  # The engine derives it, so it is no reason to replace a task.
         if "RestartPolicy" in template:
             template["RestartPolicy"] = {"Condition": "any", "MaxAttempts": 0, **template["RestartPolicy"]}
         if "UpdateConfig" in spec:
