@@ -31,6 +31,9 @@ JSON_PACKAGES = ("cli", "operations", "layout", "placement", "drill")
 PRINTED = {
     "cli.cluster.render.problems": "Problem",
     "cli.cluster.render.versions": "NodeVersions",
+    "contract.published_ports": "ProxyBackend",
+    "operations.app.overlay.decisions": "Decisions ServiceDecisions",
+    "operations.app.routes.verification": "RouteCheck",
     "operations.cluster.alarms": "AlarmState",
     "operations.cluster.drill.prediction": "Prediction ServiceEffect",
     "operations.cluster.image_ages": "ImageAge",
@@ -43,11 +46,13 @@ PRINTED = {
     "operations.cluster.service_overview": "ServicePort ServiceRow",
     "operations.cluster.stopped_voters": "StoppedVoter",
     "operations.cluster.volumes.listing": "ListedVolume Listing",
-    "operations.deploy.convergence": "FailedTask ServiceProgress",
-    "operations.deploy.preview": "ServiceChange",
+    "operations.deploy.follow.convergence": "FailedTask ServiceProgress",
+    "operations.deploy.plan.preview": "NewVolume ServiceChange",
     "operations.deploy.stack_specs": "Problem",
     "operations.doctor.check": "Check",
     "operations.init.estimate": "CostItem",
+    "operations.lifecycle.retained": "Retained",
+    "operations.unattended.outcome": "Outcome Skipped",
     "scaling.task_sizes": "ResourceSize SizeAdvice",
 }
 """The dataclasses that `--json` prints with `asdict`. `record_documents.py` covers those of table items."""

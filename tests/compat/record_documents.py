@@ -47,7 +47,13 @@ FORMATS = {
     "quorate.contract.volume_grants:Grants.from_json": "Grants",
     "quorate.contract.volume_grants:Mounts.from_json": "Mounts",
     "quorate.contract.volume_requests:VolumeRequest.from_json": "VolumeRequest",
+    "quorate.swarm.state.deployments:read_entries": "LogEntry",
     "quorate.swarm.state.homes:read_home": "Home",
+}
+LIST_WRITERS = {
+    "Event": "quorate.contract.events:write_history",
+    "LocalMount": "quorate.contract.inventory:write_inventory",
+    "LogEntry": "quorate.swarm.state.deployments:write_entries",
 }
 
 
@@ -84,10 +90,8 @@ def write(value):
     match type(value).__name__:
         case "Plan":
             return json.loads(resolve_name("quorate.contract.plan:write_plan")(value))["document"]["S"]
-        case "Event":
-            return resolve_name("quorate.contract.events:write_history")([value])
-        case "LocalMount":
-            return resolve_name("quorate.contract.inventory:write_inventory")([value])
+        case name if name in LIST_WRITERS:
+            return resolve_name(LIST_WRITERS[name])([value])
         case "NodeInventory":
             return resolve_name("quorate.agent.steward.data.store:encode")({"i-1": value})
         case "NodeList":

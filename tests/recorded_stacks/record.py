@@ -1,11 +1,13 @@
 """Provisions a stack with every feature in a simulated cloud, and prints its recording. For each release:
 
     .venv/bin/python tests/recorded_stacks/record.py > tests/recorded_stacks/VERSION.json
+    .venv/bin/python tests/recorded_stacks/record.py small > tests/recorded_stacks/VERSION+small.json
 
 Add each new key to CONFIG, unless it names an existing resource, which a replay would not find.
 """
 
 import json
+import sys
 import tempfile
 from base64 import b64decode
 from graphlib import TopologicalSorter
@@ -36,9 +38,18 @@ CONFIG = {
     "egressRules": [{"to": "10.40.0.0/24", "port": 5432}],
     "engine": {"proxy": "http://proxy.example:3128"},
     "flowLogs": "cloudwatch",
+    "github": {
+        "repository": "example/shop",
+        "branch": "release",
+        "environment": "production",
+        "ownerId": 1,
+        "repositoryId": 2,
+        "secrets": ["arn:aws:secretsmanager:us-east-1:123456789012:secret:shop/*"],
+    },
     "ingress": [
         {"name": "web", "port": 80},
         {"name": "https", "port": 443, "protocol": "tls", "domain": "app.example.com"},
+        {"name": "apps", "port": 8443, "protocol": "tls", "domains": ["example.com", "*.example.com"]},
     ],
     "logs": True,
     "managerPlacementGroup": True,
@@ -53,6 +64,8 @@ CONFIG = {
     "tags": {"team": "shop"},
     "workers": [POOL | GENERAL, POOL | BATCH],
 }
+SMALL = {"egress": "public", "managers": 3, "managersSchedulable": True, "protect": True, "workers": []}
+"""Settings that exclude some of CONFIG's resources."""
 
 
 def record(state, config):
@@ -100,5 +113,6 @@ def provision(config):
 
 
 if __name__ == "__main__":
-    overrides = {f"quorate:{k}": v if isinstance(v, str) else json.dumps(v) for k, v in CONFIG.items()}
+    config = SMALL if sys.argv[1:] == ["small"] else CONFIG
+    overrides = {f"quorate:{k}": v if isinstance(v, str) else json.dumps(v) for k, v in config.items()}
     print(record(provision(overrides), overrides))

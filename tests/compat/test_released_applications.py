@@ -1,0 +1,66 @@
+"""Today's commands continue with the files, variables and revisions that each release stored."""
+
+import json
+from itertools import count
+from operator import attrgetter
+from pathlib import Path
+
+import pytest
+
+from quorate import __version__
+from quorate.operations.app.application import find_application
+
+from ..memory_swarm.repository import open_repository
+from ..unit.app.read.projects import write
+from .record_application import stack_file
+from .test_released_documents import released_fields
+
+RECORDINGS = sorted(Path(__file__).with_name("applications").iterdir())
+
+
+@pytest.fixture(params=RECORDINGS, ids=attrgetter("stem"))
+def recording(request, real_compose):
+    return json.loads(request.param.read_text())
+
+
+@pytest.fixture
+def shop(recording, tmp_path, monkeypatch):
+    """The repository and the cluster as the release left them."""
+    stored = recording["releases"]
+    with open_repository(tmp_path / "shop", monkeypatch) as shop:
+        write(shop.folder, stored["files"])
+        for parameter in stored["parameters"]:
+            shop.ssm.put_parameter(**parameter)
+        shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
+        shop.sleep(3600)
+        for spec in stored["services"]:
+            assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
+        shop.sleep(60)
+        yield shop
+
+
+def test_the_current_release_has_a_recorded_application():
+    assert __version__ in {file.stem for file in RECORDINGS}
+
+
+def test_the_overlay_file_of_a_release_keeps_its_meaning(recording, tmp_path):
+    files, expected = recording["project"]["files"], recording["project"]["stack_file"]
+
+    assert released_fields(stack_file(tmp_path, files), expected) == expected
+    found = find_application(start=tmp_path)
+    assert (found.cluster, found.region, found.stack) == ("shop-prod", "us-east-1", "shop")
+
+
+@pytest.mark.slow
+def test_a_released_application_is_listed_redeployed_and_rolled_back(recording, shop):
+    first, second = recording["releases"]["environments"]
+    tasks = list(shop.swarm.history)
+    for command, expected in recording["releases"]["printed"].items():
+        assert released_fields(shop.succeed(*command.split(), "--json").document, expected) == expected
+
+    shop.succeed("deploy")
+    assert (shop.swarm.history, shop.environment("shop_web")) == (tasks, second)
+
+    shop.succeed("rollback")
+    assert (shop.running(), shop.environment("shop_web")) == (["web 1"] * 2, first)
+    assert shop.runs("shop_migrate") == ["2 complete"]
