@@ -92,6 +92,13 @@ config:
       Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone outage affects every client
       and AWS charges for traffic between zones. It must be true or false.
     default: false
+  attachManagers:
+    type: boolean
+    description: >-
+      Attaches the managers' Auto Scaling groups to the target groups. If false, only the steward registers
+      managers, and each serves until its successor does, which keeps a single node's site online. Turning it off
+      on a running cluster deregisters them once, for about three minutes. It must be true or false.
+    default: true
   access:
     type: string
     description: >-

@@ -43,7 +43,12 @@ from quorate.settings.schema.fields import (
     check_unique,
 )
 from quorate.settings.schema.github import GitHubSetting
-from quorate.settings.schema.ingress import CrossZoneSetting, DeregistrationDelaySetting, IngressSetting
+from quorate.settings.schema.ingress import (
+    AttachManagersSetting,
+    CrossZoneSetting,
+    DeregistrationDelaySetting,
+    IngressSetting,
+)
 from quorate.settings.schema.logs import LogsSetting
 from quorate.settings.schema.metrics import MetricsFromSetting
 from quorate.settings.schema.monitoring import MonitoringSetting
@@ -223,6 +228,7 @@ class Settings(BaseModel):
     ingress: IngressSetting = ()
     deregistration_delay: DeregistrationDelaySetting = DEREGISTRATION_SECONDS
     cross_zone: CrossZoneSetting = False
+    attach_managers: AttachManagersSetting = True
     access: AccessSetting = Access.SESSION_MANAGER
     session_log: SessionLogSetting = ""
     session_key: SessionKeySetting = ""

@@ -240,6 +240,15 @@ DeregistrationDelaySetting = Annotated[
     ),
     Bound(f"must be an integer from 0 to {LONGEST_DELAY}", "target groups only support this range"),
 ]
+AttachManagersSetting = Annotated[
+    bool,
+    Field(
+        description="Attaches the managers' Auto Scaling groups to the target groups. If false, only the "
+        "steward registers managers, and each serves until its successor does, which keeps a single node's "
+        "site online. Turning it off on a running cluster deregisters them once, for about three minutes."
+    ),
+    Bound("must be true or false", "it applies to all listeners"),
+]
 CrossZoneSetting = Annotated[
     bool,
     Field(
