@@ -74,10 +74,12 @@ class MemoryEngine(Orchestrator):
         except ApiError as error:
             return error.status, {"message": str(error)}
 
-    def _read(self, parts, filters, login):  # noqa: PLR0911 - one per endpoint
+    def _read(self, parts, filters, login):  # noqa: PLR0911, PLR0912 - one per endpoint
         match parts:
             case ["version"]:
                 return {"ApiVersion": API_VERSION, "Version": ENGINE_VERSION}
+            case ["info"]:
+                return {"SystemTime": timestamp(self.now), "LoggingDriver": "local"}
             case ["debug", *_] | ["plugins"]:
                 return []
             case ["nodes"]:
