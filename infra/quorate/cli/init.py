@@ -91,8 +91,6 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
 
         files |= repository.workflows(root, blueprint)
         warnings.append(requirement_warning(requirement.line))
-        if sum(settings.spread) == 1:
-            warnings.append("The weekly patch workflow takes a trial's site offline for several minutes.")
     missing = missing_files(root, files)
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
     ignore_files = repository.incomplete_ignore_files(root) if overlay else []

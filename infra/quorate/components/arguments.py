@@ -190,6 +190,7 @@ class ClusterArgs(TypedDict, total=False):
     ingress: Sequence[ListenerArgs]
     deregistration_delay: int
     cross_zone: bool
+    attach_managers: bool
     access: Literal["session-manager", "none"]
     session_log: str
     session_key: str

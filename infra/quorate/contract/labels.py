@@ -10,6 +10,8 @@ LABEL_SLOT = "quorate.slot"
 LABEL_POOL = "quorate.pool"
 LABEL_SCHEDULABLE = "quorate.schedulable"
 
+LABEL_REJECTED = "quorate.rejected"
+"""Marks a successor that failed its test, because that outlasts the request. The value is the request ID."""
 LABEL_INGRESS = "quorate.ingress"
 """Set to INGRESS_IN on nodes that should receive traffic. The health service runs on those nodes."""
 INGRESS_IN = "in"

@@ -55,6 +55,7 @@ class Plan(Document):
     that use Spot Instances. `ecr_registry` is the ECR host for which services get credentials, or empty.
     `deregistration_seconds` applies to every target group. `autoscaled` lists the pools that the leader
     resizes. `restore_from` names another stack's backup bucket; if it is set, no manager initializes a swarm.
+    Without `attach_managers`, Auto Scaling neither registers nor deregisters managers as targets.
     `file_system` is never stored in the plan: a command that needs it fills it in from FILE_SYSTEM_ITEM.
     """
 
@@ -86,6 +87,7 @@ class Plan(Document):
     durable_volumes: DurableVolumesConfig | None = added_key(None)  # noqa: RUF009
     service_roles: tuple[PlannedRole, ...] = added_key(())
     file_system: str = added_key("")
+    attach_managers: bool = added_key(True)
 
     def role_arn(self, name: str) -> str | None:
         """Return the ARN of one of `serviceRoles`, or None if the stack has no such role."""

@@ -107,11 +107,8 @@ class PatchedCluster(UpgradeSite):
         self.docker(self.manager(), *f"{common} {options}".split())
 
     @contextmanager
-    def under_traffic(self, *, single_node=False):
-        """Deploy the application. No request and no acknowledged commit may be lost during the block.
-
-        Auto Scaling deregisters a single node before its successor exists, so that only has to recover.
-        """
+    def under_traffic(self):
+        """Deploy the application. No request and no acknowledged commit may be lost during the block."""
         web = IngressSite(self.lab, self, OutsideClient(self.lab.names), self.config, self.outputs)
         postgres = push_postgres(self.manager())
         volume = f"src=data,dst={DATA},volume-driver=quorate-ebs,volume-opt=size=1,volume-opt=zone={ZONE}"
@@ -125,8 +122,7 @@ class PatchedCluster(UpgradeSite):
                 yield
             print(f"{load.tally()}, {len(client.commits)} commits")
             client.assert_safe()
-        assert single_node or not load.tally().failures
-        eventually(lambda: web.client.get(web.url(path="/who"))[0] == 200)
+        assert not load.tally().failures
 
 
 @contextmanager
@@ -138,6 +134,7 @@ def patched_cluster(tmp_path, managers, workers):
         "survive": "zone" if managers > 1 else "none",
         "workers": json.dumps([pool | {"zones": [ZONE]}] if workers else []),
         "managersSchedulable": json.dumps(not workers),
+        "attachManagers": json.dumps(managers + workers > 1),
         "image": "resolve:ssm:/quorate/images/manager",
         "workerImage": "resolve:ssm:/quorate/images/worker",
         "ingress": json.dumps([{"name": "http", "port": 80}]),

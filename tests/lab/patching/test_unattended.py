@@ -47,10 +47,7 @@ def test_bad_images_cost_no_node_and_a_good_one_replaces_all_without_local_data(
     ("managers", "fault"), [(1, breaks_monitor), (3, cannot_join)], ids=["trial", "small"]
 )
 def test_without_workers_a_bad_image_costs_one_manager_and_a_good_one_replaces_all(tmp_path, managers, fault):
-    with (
-        patched_cluster(tmp_path, managers, workers=0) as cluster,
-        cluster.under_traffic(single_node=managers == 1),
-    ):
+    with patched_cluster(tmp_path, managers, workers=0) as cluster, cluster.under_traffic():
         before, published = cluster.images(managers), cluster.published()
         cluster.publish_images(fault)
         assert cluster.upgrade(1)["code"] == "rolled-back"

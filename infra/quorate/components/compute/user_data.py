@@ -105,6 +105,7 @@ def plan(
         restore_from=settings.backup.restore_from if settings.backup else "",
         monitoring=bool(settings.monitoring),
         listeners=tuple(listeners),
+        attach_managers=settings.attach_managers or not listeners,
         deregistration_seconds=settings.deregistration_delay if listeners else DEREGISTRATION_SECONDS,
     )
 

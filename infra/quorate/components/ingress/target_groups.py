@@ -33,8 +33,16 @@ def declare_target_groups(
 
 
 def attached_groups(naming: Naming, settings: Settings, listener: ListenerKeys) -> tuple[str, ...]:
-    """Return the names of the Auto Scaling groups whose instances are a listener's targets."""
-    managers = slots(settings.zones, settings.spread) if settings.managers_schedulable else ()
+    """Return the names of the Auto Scaling groups that register their instances as a listener's targets."""
+    return _groups(naming, settings, listener, with_managers=settings.attach_managers)
+
+
+def _groups(
+    naming: Naming, settings: Settings, listener: ListenerKeys, *, with_managers: bool
+) -> tuple[str, ...]:
+    managers = (
+        slots(settings.zones, settings.spread) if with_managers and settings.managers_schedulable else ()
+    )
     return (
         *(naming.slot_group(slot.name) for slot in managers),
         *(naming.pool_group(pool) for pool in target_pools(settings, listener)),
@@ -55,7 +63,7 @@ def planned_listeners(
             target=listener.target_port,
             target_group=arn,
             balancer=naming.balancer(scheme_of(listener)),
-            groups=attached_groups(naming, settings, listener),
+            groups=_groups(naming, settings, listener, with_managers=True),
             sources=tuple(map(str, source_networks(listener, network.blocks))),
             client_address=listener.client_address.value,
             health_port=question.port,

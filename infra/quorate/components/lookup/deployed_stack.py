@@ -74,7 +74,11 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         vpc=known.vpc,
         existing_subnets=known.existing_subnets,
         protected_files=known.protected_files,
-        ingress=replace(known.ingress, listeners=plan.listeners),
+        ingress=replace(
+            known.ingress,
+            listeners=plan.listeners,
+            managers_attached=plan.managers_schedulable and plan.attach_managers,
+        ),
         pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
         zones=tuple(sorted({*known.zones, *plan.zones})),
         managers_schedulable=plan.managers_schedulable,

@@ -58,11 +58,12 @@ class Managers:
         return manager_problems(self.table, current_report(self.table))
 
     def warn_of_downtime(self) -> None:
-        """Auto Scaling deregisters a manager before it launches the successor."""
+        """An attached group deregisters a manager before it launches the successor."""
         plan = self.table.plan()
-        for listener in plan.listeners if plan else ():
+        for listener in plan.listeners if plan and plan.attach_managers else ():
             if set(listener.groups) == {self.slots[0].name} and self.due():
-                self.say(listener.name, "warning: this listener is down while its only node is replaced")
+                text = "this listener is down while its only node is replaced, unless attachManagers is false"
+                self.say(listener.name, f"warning: {text}")
 
     def obstacle(self, instance: str) -> Skipped | None:
         # A terminating manager's drain cannot be undone, so it would stop a job at its timeout.

@@ -32,6 +32,7 @@ class DeployedIngress:
 
     balancers: Mapping[Scheme, DeployedBalancer] = field(default_factory=dict)
     listeners: tuple[PlannedListener, ...] = ()
+    managers_attached: bool = False
 
 
 def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace: str) -> tuple[str, ...]:
@@ -63,6 +64,11 @@ def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace
             limit = "must not delete a protected load balancer"
             raise SettingsRefused(namespace, [Problem(key, value, limit, f"{cause}, so {effect}; {step}")])
         lines.append(f"{cause}: {effect}")
+    if living.managers_attached and living.listeners and not settings.attach_managers:
+        lines.append(
+            "turning off attachManagers deregisters the managers: connections may fail for about three "
+            "minutes, until the steward has registered them again"
+        )
     return (*lines, *_changed_listeners(settings, living))
 
 

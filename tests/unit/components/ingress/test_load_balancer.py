@@ -71,6 +71,14 @@ def test_a_stack_without_ingress_has_no_load_balancer_resources_or_outputs(deplo
     assert plain.calls.count("aws:index/getAvailabilityZones:getAvailabilityZones") == 1
 
 
+def test_unattached_managers_are_targets_only_in_the_plan(deploy: Any) -> None:
+    stack = deploy(ingress=[WEB], workers=POOLS, managersSchedulable=True, attachManagers=False)
+    plan = plan_of(stack)
+    assert attached(stack, "web") == {"worker-front", "worker-back"}
+    assert {slot["group"] for slot in plan["slots"]} < set(plan["listeners"][0]["groups"])
+    assert plan["attach_managers"] is False
+
+
 def test_public_and_internal_listeners_each_get_a_load_balancer_in_every_zone(
     stack: Any,
 ) -> None:

@@ -196,6 +196,7 @@ CHANGES = {
     "listener-clientAddress": Change(listener(clientAddress="proxy-protocol"), listener()),
     "deregistrationDelay": Change({"deregistrationDelay": 30}, listener()),
     "managersSchedulable": Change({"managersSchedulable": True}, listener()),
+    "attachManagers": Change({"attachManagers": False}, {**listener(), "managersSchedulable": True}),
     "listener-pools": Change(
         listener(pools=["general"]), {**listener(), "workers": [POOL, POOL | {"name": "back", "min": 0}]}
     ),

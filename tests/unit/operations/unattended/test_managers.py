@@ -75,9 +75,10 @@ def test_a_failed_successor_with_the_published_image_calls_for_a_rollback():
         managers({"i-new": NEW}, "launch-failed").require_no_failed_launch()
 
 
-@pytest.mark.parametrize("count", [1, 2])
-def test_a_listener_with_a_single_manager_gets_a_warning(count):
+@pytest.mark.parametrize(("count", "attached"), [(1, True), (2, True), (1, False)])
+def test_a_listener_with_a_single_attached_manager_gets_a_warning(count, attached):
     found = managers({"i-a": OLD, "i-b": OLD})
     found.table.plan().listeners = [Mock(groups=[slot.name for slot in found.slots[:count]])]
+    found.table.plan().attach_managers = attached
     found.warn_of_downtime()
-    assert found.say.called == (count == 1)
+    assert found.say.called == (count == 1 and attached)

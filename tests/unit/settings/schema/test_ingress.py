@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -196,3 +197,10 @@ def test_a_listener_change_that_affects_clients_gets_a_warning(
         settings(ingress=[WEB | keys]), DeployedIngress({}, (previous,)), "quorate"
     )
     assert [message in line for line in warnings] == ([True] if message else [])
+
+
+@pytest.mark.parametrize(("before", "after"), [(True, False), (False, False), (True, True)])
+def test_detaching_running_managers_gets_a_warning(settings: Any, before: bool, after: bool) -> None:
+    running = DeployedIngress({}, (Mock(port=81),), managers_attached=before)
+    warnings = check_ingress_changes(settings(ingress=[WEB], attachManagers=after), running, "quorate")
+    assert ("deregisters the managers" in str(warnings)) == (before and not after)

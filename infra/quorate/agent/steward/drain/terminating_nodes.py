@@ -15,7 +15,7 @@ from dataclasses import replace
 
 from quorate.agent.steward.data.kept_managers import assess_release, reason_to_keep
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
-from quorate.agent.steward.ingress.targets_view import leaving_seconds
+from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.state.actions import CompleteHook, EndRetained, Heartbeat, Remove
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
@@ -141,7 +141,9 @@ def _keep_for_services(view: ClusterView, host: Assignment, moves: Moves, draft:
     unknown = view.plan.managers_schedulable and (
         requests is None or (replacing and not moves.requests_known)
     )
-    if not (labelled or unknown or node.id in moves.postponed):
+    if TargetsView(view).serves_for_successor(host, node):
+        draft.waits(host.id, f"{host.id} serves until its successor is a healthy target", Code.TERMINATING)
+    elif not (labelled or unknown or node.id in moves.postponed):
         return False
     if labelled:
         draft.warn(

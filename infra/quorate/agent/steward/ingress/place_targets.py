@@ -70,9 +70,10 @@ def _change_of_label(
     targets: TargetsView, host: Assignment, node: Node, may_be_left: Callable[[Node], bool], draft: Draft
 ) -> EnterIngress | LeaveIngress | None:
     snapshot = targets.view.snapshot
+    serves = should_serve(host) or targets.serves_for_successor(host, node)
     # These cases bypass the steward's drain: a manual drain, a manual promotion, and a terminating manager
     # that is still a Raft member.
-    unfit = node.availability == "drain" or not should_serve(host) or (node.member and host.pool is not None)
+    unfit = node.availability == "drain" or not serves or (node.member and host.pool is not None)
     if unfit or not targets.planned(node):
         return LeaveIngress(node.id, snapshot.utc) if targets.is_in(node) else None
     if has_label(node) or not node.ready or node.availability != "active" or may_be_left(node):
@@ -100,7 +101,7 @@ def _follow_label(targets: TargetsView, host: Assignment, node: Node, draft: Dra
                 draft.do(DeregisterTarget(listener.target_group, host.id))
         elif has_label(node) and node.ready and state in ARRIVING:
             draft.poll_within(TARGET_POLL_SECONDS)
-            # Auto Scaling registers an instance once, at the end of its launch.
+            # An attached group registers an instance once, at the end of its launch.
             if not registered and host.listed.in_service:
                 missing.append(RegisterTarget(listener.target_group, host.id))
     return missing

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from quorate.agent.steward.state.view import Assignment, ClusterView
-from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS, LABEL_INGRESS_LEFT
+from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS, LABEL_INGRESS_LEFT, LABEL_REJECTED
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.numbers import finite
 from quorate.contract.plan import Plan
@@ -144,6 +144,27 @@ class TargetsView:
             if HEALTHY not in others.values() and not interrupt:
                 return f"it stays registered because {_named([listener])} has no other healthy target"
         return None
+
+    def serves_for_successor(self, host: Assignment, node: Node) -> bool:
+        """Return whether a terminating manager stays a target, because its successor cannot take over yet.
+
+        That is impossible in an attached group, which deregisters it before it launches the successor.
+        """
+        if self.view.plan.attach_managers or not host.slot or host.group.emptying:
+            return False
+        if not has_label(node) or LABEL_REJECTED in node.labels:
+            return False
+        if node.reachable:
+            # It still votes, so even a healthy successor may yet be rejected.
+            return True
+        # Do not rely on `awaited` alone: it omits a node that is not ready, as after the election.
+        return any(
+            states is None
+            or (states.get(host.id) == HEALTHY and (states.get(new.id) in ARRIVING or new.id in self.awaited))
+            for states in map(self.states, self.planned(node))
+            for new in self.view.assignments
+            if new.slot == host.slot and should_serve(new)
+        )
 
     def last_targets(self, nodes: Collection[Node]) -> list[str]:
         """Return the listeners that have no healthy or registering target other than these nodes."""

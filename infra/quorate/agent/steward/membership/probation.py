@@ -8,13 +8,10 @@ from __future__ import annotations
 
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
-from quorate.contract.labels import LABEL_PREFIX
+from quorate.contract.labels import LABEL_REJECTED
 from quorate.contract.membership_codes import MembershipCode
 from quorate.contract.plan import PlannedSlot
 from quorate.swarm.state.snapshot import Node
-
-LABEL_REJECTED = f"{LABEL_PREFIX}rejected"
-"""Marks a successor that failed its test, because that outlasts the request. The value is the request ID."""
 
 
 def holds_promotion(view: ClusterView, slot: PlannedSlot, instance: str, node: Node, draft: Draft) -> bool:

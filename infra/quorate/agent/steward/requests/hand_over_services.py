@@ -55,7 +55,7 @@ def check_handover(
     staying = [host for host in view.assignments if host.slot == answer.roll.slot and host.stays]
     new = list(filter(None, map(view.only_ready_node, staying)))
     failed, waiting = check_global_services(view, old, new)
-    if request.unattended:
+    if request.unattended or not view.plan.attach_managers:
         # Only now can it be a healthy target, because the proxy may be constrained to managers.
         waiting += filter(None, (TargetsView(view).awaited.get(host.id) for host in staying))
     # Postponing a drain that has begun would roll it back, so only a failure does that.

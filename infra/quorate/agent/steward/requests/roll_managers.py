@@ -14,7 +14,6 @@ from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
-from quorate.agent.steward.membership.probation import LABEL_REJECTED
 from quorate.agent.steward.membership.remove_dead_nodes import may_count_dead
 from quorate.agent.steward.requests.check_managers import (
     check_managers,
@@ -26,6 +25,7 @@ from quorate.agent.steward.requests.hand_over_services import check_global_servi
 from quorate.agent.steward.state.actions import Label, ReplaceManager, RequestBackup
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.contract.labels import LABEL_REJECTED
 from quorate.contract.membership_codes import MembershipCode
 from quorate.contract.requests import (
     CANCELLED,

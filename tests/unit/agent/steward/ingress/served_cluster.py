@@ -64,6 +64,8 @@ class ServedCluster:
     `managers`: managers are also targets.
     """
 
+    attach_managers = True
+
     def __init__(
         self,
         workers: int = 3,
@@ -214,6 +216,7 @@ class ServedCluster:
         found = snapshot_of(changed(self.scene, {"at": self.now, "hosts": hosts}))
         assert found.plan is not None
         plan = replace(found.plan, listeners=(self.listener,), deregistration_seconds=self.balancer.delay)
+        plan = replace(plan, attach_managers=self.attach_managers)
         workload = self.swarm.workload()
         services = [*workload.services, *GLOBAL[self.replicated :]]
         engine: Any = SimpleNamespace(config_data={}.get, services=lambda: services, tasks=self._proxy_tasks)
