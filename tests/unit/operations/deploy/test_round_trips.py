@@ -1,8 +1,11 @@
 """What a deployment costs on a slow link, and that its savings hide nothing."""
 
+import base64
+import json
+
 import pytest
 
-from ....memory_swarm.cluster import service
+from ....memory_swarm.cluster import IMAGE, service
 
 
 def stack(size, version="1", **others):
@@ -74,3 +77,45 @@ def test_a_large_stack_fails_if_an_unchanged_service_disappears_meanwhile(cluste
     cluster.on_sleep.append(lambda: cluster.engine.remove_service("shop_app3"))
     result = cluster.deploy(cluster.file(stack(12, "2")))
     assert result.code == 1 and "another client removed the service" in result.output
+
+
+def test_an_unchanged_service_that_keeps_crashing_is_monitored_again(cluster):
+    policy = {"update_config": {"monitor": "60s", "failure_action": "continue"}}
+    deploy(cluster, stack(1))
+    file = cluster.file({"web": service("2", "sleep 40; exit 1", deploy=policy)})
+    cluster.deploy(file, "--timeout", "10s")
+    cluster.sleep(130)
+    assert (cluster.swarm.service("shop_web").update, cluster.running()) == ("completed", ["web 2"])
+
+    result = cluster.deploy(file)
+    assert result.code == 1 and "exit (1)" in result.output
+
+
+def test_an_unchanged_service_gets_new_registry_credentials(cluster):
+    deploy(cluster, stack(1))
+    (cluster.folder / ".docker").mkdir(exist_ok=True)
+    auths = {IMAGE.partition("/")[0]: {"username": "user", "password": "renewed"}}
+    (cluster.folder / ".docker/config.json").write_text(json.dumps({"auths": auths}))
+    deploy(cluster, stack(1), "--with-registry-auth")
+    assert b"renewed" in base64.urlsafe_b64decode(cluster.swarm.service("shop_web").login)
+
+
+def test_an_unchanged_service_is_written_to_clear_its_rollback_status(cluster):
+    deploy(cluster, stack(1))
+    cluster.swarm.service("shop_web").update = "rollback_completed"
+    deploy(cluster, stack(1))
+    assert not cluster.swarm.service("shop_web").update
+
+
+def test_a_service_that_changes_just_before_its_write_is_read_again(cluster):
+    deploy(cluster, stack(1))
+
+    def renew_credentials(_method, path):
+        if "/services/" in path and path.endswith("/update"):
+            cluster.before_call.clear()
+            web = cluster.swarm.service("shop_web")
+            cluster.swarm.write(web, web.spec, "token")
+
+    cluster.before_call.append(renew_credentials)
+    deploy(cluster, stack(1, "2"))
+    assert (cluster.running(), cluster.before_call) == (["web 2"], [])

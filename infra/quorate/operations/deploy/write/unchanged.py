@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
-from quorate.operations.deploy.follow.convergence import is_settled
+from quorate.operations.deploy.follow.convergence import has_converged
 from quorate.operations.deploy.write.stack_writes import in_live_order
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
@@ -28,7 +29,10 @@ _ENGINE_DEFAULTS = {
 
 def is_unchanged(spec: Raw, live: SwarmService, state: StackState, network_ids: Mapping[str, str]) -> bool:
     """Return whether a service already runs this spec. A write also reruns a job and resumes an update."""
-    if live.is_job or live.update not in {"", "completed"} or not is_settled(state, live):
+    if live.is_job or live.update not in {"", "completed"}:
+        return False
+    # After a task has failed, a write resets the restart attempts and starts a full monitoring period.
+    if not has_converged(replace(state, services=(live,))):
         return False
     return _settings(in_live_order(spec, live.spec), network_ids) == _settings(live.spec, network_ids)
 
