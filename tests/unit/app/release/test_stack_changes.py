@@ -50,3 +50,15 @@ def test_remove_publishes_the_routes_without_only_its_own_environment(shop, monk
 
     assert routed == ["shop_web"]
     assert "are kept, and `quorate deploy --env staging`" in result.output
+
+
+def test_a_change_is_checked_only_once_a_new_leader_knows_its_nodes(shop):
+    def set_nodes(state):
+        for node in shop.swarm.nodes.values():
+            node["Status"]["State"] = state
+
+    shop.given({"web": service("1")})
+    set_nodes("unknown")
+    shop.on_sleep.append(lambda: set_nodes("ready"))
+    shop.succeed("scale", "web=2")
+    assert shop.running() == ["web 1"] * 2

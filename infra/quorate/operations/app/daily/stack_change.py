@@ -96,7 +96,8 @@ class StackChange(StackDeploy):
     def _plan(self, adjustment: Adjustment, before: StackState) -> Prepared:
         migrations = known_migrations(before, self._ask(partial(read_revisions, stack=self.stack)))
         specs = adjustment(before, migrations)
-        prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
+        with self._snapshot():
+            prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
         # The other hazards were accepted when the services were deployed.
         findings = [f for f in prepared.preview.findings if f.level is Level.PROBLEM or f.code in _DATA_LOSS]
         findings += volume_findings(prepared.specs.services)
