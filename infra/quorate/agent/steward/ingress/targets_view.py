@@ -157,13 +157,16 @@ class TargetsView:
         if node.reachable:
             # It still votes, so even a healthy successor may yet be rejected.
             return True
+        successors = [new for new in self.view.assignments if new.slot == host.slot and should_serve(new)]
+        if not any(map(self.view.only_ready_node, successors)) and self.last_targets([node]):
+            # The successor is reconnecting, or is being replaced too. This node could not return later.
+            return True
         # Do not rely on `awaited` alone: it omits a node that is not ready, as after the election.
         return any(
             states is None
             or (states.get(host.id) == HEALTHY and (states.get(new.id) in ARRIVING or new.id in self.awaited))
             for states in map(self.states, self.planned(node))
-            for new in self.view.assignments
-            if new.slot == host.slot and should_serve(new)
+            for new in successors
         )
 
     def last_targets(self, nodes: Collection[Node]) -> list[str]:

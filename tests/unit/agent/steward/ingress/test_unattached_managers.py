@@ -55,3 +55,28 @@ def test_an_unhealthy_target_does_not_wait_for_its_successor(cluster):
     promote_successor(cluster)
     cluster.broken.add("i-b1")
     cluster.until(lambda: cluster.balancer.state("i-b1") == "draining", 40)
+
+
+def test_the_only_target_keeps_serving_while_its_unhealthy_successor_is_replaced(cluster):
+    promote_successor(cluster)
+    cluster.broken.add("i-b2")
+    cluster.run(30)
+    cluster.set_host("b2", lifecycle="Terminating:Wait")
+    cluster.run(120)
+    assert (cluster.balancer.receivers(), cluster.lost) == ({"i-b1"}, [])
+
+
+def test_the_only_target_keeps_serving_while_its_unhealthy_successor_reconnects(cluster):
+    promote_successor(cluster)
+    cluster.broken.add("i-b2")
+    cluster.run(300)
+    cluster.set_host("b2", state="unknown")
+    cluster.run(15)
+    cluster.set_host("b2", state="ready")
+    cluster.run(120)
+    assert (cluster.balancer.receivers(), cluster.lost) == ({"i-b1"}, [])
+
+
+def test_an_attached_manager_leaves_as_soon_as_it_is_terminating(cluster):
+    cluster.attach_managers = True
+    cluster.until(lambda: "quorate.ingress" not in cluster.labels["n-b1"], 20)
