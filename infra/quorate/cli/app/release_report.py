@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -20,11 +21,15 @@ from quorate.cli.command import printable
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.release import Release, ReleaseResult
+from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
 from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.deploy.deploy_stack import DeployOutcome
 from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy
 from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.plurals import counted
+
+_IMAGE_NOISE = re.compile(r"\d{12}\.dkr\.ecr\.[\w.-]+/(?=\S+@)|(?<=@sha256:[0-9a-f]{12})[0-9a-f]{52}")
+"""ECR's host and the end of a digest, which would spread one changed image over four lines."""
 
 
 @contextmanager
@@ -68,8 +73,11 @@ class _Report:
 
     def approve(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
         """Print the preview and the findings. Raises Failed if any of those is refused."""
-        self._print(preview_lines(preview, rollback=bool(self.result.target)) if preview else ())
+        changes = preview_lines(preview, rollback=bool(self.result.target)) if preview else ()
+        self._print(_IMAGE_NOISE.sub("", line) for line in changes)
         self._print(for_application(self.application, line) for line in finding_lines(findings, self.policy))
+        if lab_helper() and any(found.code in ("image-missing", "image-unchecked") for found in findings):
+            self._print([f"note: {LAB_IS_OFFLINE}"])
         if refused := {finding.cause: finding for finding in findings if self.policy.refuses(finding)}:
             hazards = sorted({found.code for found in refused.values() if found.level is Level.HAZARD})
             allow = " ".join(f"--allow {code}" for code in hazards)

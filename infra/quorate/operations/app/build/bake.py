@@ -16,6 +16,7 @@ from quorate.contract.repositories import repository_path
 from quorate.errors import Failed
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.masking import SecretMask
 from quorate.operations.programs import output_of, run_logged
@@ -88,6 +89,8 @@ def bake(
         for line in lines[-_LOG_LINES:]:
             say(f"{mask(line):.1000}")
         remedy = next(text for sign, text in _REMEDIES.items() if re.search(sign, "\n".join(lines)))
+        if lab_helper():
+            remedy += f". {LAB_IS_OFFLINE}"
         raise Failed(f"the build failed, and no service was changed. {remedy}")
 
 

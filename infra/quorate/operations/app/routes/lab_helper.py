@@ -4,6 +4,10 @@ import os
 import shlex
 
 LAB_HELPER = "QUORATE_LAB_HELPER"
+LAB_IS_OFFLINE = (
+    "The lab has no internet access: copy each Docker Hub image with `quorate lab image --copy IMAGE`. "
+    "See `quorate docs local copy-your-images`"
+)
 
 
 def lab_helper() -> list[str]:
