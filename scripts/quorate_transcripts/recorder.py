@@ -39,7 +39,7 @@ def record(scenario: Scenario) -> list[Result]:
             return [result for step in scenario if (result := perform(step, shell, directory))]
         finally:
             shell.close()
-            for state in directory.glob("*/.lab"):
+            for state in (*directory.glob("*/.lab"), *directory.glob("*/.quorate/.lab")):
                 Lab(state).down()
 
 
