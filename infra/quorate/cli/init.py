@@ -204,7 +204,9 @@ def _configured_region() -> str:
 def _next_commands(blueprint: Blueprint, directory: Path) -> list[str]:
     enter = [] if directory.resolve() == Path.cwd() else [f"cd {shlex.quote(str(directory))}"]
     if blueprint.for_application:
-        return [*enter, "quorate up"]
+        copy = "quorate lab image --copy IMAGE    # for each Docker Hub image that your files name"
+        in_lab = ["quorate up --no-deploy", copy, "quorate deploy"]
+        return [*enter, *(in_lab if blueprint.is_lab else ["quorate up"])]
     deploy, url = blueprint.deploy_command, f"https://{blueprint.domain.replace('*', 'www')}/"
     curl = f"curl --fail --retry 30 --retry-delay 10 --retry-all-errors {url}"
     if blueprint.is_lab:

@@ -57,6 +57,12 @@ def test_a_small_cluster_costs_under_150_usd_and_leaves_the_application_unchange
     assert "a database in that zone stays down" in result["resilience"] and result["next"] == ["quorate up"]
 
 
+def test_the_next_steps_in_the_lab_copy_images_before_the_first_deployment(generate):
+    up, copy, deploy = generate("--lab")["next"]
+    assert (up, deploy) == ("quorate up --no-deploy", "quorate deploy")
+    assert copy.startswith("quorate lab image --copy")
+
+
 def test_the_project_is_added_once_to_each_ignore_file_that_docker_reads(generate):
     Path("Dockerfile.dockerignore").write_text("*.log")
     assert generate(*AWS, "--check")["created"] and len(list(Path().iterdir())) == len(FILES) + 1
