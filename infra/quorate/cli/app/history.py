@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app import common
 from quorate.cli.command import Parser
 from quorate.errors import EXIT_SUCCESS
+
+if TYPE_CHECKING:
+    from quorate.operations.deploy.revisions import Revision
+    from quorate.swarm.state.deployments import LogEntry
 
 DESCRIPTION = "List the stored releases, with who deployed each and from which commit."
 EXAMPLES = """\
@@ -24,12 +29,14 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     from quorate.cli.cluster.render.deploy_outcome import revision_document
     from quorate.operations.app.rollback import is_running
+    from quorate.operations.deploy.history import read_log
     from quorate.operations.deploy.revisions import read_revisions
 
     application, table = common.open_application(arguments)
     stack = application.stack
     with common.open_leader(table) as leader:
         revisions, state = leader.ask(lambda engine: (read_revisions(engine, stack), engine.stack(stack)))
+        log = leader.ask(lambda engine: read_log(engine, stack))
     current = max((revision.number for revision in revisions if is_running(revision, state)), default=None)
     if arguments.json:
         listed = [revision_document(revision) for revision in revisions]
@@ -44,10 +51,18 @@ def run(argv: Sequence[str]) -> int:
                 [
                     f"{revision.number}{' (current)' * (revision.number == current)}",
                     revision.created,
-                    "good" if revision.converged else "not completed",
+                    _result(revision, log),
                     f"{commit:.8}{dirty and '-dirty'}" or "-",
                     revision.origin.deployed_by.rpartition(":")[2] or "-",
                 ]
             )
         print("\n".join(output.table(rows)))
     return EXIT_SUCCESS
+
+
+def _result(revision: Revision, log: Sequence[LogEntry]) -> str:
+    """The log covers only the last few deployments, and has no end for one that was killed."""
+    own = [entry for entry in log if entry.revision == revision.number]
+    result = "good" if revision.converged else own[-1].stage.replace("-", " ") if own else "not completed"
+    restores = own[0].restores if own else 0
+    return result if restores in {0, revision.number} else f"{result} (rollback to {restores})"

@@ -8,7 +8,7 @@ import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.cli import output
@@ -73,6 +73,12 @@ class _Report:
 
     def approve(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
         """Print the preview and the findings. Raises Failed if any of those is refused."""
+        if preview:
+            # An outcome has no reasons if no node remains. `init` has said that one zone survives nothing.
+            losses = {
+                zone: short for zone, short in preview.zone_loss.items() if any(o.reasons for o in short)
+            }
+            preview = replace(preview, zone_loss=losses)
         changes = preview_lines(preview, rollback=bool(self.result.target)) if preview else ()
         self._print(_IMAGE_NOISE.sub("", line) for line in changes)
         self._print(for_application(self.application, line) for line in finding_lines(findings, self.policy))

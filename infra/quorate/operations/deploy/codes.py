@@ -17,6 +17,7 @@ NOTES = frozenset(
         "not-routed",
         "other",
         "variables-local",
+        "variables-unused",
         "volume-deleted",
         "volume-keeps-settings",
         "volume-keeps-snapshots",

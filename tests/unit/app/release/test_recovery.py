@@ -95,3 +95,18 @@ def test_a_stateful_service_that_never_started_is_rolled_back(shop):
     result = shop.release({"db": missing}, "--allow", "image-missing", **DATA)
 
     assert "revision 1, is running" in result.stderr and shop.running() == ["db 1"]
+
+
+def test_the_history_names_a_failed_release_and_its_rollback(shop):
+    shop.given({"web": service()})
+    slow = service(deploy={"update_config": {"monitor": "60s"}})
+    result = shop.release({"web": service("2", "exit 1"), "slow": slow})
+    assert result.output.count("waiting for the other services") == 1
+    _, good, failed, restored = shop.succeed("history").stdout.splitlines()
+    assert " good  " in good and " failed " in failed and "good (rollback to 1)" in restored
+
+
+def test_a_release_in_a_single_zone_predicts_no_outage(shop):
+    for node in shop.swarm.nodes.values():
+        node["Spec"]["Labels"]["quorate.zone"] = "use1-az1"
+    assert "outage" not in shop.given({"web": service()}, "--check").stdout

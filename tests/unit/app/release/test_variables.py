@@ -171,3 +171,10 @@ def test_a_task_error_prints_no_value(shop, monkeypatch):
     result = shop.release({"web": service(command="KEY=${KEY} serve")}, "--json")
 
     assert "executable file not found" in result.stderr and "hunter22" not in result.output
+
+
+def test_a_stored_variable_that_no_service_uses_is_reported(shop):
+    shop.write({"web": service(environment=["USED"])})
+    for name in ("USED", "GREETING"):
+        shop.succeed("variables", "set", f"{name}=hello")
+    assert "no service uses the stored GREETING [" in shop.succeed("deploy", "--check").stdout

@@ -45,14 +45,22 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
             taken.update(names)
 
     stack, env = application.stack, f" --env {application.env}" * bool(application.env)
-    store = f"Store it with `quorate variables set NAME{env}`"
     if taken and not stored.in_use:
         cause = f"using variables from {DOTENV} and the shell: {', '.join(sorted(taken))}"
         remedy = f"To deploy the same values from every machine, run `quorate variables import FILE{env}`"
         yield Finding("variables-local", stack, cause, remedy)
+    if unused := sorted(n for n in stored.values.keys() - taken - referenced if not n.startswith("COMPOSE_")):
+        remedy = "To pass one to a service, add its name to the service's `environment`"
+        yield Finding("variables-unused", stack, f"no service uses the stored {', '.join(unused)}", remedy)
     if resolved.ignored:
         cause = f"variables are stored, so the shell's are ignored: {', '.join(sorted(resolved.ignored))}"
         yield Finding("variables-local", stack, cause)
+    yield from _missing(draft, resolved, referenced, env)
+
+
+def _missing(draft: Draft, resolved: Resolved, referenced: set[str], env: str) -> Iterator[Finding]:
+    application, stack, stored = draft.application, draft.application.stack, resolved.stored
+    store = f"Store it with `quorate variables set NAME{env}`"
     released = released_names(draft.running.values())
     for name in sorted(resolved.unset - stored.unset):
         if name not in referenced | released and not _CONVENTIONAL_NAME.fullmatch(name):

@@ -113,7 +113,10 @@ class Rollout:
                 self._show(progress.service, "the migration has completed")
             elif progress.state == "failed" or progress.service not in scheduled:
                 self._show(progress.service, progress_text(progress))
-        return any(progress.state == "converging" for progress in self.services)
+        states = {progress.state for progress in self.services}
+        if states >= {"failed", "converging"}:
+            self._show(self._stack, "waiting for the other services, because the failing one may need them")
+        return "converging" in states
 
     def migration_logs(self, docker_host: str, *, servers: bool = False) -> dict[str, list[str]]:
         """Return the last output of each unfinished migration's failed task, or else its running ones.
