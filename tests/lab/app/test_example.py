@@ -1,0 +1,25 @@
+"""examples/app deploys unchanged."""
+
+import shutil
+
+import pytest
+
+from quorate.resources import resource_path
+
+from ..waiting import eventually
+from .base_images import push_base_images
+
+
+@pytest.mark.part("application")
+def test_the_example_application_keeps_its_count_when_redis_restarts(developer):
+    push_base_images(developer.lab)
+    shutil.copytree(resource_path("examples/app"), developer.root, dirs_exist_ok=True)
+    developer.init()
+    developer.quorate("deploy")
+    developer.quorate("exec", "redis", "--", "redis-cli", "set", "visits", "1000")
+
+    developer.quorate("restart", "redis")
+
+    page = eventually(lambda: developer.get(f"https://{developer.stack}.example.com"))
+    assert page.startswith("Hello from release 1\n")
+    assert int(page.split()[-1]) > 1000
