@@ -62,7 +62,7 @@ NESTED_DEFAULTS = {
     Report: ("fragile",),
     ScalingReport: ("services", "pools"),
 }
-NEW_TIMES = {"last_snapshot", "renewed", "waiting_since"}
+NEW_TIMES = {"bake_seconds", "healthy_since", "last_snapshot", "renewed", "waiting_since"}
 """Fields that 0.2.0 ignores, so only today's readers reject NaN and infinity in them."""
 REJECTED = "rejected"
 each_format = pytest.mark.parametrize("name", FORMATS)
@@ -84,6 +84,10 @@ def released(tmp_path_factory):
         return readers, import_module("quorate.errors").QuorateError
 
 
+def is_finite(value):
+    return all(map(math.isfinite, value.values() if isinstance(value, Mapping) else [value or 0]))
+
+
 def values_of(kind):
     """Return a strategy for a type. Numbers can be negative, and text can be any string."""
     origin, arguments = typing.get_origin(kind), typing.get_args(kind)
@@ -92,7 +96,7 @@ def values_of(kind):
         names = {field.name for field in dataclasses.fields(kind)} - {"schema", "ignored_keys"}
         fields = {name: values_of(hints[name]) for name in sorted(names)}
         for name in names & NEW_TIMES:
-            fields[name] = fields[name].filter(lambda seconds: math.isfinite(seconds or 0))
+            fields[name] = fields[name].filter(is_finite)
         return st.builds(kind, **fields)
     if origin in (types.UnionType, typing.Union):
         return st.one_of(*map(values_of, arguments))
