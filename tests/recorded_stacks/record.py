@@ -64,7 +64,15 @@ CONFIG = {
     "tags": {"team": "shop"},
     "workers": [POOL | GENERAL, POOL | BATCH],
 }
-SMALL = {"egress": "public", "managers": 3, "managersSchedulable": True, "protect": True, "workers": []}
+SMALL = {
+    "attachManagers": False,
+    "egress": "public",
+    "ingress": [{"name": "web", "port": 80}],
+    "managers": 3,
+    "managersSchedulable": True,
+    "protect": True,
+    "workers": [],
+}
 """Settings that exclude some of CONFIG's resources."""
 
 

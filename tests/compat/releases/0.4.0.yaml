@@ -1,26 +1,26 @@
 # Recorded by tests/compat/interface.py. Do not edit.
-config: acceptExposure access access=none access=session-manager backup backup.interval backup.restoreFrom backup.retention
-  cluster crossZone deregistrationDelay disk disk.gib disk.iops disk.throughput disk.type disk.type=gp2 disk.type=gp3
-  disk.type=io1 disk.type=io2 drainSeconds durableVolumes durableVolumes.key durableVolumes.retention ecr efs egress
-  egress=endpoints egress=per-zone egress=public egress=single egressRules egressRules.description egressRules.lastPort
-  egressRules.port egressRules.protocol egressRules.protocol=tcp egressRules.protocol=udp egressRules.to endpointResources
-  endpoints endpoints=ecr endpoints=kms endpoints=logs endpoints=monitoring endpoints=secretsmanager endpoints=sns
-  endpoints=sqs endpoints=sts engine engine.logDriver engine.logOptions engine.noProxy engine.proxy flowLogs flowLogs=cloudwatch
-  flowLogs=none flowLogs=s3 flowLogsBucket github github.branch github.environment github.ownerId github.repository
-  github.repositoryId github.secrets image imageKeys ingress ingress.certificate ingress.clientAddress ingress.clientAddress=none
-  ingress.clientAddress=preserve ingress.clientAddress=proxy-protocol ingress.domain ingress.domains ingress.from
-  ingress.health ingress.health.path ingress.health.port ingress.hostedZone ingress.name ingress.pools ingress.port
-  ingress.protocol ingress.protocol=tcp ingress.protocol=tls ingress.protocol=udp ingress.target layout logs logs.containers
-  logs.retention managerInstanceType managerInstanceTypes managerPlacementGroup managerPolicies managers managersSchedulable
-  metricsFrom monitoring monitoring.emails monitoring.topic network network.subnets network.subnets.private network.subnets.public
-  network.vpcId overlayCidr permissionsBoundary pinVolumes preflight preflight=refuse preflight=warn protect registry
-  registry.ca registry.mirror serviceRoles sessionKey sessionLog survive survive=2-zones survive=node survive=none
-  survive=zone survive=zone+node tags vpcCidr workerImage workers workers.autoscale workers.desired workers.disk
-  workers.disk.gib workers.disk.iops workers.disk.throughput workers.disk.type workers.disk.type=gp2 workers.disk.type=gp3
-  workers.disk.type=io1 workers.disk.type=io2 workers.headroom workers.instanceTypes workers.labels workers.max
-  workers.min workers.name workers.prices workers.securityGroups workers.spot workers.sysctls workers.unneededSeconds
-  workers.volumes workers.volumes.disposable workers.volumes.replicated workers.warm workers.warmImages workers.workerPolicies
-  workers.zoneHeadroom workers.zones zones
+config: acceptExposure access access=none access=session-manager attachManagers backup backup.interval backup.restoreFrom
+  backup.retention cluster crossZone deregistrationDelay disk disk.gib disk.iops disk.throughput disk.type disk.type=gp2
+  disk.type=gp3 disk.type=io1 disk.type=io2 drainSeconds durableVolumes durableVolumes.key durableVolumes.retention
+  ecr efs egress egress=endpoints egress=per-zone egress=public egress=single egressRules egressRules.description
+  egressRules.lastPort egressRules.port egressRules.protocol egressRules.protocol=tcp egressRules.protocol=udp egressRules.to
+  endpointResources endpoints endpoints=ecr endpoints=kms endpoints=logs endpoints=monitoring endpoints=secretsmanager
+  endpoints=sns endpoints=sqs endpoints=sts engine engine.logDriver engine.logOptions engine.noProxy engine.proxy
+  flowLogs flowLogs=cloudwatch flowLogs=none flowLogs=s3 flowLogsBucket github github.branch github.environment
+  github.ownerId github.repository github.repositoryId github.secrets image imageKeys ingress ingress.certificate
+  ingress.clientAddress ingress.clientAddress=none ingress.clientAddress=preserve ingress.clientAddress=proxy-protocol
+  ingress.domain ingress.domains ingress.from ingress.health ingress.health.path ingress.health.port ingress.hostedZone
+  ingress.name ingress.pools ingress.port ingress.protocol ingress.protocol=tcp ingress.protocol=tls ingress.protocol=udp
+  ingress.target layout logs logs.containers logs.retention managerInstanceType managerInstanceTypes managerPlacementGroup
+  managerPolicies managers managersSchedulable metricsFrom monitoring monitoring.emails monitoring.topic network
+  network.subnets network.subnets.private network.subnets.public network.vpcId overlayCidr permissionsBoundary pinVolumes
+  preflight preflight=refuse preflight=warn protect registry registry.ca registry.mirror serviceRoles sessionKey
+  sessionLog survive survive=2-zones survive=node survive=none survive=zone survive=zone+node tags vpcCidr workerImage
+  workers workers.autoscale workers.desired workers.disk workers.disk.gib workers.disk.iops workers.disk.throughput
+  workers.disk.type workers.disk.type=gp2 workers.disk.type=gp3 workers.disk.type=io1 workers.disk.type=io2 workers.headroom
+  workers.instanceTypes workers.labels workers.max workers.min workers.name workers.prices workers.securityGroups
+  workers.spot workers.sysctls workers.unneededSeconds workers.volumes workers.volumes.disposable workers.volumes.replicated
+  workers.warm workers.warmImages workers.workerPolicies workers.zoneHeadroom workers.zones zones
 constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.backup.leader_watch: LEADERLESS_SECONDS
     UNUSABLE, quorate.agent.backup.objects: LIST_SECONDS Objects PATHS, quorate.agent.backup.schedule: MAX_FAILURE_LENGTH
     PLAN_SECONDS RETRY_SECONDS, quorate.agent.backup.survivor: ELECTION_SECONDS, quorate.agent.backup.take: ATTEMPTS
@@ -75,13 +75,13 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     UNANSWERED_SECONDS WAIT_SECONDS, quorate.agent.steward.membership.handover: MIN_MEMBERS PAUSE SILENCE_SECONDS
     TIME_FORMAT, quorate.agent.steward.membership.launches: LAUNCH_SECONDS, quorate.agent.steward.membership.managers: HOLD_SECONDS
     SETTLE_SECONDS STEADY_SECONDS YIELD_SECONDS, quorate.agent.steward.membership.mixed_engines: STRICT_ENGINE,
-  quorate.agent.steward.membership.probation: LABEL_REJECTED, quorate.agent.steward.membership.remove_dead_nodes: ENDED_SECONDS
-    GONE_SECONDS MISSED_SECONDS UNFINISHED_SECONDS, quorate.agent.steward.membership.replace_unresponsive: BRAKE_REMEDY
-    HANG_SECONDS MARK_AGAIN_SECONDS RETRY_SECONDS, quorate.agent.steward.membership.replacement_brake: MAX_UNRESPONSIVE_SHARE
-    RECONNECT_SECONDS, quorate.agent.steward.membership.role_changes: ARRIVAL_SECONDS INVENTORY_LEAD_SECONDS STUCK_SECONDS,
-  quorate.agent.steward.monitoring.aws_events: LAUNCH_HISTORY_SECONDS LAUNCH_SECONDS ROLL_SECONDS, quorate.agent.steward.monitoring.monitor: CHECK_SECONDS
-    CURRENT_SECONDS LEADERLESS_SECONDS PUBLISH_SECONDS STALE_SECONDS, quorate.agent.steward.monitoring.probes: DISK_TIMEOUT_SECONDS
-    LAUNCH_HISTORY_SECONDS MAX_RESPONSE_BYTES, quorate.agent.steward.monitoring.publisher: READ_SECONDS, quorate.agent.steward.observe: CHECK_EXPIRY_SECONDS
+  quorate.agent.steward.membership.remove_dead_nodes: ENDED_SECONDS GONE_SECONDS MISSED_SECONDS UNFINISHED_SECONDS,
+  quorate.agent.steward.membership.replace_unresponsive: BRAKE_REMEDY HANG_SECONDS MARK_AGAIN_SECONDS RETRY_SECONDS,
+  quorate.agent.steward.membership.replacement_brake: MAX_UNRESPONSIVE_SHARE RECONNECT_SECONDS, quorate.agent.steward.membership.role_changes: ARRIVAL_SECONDS
+    INVENTORY_LEAD_SECONDS STUCK_SECONDS, quorate.agent.steward.monitoring.aws_events: LAUNCH_HISTORY_SECONDS LAUNCH_SECONDS
+    ROLL_SECONDS, quorate.agent.steward.monitoring.monitor: CHECK_SECONDS CURRENT_SECONDS LEADERLESS_SECONDS PUBLISH_SECONDS
+    STALE_SECONDS, quorate.agent.steward.monitoring.probes: DISK_TIMEOUT_SECONDS LAUNCH_HISTORY_SECONDS MAX_RESPONSE_BYTES,
+  quorate.agent.steward.monitoring.publisher: READ_SECONDS, quorate.agent.steward.observe: CHECK_EXPIRY_SECONDS
     CONNECT_SECONDS FIRST_POLLS_SECONDS REUSE_SECONDS T TAGGED_CACHE_SECONDS TOKEN_CACHE_SECONDS, quorate.agent.steward.pacing: AT_WORK_SECONDS
     BURST_SECONDS FAILED_WRITE_SECONDS NEXT_REQUEST_SECONDS REQUEST_SECONDS SCALED_SECONDS, quorate.agent.steward.pins.home_rules: CONSENT_SECONDS,
   quorate.agent.steward.pins.keeper: BUSY_SECONDS OBSOLETE_SECONDS QUIET_SECONDS STUCK_SECONDS URGENT_SECONDS WAIT_SECONDS,
@@ -205,8 +205,8 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     LABEL_DRAIN_UNTIL LABEL_HANDED_OVER LABEL_HOME LABEL_HOME_RECORD LABEL_HOST LABEL_INGRESS LABEL_INGRESS_LEFT
     LABEL_INSTANCE LABEL_JOB_DUE LABEL_JOB_NAME LABEL_JOB_RECORD LABEL_JOB_RUN LABEL_JOB_SCHEDULE LABEL_JOB_STATE
     LABEL_JOB_STOPPED LABEL_JOB_TIMEOUT LABEL_MAINTENANCE LABEL_MOVING LABEL_PIN LABEL_POOL LABEL_PORT LABEL_PREFIX
-    LABEL_REDUCED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT LABEL_SNAPSHOT_INTERVAL LABEL_STOPPED
-    LABEL_SURGE LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN MAINTENANCE_INTERRUPT, quorate.contract.listeners: DEREGISTRATION_SECONDS
+    LABEL_REDUCED LABEL_REJECTED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT LABEL_SNAPSHOT_INTERVAL
+    LABEL_STOPPED LABEL_SURGE LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN MAINTENANCE_INTERRUPT, quorate.contract.listeners: DEREGISTRATION_SECONDS
     HEALTH_PATH, quorate.contract.membership_codes: MANAGER_KEPT, quorate.contract.metrics: DESCRIPTIONS DISK_PATH
     MAX_IMAGE_AGE_DAYS MEMORY_PATH VOLUME_FULL_PERCENT VOLUME_METRICS, quorate.contract.node_access: LOGIN_USER
     SSH_DOCUMENT SSH_PORT, quorate.contract.node_list: LAG_SECONDS MAX_BYTES NODE_LIST_ITEM, quorate.contract.node_reports: EXPIRES
@@ -243,9 +243,10 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     EXTENSION OVERLAY_FILE, quorate.operations.app.build.plan: UNBUILT_TAG, quorate.operations.app.compose_cli: Model,
   quorate.operations.app.daily.stack_change: Adjustment, quorate.operations.app.overlay.decisions: ChoosePublic,
   quorate.operations.app.ownership: LABEL_PROJECT, quorate.operations.app.routes.ingress: Say T, quorate.operations.app.routes.ingress_specs: HEALTH
-    INGRESS_STACK LABEL_DIGEST PROXY ROUTER, quorate.operations.app.routes.lab_helper: LAB_HELPER, quorate.operations.app.routes.readiness: PROBE_LABEL
-    PROBE_SOURCE PROBE_TARGET, quorate.operations.app.storage: DEFAULT_GIB EFS_SERVICE, quorate.operations.app.translate.mounted_files: CONFIGURATION_PATH
-    MAX_BYTES MAX_FILES WEB_ROOT, quorate.operations.app.translate.services: ROUTE_LABELS, quorate.operations.app.translate.sources: STORAGE_KINDS,
+    INGRESS_STACK LABEL_DIGEST PROXY ROUTER, quorate.operations.app.routes.lab_helper: LAB_HELPER LAB_IS_OFFLINE,
+  quorate.operations.app.routes.readiness: PROBE_LABEL PROBE_SOURCE PROBE_TARGET, quorate.operations.app.storage: DEFAULT_GIB
+    EFS_SERVICE, quorate.operations.app.translate.mounted_files: CONFIGURATION_PATH MAX_BYTES MAX_FILES WEB_ROOT,
+  quorate.operations.app.translate.services: ROUTE_LABELS, quorate.operations.app.translate.sources: STORAGE_KINDS,
   quorate.operations.app.variables.dotenv: DOTENV, quorate.operations.app.variables.store: MAX_VALUE_BYTES, quorate.operations.app.variables.usage: LABEL_VARIABLES,
   quorate.operations.aws_errors: LOG_IN SETUP_ERRORS, quorate.operations.aws_session: CALLS ROLE_CACHE THROTTLED
     THROTTLED_ATTEMPTS, quorate.operations.cluster.access.engine_api: RESPONSE_SECONDS, quorate.operations.cluster.access.engine_tunnel: CLOSING_SECONDS
@@ -346,8 +347,8 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     ResourceArns, quorate.settings.schema.engine: A_CA A_SERVER CERTIFICATES HIDDEN LOG_OPTIONS MAX_DIRECT_HOSTS
     NEEDED_OPTION, quorate.settings.schema.fields: A_COUNT A_TYPE Count INSTANCE_TYPE InstanceType KEY_ARN KEY_MODEL
     SWITCH ScalarText Text ZONE_ID ZoneIdText, quorate.settings.schema.github: BRANCH GitHubSetting REPOSITORY SESSION_SECONDS,
-  quorate.settings.schema.ingress: CERTIFICATE CrossZoneSetting DeregistrationDelaySetting FROM_INTERNET FROM_VPC
-    IngressSetting LONGEST_DELAY MAX_DOMAINS MAX_LISTENERS PortNumber, quorate.settings.schema.logs: LogsSetting
+  quorate.settings.schema.ingress: AttachManagersSetting CERTIFICATE CrossZoneSetting DeregistrationDelaySetting
+    FROM_INTERNET FROM_VPC IngressSetting LONGEST_DELAY MAX_DOMAINS MAX_LISTENERS PortNumber, quorate.settings.schema.logs: LogsSetting
     RETENTIONS, quorate.settings.schema.metrics: MAX_READERS MetricsFromSetting SECURITY_GROUP, quorate.settings.schema.monitoring: EMAIL
     MAX_EMAILS MonitoringSetting TOPIC, quorate.settings.schema.network: ID_DIGITS, quorate.settings.schema.policies: BoundaryArn
     MAX_POLICIES POLICY_ARN PolicyArns, quorate.settings.schema.pools: IMAGE_NAME ImageName LABEL_KEY MountPatterns
@@ -823,7 +824,7 @@ flags:
   quorate_lab.cli.zone:parser: {? '' : --directory --partition --version =down =up}
 json: {'infra/quorate/cli/app/history.py:23': current revisions stack, 'infra/quorate/cli/app/init.py:25': application
     check cluster created directory kept next region, 'infra/quorate/cli/app/ps.py:31': cluster service services
-    stack, 'infra/quorate/cli/app/release_report.py:140': applied_migrations findings restored_revision urls, 'infra/quorate/cli/app/stack_change.py:133': error
+    stack, 'infra/quorate/cli/app/release_report.py:148': applied_migrations findings restored_revision urls, 'infra/quorate/cli/app/stack_change.py:133': error
     findings stack written, 'infra/quorate/cli/app/variables/change.py:23': changes check stack, 'infra/quorate/cli/app/variables/list_variables.py:20': names
     stack unset, 'infra/quorate/cli/cluster/advise.py:186': advice command outcome service since until, 'infra/quorate/cli/cluster/advise.py:62': error
     missing services, 'infra/quorate/cli/cluster/backup.py:44': bucket cluster, 'infra/quorate/cli/cluster/cancel.py:36': check
@@ -1175,8 +1176,8 @@ modules:
   quorate.agent.steward.ingress.targets_view: {TargetsView: view, TargetsView.awaited: null, TargetsView.awaits_failed_check: listener
       node, TargetsView.concerned: node, TargetsView.is_in: node, TargetsView.last_targets: nodes, TargetsView.listeners: null,
     TargetsView.may_send: node, TargetsView.planned: node, TargetsView.reason_to_serve_on: node, TargetsView.reason_to_stay_in: node
-      leaving * interrupt, TargetsView.state: listener node, TargetsView.states: listener, has_label: node, leaving_seconds: plan,
-    left_at: node, own_health_note: listeners, should_serve: one}
+      leaving * interrupt, TargetsView.serves_for_successor: host node, TargetsView.state: listener node, TargetsView.states: listener,
+    has_label: node, leaving_seconds: plan, left_at: node, own_health_note: listeners, should_serve: one}
   quorate.agent.steward.isolation: {Isolation: clock= _failures=, Isolation.backing_off: subject, Isolation.clock: null,
     Isolation.failed: subject error, Isolation.run: subject call, Isolation.succeeded: subject, Isolation.warnings: null}
   quorate.agent.steward.jobs: {}
@@ -1841,7 +1842,7 @@ modules:
   quorate.contract.plan: {Plan: '* ignored_keys= cluster region= survive layout= zones managers_schedulable= slots
       pools launch_hook termination_hook token_parameter token_key overlay_cidr= drain_seconds= spot_pools= ecr_registry=
       listeners= deregistration_seconds= autoscaled= pool_volumes= pool_zones= backup= restore_from= monitoring=
-      pin_volumes= durable_volumes= service_roles= file_system=', Plan.assignment_of: group, Plan.group_of: slot
+      pin_volumes= durable_volumes= service_roles= file_system= attach_managers=', Plan.assignment_of: group, Plan.group_of: slot
       pool, Plan.listeners_of: group, Plan.role_arn: name, Plan.volumes_of: pool, Plan.zones_of: pool, PlannedPool: name
       group labels=, PlannedSlot: name zone group, PoolVolumes: pool disposable= replicated=, read_plan: document,
     write_plan: plan}
@@ -2704,8 +2705,8 @@ modules:
       labels= volumes= sysctls=', Pool.first_desired: null, Problem: key value bound reason, Problem.line: namespace,
     Region: name partition account zones instance_sizes=, Region.ecr_registry: null, Settings: '* cluster= managers=
       survive= zones layout= managersSchedulable= vpcCidr= network= overlayCidr= egress= ingress= deregistrationDelay=
-      crossZone= access= sessionLog= sessionKey= egressRules= metricsFrom= endpoints= endpointResources= flowLogs=
-      flowLogsBucket= image workerImage= imageKeys= managerInstanceType= managerInstanceTypes= managerPlacementGroup=
+      crossZone= attachManagers= access= sessionLog= sessionKey= egressRules= metricsFrom= endpoints= endpointResources=
+      flowLogs= flowLogsBucket= image workerImage= imageKeys= managerInstanceType= managerInstanceTypes= managerPlacementGroup=
       disk= workers= managerPolicies= permissionsBoundary= drainSeconds= efs= pinVolumes= ecr= registry= engine=
       acceptExposure= preflight= protect= tags= backup= monitoring= logs= durableVolumes= serviceRoles= github=',
     Settings.disk_of: pool, Settings.image_for: role, Settings.in_order_of_zone_ids: '', Settings.manager_types: null,
@@ -2718,8 +2719,8 @@ modules:
   quorate.settings.changes: {}
   quorate.settings.changes.disks: {DeployedDisk: iops throughput, template_disk: disk deployed, template_suffix: disk
       deployed}
-  quorate.settings.changes.ingress: {DeployedBalancer: dns_name subnets protected, DeployedIngress: balancers= listeners=,
-    check_ingress_changes: settings living namespace, loses_subnet: settings living scheme}
+  quorate.settings.changes.ingress: {DeployedBalancer: dns_name subnets protected, DeployedIngress: balancers= listeners=
+      managers_attached=, check_ingress_changes: settings living namespace, loses_subnet: settings living scheme}
   quorate.settings.changes.logs: {LaunchedNodes: user_data instances, LogChanges: warnings= awslogs_policies=, TaskRole: pool
       key has_policies, check_log_changes: settings template read_nodes namespace, plan_log_changes: settings template
       read_nodes namespace awslogs_policies, task_roles: settings}
@@ -2776,12 +2777,12 @@ modules:
   quorate.settings.schema.cluster: {Egress: null, Egress.ENDPOINTS: null, Egress.PER_ZONE: null, Egress.PUBLIC: null,
     Egress.SINGLE: null, PreflightMode: null, PreflightMode.REFUSE: null, PreflightMode.WARN: null, Settings: '*
       cluster= managers= survive= zones layout= managersSchedulable= vpcCidr= network= overlayCidr= egress= ingress=
-      deregistrationDelay= crossZone= access= sessionLog= sessionKey= egressRules= metricsFrom= endpoints= endpointResources=
-      flowLogs= flowLogsBucket= image workerImage= imageKeys= managerInstanceType= managerInstanceTypes= managerPlacementGroup=
-      disk= workers= managerPolicies= permissionsBoundary= drainSeconds= efs= pinVolumes= ecr= registry= engine=
-      acceptExposure= preflight= protect= tags= backup= monitoring= logs= durableVolumes= serviceRoles= github=',
-    Settings.disk_of: pool, Settings.image_for: role, Settings.in_order_of_zone_ids: '', Settings.manager_types: null,
-    Settings.spread: null, Settings.zones_of: pool, zone_number: zone_id}
+      deregistrationDelay= crossZone= attachManagers= access= sessionLog= sessionKey= egressRules= metricsFrom=
+      endpoints= endpointResources= flowLogs= flowLogsBucket= image workerImage= imageKeys= managerInstanceType=
+      managerInstanceTypes= managerPlacementGroup= disk= workers= managerPolicies= permissionsBoundary= drainSeconds=
+      efs= pinVolumes= ecr= registry= engine= acceptExposure= preflight= protect= tags= backup= monitoring= logs=
+      durableVolumes= serviceRoles= github=', Settings.disk_of: pool, Settings.image_for: role, Settings.in_order_of_zone_ids: '',
+    Settings.manager_types: null, Settings.spread: null, Settings.zones_of: pool, zone_number: zone_id}
   quorate.settings.schema.disks: {Disk: '* gib= type= iops= throughput=', disk_problems: key disk}
   quorate.settings.schema.durable_volumes: {DurableVolumesKeys: '* key= retention=', DurableVolumesKeys.retention_days: null}
   quorate.settings.schema.egress: {EndpointService: null, EndpointService.ECR: null, EndpointService.KMS: null,
