@@ -62,7 +62,7 @@ NESTED_DEFAULTS = {
     Report: ("fragile",),
     ScalingReport: ("services", "pools"),
 }
-NEW_TIMES = {"bake_seconds", "healthy_since", "last_snapshot", "renewed", "waiting_since"}
+NEW_TIMES = {"bake_seconds", "finished_at", "healthy_since", "last_snapshot", "renewed", "waiting_since"}
 """Fields that 0.2.0 ignores, so only today's readers reject NaN and infinity in them."""
 REJECTED = "rejected"
 each_format = pytest.mark.parametrize("name", FORMATS)
