@@ -1,4 +1,4 @@
-"""An unprivileged user builds and publishes an AMI with the installed wheel.
+"""An unprivileged user builds and publishes an AMI with the installed wheel, under the patch role.
 
 Real: the wheel, Packer, pip's downloads, Ansible over SSH, every role, Debian's packages and the agent's
 installation. Simulated: AWS is the lab's cloud, the build instance is a Debian 13 chroot behind sshd on
@@ -25,6 +25,7 @@ from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_image
 
 from ..pulumi_cli.command import built_program
 from .installation import run
+from .patch_role import PatchRole, tag_like_current_packer
 from .tutorial import commands
 
 USER = {"user": "nobody", "group": "nogroup", "extra_groups": []}
@@ -59,11 +60,30 @@ def instance(home, tmp_path):
 
 
 @pytest.fixture
-def aws():
+def cloud(monkeypatch):
+    tag_like_current_packer(monkeypatch)
+    with Cloud() as running:
+        yield running
+
+
+@pytest.fixture
+def aws(cloud):
     """A factory of clients for the lab's cloud."""
     session = boto3.Session("lab", "lab", region_name="us-east-1")
-    with Cloud() as cloud:
-        yield lambda service: session.client(service, endpoint_url=cloud.endpoint)
+    return lambda service, **keys: session.client(service, endpoint_url=cloud.endpoint, **keys)
+
+
+@pytest.fixture
+def role(cloud, aws, home):
+    run("touch", home / "up.log", **USER)
+    role = PatchRole(cloud, aws, "mine-trial", home / "up.log")
+    # The chroot accepts only its own key, so Packer does not make these two calls here.
+    ec2 = aws("ec2", **{name.lower(): value for name, value in role.keys.items()})
+    tags = [{"ResourceType": "key-pair", "Tags": [{"Key": "quorate:build", "Value": "1"}]}]
+    ec2.create_key_pair(KeyName="packer_1", TagSpecifications=tags)
+    ec2.delete_key_pair(KeyName="packer_1")
+    yield role
+    assert [counted.denial.reason for counted in cloud.denials.all()] == []
 
 
 @pytest.fixture
@@ -79,14 +99,14 @@ def ssm_agent_url(tmp_path):
 
 @pytest.mark.timeout(1200)
 def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
-    without_extras, home, instance, aws, ssm_agent_url
+    without_extras, home, role, instance, aws, *, ssm_agent_url
 ):
     ec2 = aws("ec2")
     backend = ec2_backends[DEFAULT_ACCOUNT_ID]["us-east-1"]
     add_public_images(backend)
     debian = backend.amis[PUBLIC_IMAGES[0]]
     debian.name, debian.owner_id = BASE_AMI, read_variables("base")["source_ami_owner"]
-    ec2.import_key_pair(KeyName="build", PublicKeyMaterial=(home / "key.pub").read_bytes())
+    ec2.import_key_pair(KeyName="packer_build", PublicKeyMaterial=(home / "key.pub").read_bytes())
     environment = {name: value for name, value in os.environ.items() if name.startswith("PIP_")} | {
         "PATH": str(home / "bin"),
         "HOME": str(home),
@@ -125,15 +145,17 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
             "caller_cidr": "127.0.0.1/32",
             "ssh_host": "127.0.0.1",
             "ssh_port": str(instance.port),
-            "ssh_keypair_name": "build",
+            "ssh_keypair_name": "packer_build",
             "ssh_private_key_file": str(instance.key),
         },
     )
 
     # This user has no language host for Pulumi. test_pulumi_project.py continues from a published image.
-    build = execute(f"{up} --yes", cwd=project, code=1)
+    log = home / "up.log"
+    execute(f"/bin/sh -c '{without_extras.commands}/{up} --yes 2>{log}'", cwd=project, code=1)
 
-    assert "$ pulumi up --yes" in build.stderr, build.stdout + build.stderr
+    assert "$ pulumi up --yes" in log.read_text(), log.read_text()
+    assert {"ec2:RunInstances", "ec2:CopyImage", "ec2:CreateTags", "ssm:PutParameter"} <= role.calls
     assert json.loads(execute(f"{up} --check --json", cwd=project).stdout)["steps"] == ["create the cluster"]
     pins = own_variables("base", variables)
     assert (pins["source_ami_name"], pins["ssm_agent_version"]) == (BASE_AMI, "3.3.1.0")
@@ -142,6 +164,11 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     assert {"Key": "quorate:git", "Value": __version__} in image["Tags"]
     (reservation,) = ec2.describe_instances()["Reservations"]
     assert reservation["Instances"][0]["State"]["Name"] == "terminated"
+
+    # The engine's pin reads only Debian's package lists, on the internet.
+    environment |= role.keys
+    for command in ("pin base", "pin ssm-agent", "build --keep-versions --check", "prune --yes"):
+        execute(f"quorate image {command}", cwd=project)
 
     run("chroot", instance.root, "/opt/quorate/bin/python", "-I", "-c", "import quorate.agent.steward.leader")
     assert os.access(instance.root / "usr/lib/quorate/set-hostname", os.X_OK)

@@ -4,7 +4,7 @@ packer {
   required_plugins {
     amazon = {
       source  = "github.com/hashicorp/amazon"
-      version = ">= 1.2.0"
+      version = ">= 1.2.2" # Copies an AMI's tags, which the patch role requires.
     }
     ansible = {
       source  = "github.com/hashicorp/ansible"

@@ -70,7 +70,7 @@ class PolicyRun:
             _POLICY_TAG: self._policy["PolicyId"],
             _SCHEDULE_TAG: schedule["Name"],
         }
-        parameters = {"VolumeId": volume_id}
+        parameters = {"VolumeId": volume_id, "TagSpecification.1.ResourceType": "snapshot"}
         for number, (key, value) in enumerate(tags.items(), start=1):
             prefix = f"TagSpecification.1.Tag.{number}"
             parameters |= {f"{prefix}.Key": key, f"{prefix}.Value": value}

@@ -97,12 +97,16 @@ class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
         return ActionResult({"SpotInstanceRequests": requests})
 
     def copy_image(self) -> ActionResult:
-        """Copy an AMI with its root device name and the requested KMS key, both of which moto drops."""
+        """Copy an AMI with its root device name and the requested KMS key and tags, which moto drops."""
         response = super().copy_image()
         result: Any = response.result
         copy = self.ec2_backend.amis[result["ImageId"]]
         source_backend = ec2_backends[self.current_account][self._get_param("SourceRegion")]
-        copy.root_device_name = source_backend.amis[self._get_param("SourceImageId")].root_device_name
+        source = source_backend.amis[self._get_param("SourceImageId")]
+        copy.root_device_name = source.root_device_name
+        copy.ebs_snapshot.volume.id = "vol-ffffffff"  # EC2's placeholder for a copy's volume
+        if self._get_param("CopyImageTags"):
+            copy.add_tags(dict(source_backend.tags.get(source.id, {})))
         if key := self._get_param("KmsKeyId"):
             copy.ebs_snapshot.encrypted, copy.ebs_snapshot.kms_key_id = True, key
         return response

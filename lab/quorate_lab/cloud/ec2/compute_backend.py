@@ -186,8 +186,13 @@ class ComputeBackend(EC2Backend):
         super().release_address(address, allocation_id)
 
     def create_image(self, instance_id: str, *args: Any, **kwargs: Any) -> Ami:
-        """Keep the root device's name, as EC2 does."""
+        """Keep the root device's name and tag the snapshot, as EC2 does."""
+        requested = kwargs.get("tag_specifications", ())
+        if for_snapshot := [entry for entry in requested if entry["ResourceType"] == "snapshot"]:
+            kwargs["tag_specifications"] = [entry for entry in requested if entry not in for_snapshot]
         image = super().create_image(instance_id, *args, **kwargs)
+        for entry in for_snapshot:
+            image.ebs_snapshot.add_tags({tag["Key"]: tag["Value"] for tag in entry["Tags"]})
         if source := self.amis.get(self.get_instance(instance_id).image_id):
             image.root_device_name = source.root_device_name
         return image

@@ -105,6 +105,11 @@ class AccountState:
         disk = backend.volumes.get(disk_id) or backend.snapshots.get(disk_id)
         return disk.kms_key_id if disk else None
 
+    def snapshot_origin(self, region: str, snapshot_id: str) -> tuple[str, bool] | None:
+        """Return the ID of a snapshot's volume, and whether the snapshot is encrypted."""
+        snapshot = ec2_backends[ACCOUNT][region].snapshots.get(snapshot_id)
+        return (snapshot.volume.id, bool(snapshot.encrypted)) if snapshot else None
+
     def attached_instance(self, region: str, volume_id: str) -> str | None:
         """Return the ID of the instance that a volume is attached to."""
         volume = ec2_backends[ACCOUNT][region].volumes.get(volume_id)

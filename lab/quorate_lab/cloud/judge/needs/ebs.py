@@ -19,7 +19,7 @@ _Pairs = list[tuple[str, str | list[str]]]
 _RESOURCE_TAGS = ("aws:ResourceTag/", "ec2:ResourceTag/")
 _KNOWN = (*(f"{prefix}*" for prefix in _RESOURCE_TAGS), "aws:RequestTag/*", "aws:TagKeys", "ec2:CreateAction")
 _IMAGE_CALLS = ("DeregisterImage", "DescribeImageAttribute", "ModifyImageAttribute")
-_KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance", "ami": "image"}
+_KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance", "ami": "image", "sg": "security-group"}
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
@@ -32,15 +32,15 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
             return _create_snapshot(call, volume)
         case "AttachVolume" | "DetachVolume":
             instance = call.text("InstanceId") or call.account.attached_instance(call.region, volume)
-            needed = [_on_existing(call, resource) for resource in (volume, instance) if resource]
+            needed = [on_existing(call, resource) for resource in (volume, instance) if resource]
             if call.action == "AttachVolume":
                 needed += _on_key(call, call.account.disk_key(call.region, volume), "CreateGrant", "Decrypt")
             return needed or None
         case action if action in {"ModifyVolume", "DeleteVolume", "DeleteSnapshot", *_IMAGE_CALLS}:
-            return [_on_existing(call, volume or call.text("SnapshotId") or call.text("ImageId") or "")]
+            return [on_existing(call, volume or call.text("SnapshotId") or call.text("ImageId") or "")]
         case "CreateTags" | "DeleteTags":
             pairs = _request_tags(_tags(call.parameters, "Tag."))
-            return [_on_existing(call, resource, pairs) for resource in call.texts("ResourceId")] or None
+            return [on_existing(call, resource, pairs) for resource in call.texts("ResourceId")] or None
     return None
 
 
@@ -49,8 +49,8 @@ def _create_volume(call: JudgedCall) -> list[AccessRequest]:
     source_key = call.account.disk_key(call.region, snapshot) if snapshot else None
     key = call.text("KmsKeyId") or source_key
     encrypted = "true" if key or call.text("Encrypted") == "true" else "false"
-    needed = _on_new(call, "volume", [("ec2:Encrypted", encrypted)])
-    needed += [_on_existing(call, snapshot)] if snapshot else []
+    needed = on_new(call, "volume", [("ec2:Encrypted", encrypted)])
+    needed += [on_existing(call, snapshot)] if snapshot else []
     needed += _on_key(call, key, "GenerateDataKeyWithoutPlaintext", "CreateGrant")
     if source_key and _key_arn(call, source_key) != _key_arn(call, key):
         needed += _on_key(call, source_key, "ReEncryptFrom") + _on_key(call, key, "ReEncryptTo")
@@ -58,29 +58,39 @@ def _create_volume(call: JudgedCall) -> list[AccessRequest]:
 
 
 def _create_snapshot(call: JudgedCall, volume: str) -> list[AccessRequest]:
-    needed = [_on_existing(call, volume), *_on_new(call, "snapshot", [])]
+    needed = [on_existing(call, volume), *on_new(call, "snapshot", [])]
     if "dlm:managed" in _tags(call.parameters, "TagSpecification."):
         # AWS tells users to let a lifecycle policy's role use the key of an encrypted volume.
         needed += _on_key(call, call.account.disk_key(call.region, volume), "CreateGrant", "Decrypt")
     return needed
 
 
-def _on_existing(call: JudgedCall, resource_id: str, pairs: _Pairs | None = None) -> AccessRequest:
+def on_existing(call: JudgedCall, resource_id: str, pairs: _Pairs | None = None) -> AccessRequest:
+    """Return the IAM permission for the call on an existing EC2 resource."""
     kind = _KINDS.get(resource_id.partition("-")[0])
     tags = call.account.ec2_tags(call.region, resource_id)
     tagged = [(f"{prefix}{key}", value) for prefix in _RESOURCE_TAGS for key, value in tags.items()]
+    if origin := call.account.snapshot_origin(call.region, resource_id):
+        volume, encrypted = origin
+        tagged += [
+            ("ec2:ParentVolume", _arn(call, "volume", volume)),
+            ("ec2:Encrypted", str(encrypted).lower()),
+        ]
     arn = _arn(call, kind, resource_id) if kind else None
     return call.needs(call.name, arn, [("ec2:Region", call.region), *tagged, *(pairs or ())], _KNOWN)
 
 
-def _on_new(call: JudgedCall, kind: str, pairs: _Pairs) -> list[AccessRequest]:
-    """Return the IAM permissions to create an EBS volume or snapshot, and to apply any requested tags."""
-    tags = _tags(call.parameters, "TagSpecification.")
+def on_new(call: JudgedCall, kind: str, pairs: _Pairs, name: str = "*") -> list[AccessRequest]:
+    """Return the IAM permissions to create an EC2 resource, and to apply any requested tags."""
+    tags: dict[str, str | None] = {}
+    for key, value in call.parameters.items():
+        if key.endswith(".ResourceType") and value == kind:
+            tags |= _tags(call.parameters, key.removesuffix("ResourceType"))
     pairs = [("ec2:Region", call.region), *pairs, *_request_tags(tags)]
-    needed = [call.needs(call.name, _arn(call, kind, "*"), pairs, _KNOWN)]
+    needed = [call.needs(call.name, _arn(call, kind, name), pairs, _KNOWN)]
     if tags:
         pairs.append(("ec2:CreateAction", call.action))
-        needed.append(call.needs("ec2:CreateTags", _arn(call, kind, "*"), pairs, _KNOWN))
+        needed.append(call.needs("ec2:CreateTags", _arn(call, kind, name), pairs, _KNOWN))
     return needed
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate_lab.cloud.judge.access_request import AccessRequest
-from quorate_lab.cloud.judge.needs import ebs
+from quorate_lab.cloud.judge.needs import ebs, image_builds
 from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
 from quorate_lab.cloud.judge.needs.logins import on_instance
 
@@ -13,6 +13,7 @@ _UNLIMITED = frozenset(
         "DescribeImages",
         "DescribeInstanceStatus",
         "DescribeInstances",
+        "DescribeKeyPairs",
         "DescribeLaunchTemplates",
         "DescribeLaunchTemplateVersions",
         "DescribeNetworkInterfaces",
@@ -39,4 +40,4 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
         return [call.needs(call.name, "*", region)]
     if action in _INSTANCES:
         return [on_instance(call, instance, "ec2", region) for instance in call.texts("InstanceId")] or None
-    return ebs.access_requests(call)
+    return ebs.access_requests(call) or image_builds.access_requests(call)

@@ -13,7 +13,9 @@ from .conftest import ACCOUNT, Node, allow, is_denied
 UNMAPPED: dict[str, tuple[str, Callable[[Any, Node], Any]]] = {
     "ec2:RunInstances": (
         "ec2",
-        lambda c, n: c.run_instances(ImageId="ami-0123456789abcdef0", MinCount=1, MaxCount=1),
+        lambda c, n: c.run_instances(
+            ImageId="ami-0123456789abcdef0", MinCount=1, MaxCount=1, IamInstanceProfile={"Name": "x"}
+        ),
     ),
     "iam:CreateRole": ("iam", lambda c, n: c.create_role(RoleName="x", AssumeRolePolicyDocument="{}")),
     "sts:GetSessionToken": ("sts", lambda c, n: c.get_session_token()),
