@@ -135,6 +135,7 @@ def main(arguments):
             if clean_commit() != commit:
                 print(f"the checkout changed during stage {name}, so its result is void", file=sys.stderr)
                 return 1
+            passed = read_passed(commit)  # Another terminal may have run another stage meanwhile.
             passed.pop(name, None)
             (failed if code else passed)[name] = seconds = time.monotonic() - started
             write_passed(commit, passed)

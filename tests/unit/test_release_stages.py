@@ -108,3 +108,11 @@ def test_every_test_and_part_that_a_stage_names_exists():
         for test in (argument for argument in command if argument.startswith("tests/")):
             file, _, function = test.partition("::")
             assert f"def {function or 'test_'}" in (ROOT / file).read_text(), test
+
+
+def test_a_stage_that_passes_in_another_terminal_meanwhile_is_kept(run, monkeypatch):
+    monkeypatch.setattr(
+        release, "run", lambda *_, **__: release.write_passed(release.clean_commit(), {"b": 1})
+    )
+    run("a")
+    assert release.read_passed(release.clean_commit()).keys() == {"a", "b"}
