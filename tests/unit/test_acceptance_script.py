@@ -152,3 +152,18 @@ def test_an_account_id_with_a_leading_zero_stays_text_in_the_stack_file(tmp_path
     (file := run.project / "Pulumi.test.yaml").write_text("config: {}")
     steps._configure(run)
     assert '"012345678989"' in file.read_text()
+
+
+def test_the_chosen_engine_is_in_the_image_variables_before_the_cluster_is_created(tmp_path, monkeypatch):
+    run, execute = Run(tmp_path, "engine", ACCOUNT, "us-east-1", "trial"), Run.execute
+
+    def stop_at_up(self, *argv, **options):
+        if "up" in argv:
+            raise KeyboardInterrupt
+        return execute(self, *argv, **options)
+
+    monkeypatch.setattr(Run, "execute", stop_at_up)
+    with pytest.raises(KeyboardInterrupt):
+        steps.run_steps(run, "docker")
+    lines = (run.project / steps.PROJECT_FILE).read_text().splitlines()
+    assert [line.split()[-1] for line in lines if line.startswith("engine_source")] == ['"docker"']
