@@ -45,7 +45,7 @@ READS = {
     },
 }
 """The names and arguments of the commands that run after each kind of deployment."""
-READ_RUNS, RELEASES = 3, 3
+READ_RUNS, RELEASES = 7, 3
 
 
 def figures() -> Iterator[Figure]:

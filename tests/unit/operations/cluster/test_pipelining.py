@@ -103,7 +103,8 @@ def test_all_services_that_a_validation_has_created_are_removed(server):
 
 
 def test_requests_that_were_sent_ahead_get_their_own_responses(server):
-    server.api.send_ahead(("/a", {}), ("/b", {}))
+    for _ in range(2):
+        server.api.send_ahead(("/a", {}), ("/b", {}))
     assert [server.api.get(f"/{name}")[0]["Name"] for name in "acb"] == list("acb")
     assert sorted(server.requests) == ["GET a", "GET b", "GET c"]
 

@@ -52,9 +52,10 @@ class EngineApi:
 
     def send_ahead(self, *requests: tuple[str, dict[str, str]]) -> None:
         """Send the paths and queries that this thread will read next, so that they share one round trip."""
-        self._end_pipeline()
-        if not requests:
+        targets = deque(starmap(_target, requests))
+        if not targets or targets == self._sent:
             return
+        self._end_pipeline()
         connection = self._connection()
         try:
             if connection.sock is None:
@@ -62,7 +63,7 @@ class EngineApi:
         except OSError:  # The first read reports it.
             connection.close()
             return
-        self._sent.extend(starmap(_target, requests))
+        self._sent = targets
         self._pipeline = connection, Pipeline(connection.sock, map(Request, self._sent))
 
     @contextmanager

@@ -72,17 +72,26 @@ def task_name(service: str, slot: int, task_id: str) -> str:
 
 def find_service(api: EngineApi, name: str) -> ServiceTasks:
     """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
+    api.send_ahead(*service_requests(name))
     service = _named_service(api, name)
-    label = [f"{LABEL_JOB_NAME}={service.name}"]
-    of_runs = [(path, filter_query(label=label)) for path in ("/services", "/tasks") if service.is_job]
-    api.send_ahead(("/tasks", filter_query(service=[service.id])), *of_runs, ("/nodes", {}))
-    raws, runs = api.get("/tasks", service=[service.id]), dict[str, str]()
+    raws, nodes, runs = api.get("/tasks", service=[name]), api.get("/nodes"), dict[str, str]()
     if service.is_job:
+        label = [f"{LABEL_JOB_NAME}={service.name}"]
+        query = filter_query(label=label)
+        api.send_ahead(("/services", query), ("/tasks", query), ("/nodes", {}))
         runs = {raw["ID"]: raw["Spec"]["Name"] for raw in api.get("/services", label=label)}
-        raws += [
-            raw for raw in api.get("/tasks", label=label) if raw["ServiceID"] in runs.keys() - {service.id}
-        ]
-    return service_tasks(service, runs, raws, api.get("/nodes"))
+        raws += [raw for raw in api.get("/tasks", label=label) if raw["ServiceID"] != service.id]
+        nodes = api.get("/nodes")  # A run may be on a node that has just joined.
+    return service_tasks(service, runs, raws, nodes)
+
+
+def service_requests(name: str) -> list[tuple[str, dict[str, str]]]:
+    """Return the first requests of `find_service`, which a caller can send ahead together with its own."""
+    return [
+        ("/services", filter_query(name=[name])),
+        ("/tasks", filter_query(service=[name])),
+        ("/nodes", {}),
+    ]
 
 
 def service_tasks(

@@ -10,11 +10,12 @@ from dataclasses import dataclass, field
 from itertools import islice
 
 from quorate.errors import Unknown
-from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent, filter_query
+from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, Silent
 from quorate.operations.cluster.access.find_tasks import (
     ServiceNotFound,
     ServiceTasks,
     find_service,
+    service_requests,
     task_name,
 )
 from quorate.operations.cluster.access.leader_engine import leader_engine
@@ -120,7 +121,7 @@ class ServiceLogs:
             self._docker_host, self._api, info = self.shared.docker_host, self.shared.api, self.shared.info
         else:
             self._connect()
-            self._api.send_ahead(("/info", {}), ("/services", filter_query(name=[self.service])))
+            self._api.send_ahead(("/info", {}), *service_requests(self.service))
             info = self._api.get("/info")
         since_ns, self._started_ns = _period(info, since)
         is_shipped = info["LoggingDriver"] == "awslogs"
