@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import subprocess
 import sys
 from pathlib import Path
@@ -37,4 +39,7 @@ def _main(directory: str, action: str, *arguments: str) -> int | str:
 
 
 if __name__ == "__main__":
+    # A release waits for this process, which is too short-lived to benefit from garbage collection.
+    gc.disable()
+    atexit.register(gc.freeze)
     sys.exit(_main(*sys.argv[1:]))

@@ -17,7 +17,7 @@ from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.follow.convergence import ServiceProgress
+from quorate.operations.deploy.follow.convergence import ServiceProgress, is_settled
 from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
 from quorate.operations.deploy.history import DeploymentHistory
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -130,6 +130,7 @@ class StackDeploy:
 
     With a review, the outcome has the logs of all failed services.
     """
+    _inspected: set[str] | None = field(default=None, init=False)
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -290,7 +291,7 @@ class StackDeploy:
         rollout = self._rollout(prepared, before)
         stage, self.outcome.written, self.outcome.new_stack = Stage.FAILED, True, not before.services
         try:
-            stage = self._write_and_follow(source, prepared, rollout, history)
+            stage = self._write_and_follow(source, prepared, rollout, history, before)
         except KeyboardInterrupt:
             stage = Stage.INTERRUPTED
             raise
@@ -324,6 +325,7 @@ class StackDeploy:
         prepared: Prepared,
         rollout: Rollout,
         history: DeploymentHistory,
+        before: StackState,
     ) -> Stage:
         rollout.start()
         for _ in POLLS.rounds(self.deadline):
@@ -331,7 +333,7 @@ class StackDeploy:
                 break
         record = _recorder(source, prepared, rollout, history)
         record(converged=False)
-        self._follow(rollout)
+        self._follow(rollout, partial(self._inspect_tasks, prepared, before))
         if self.review and not rollout.waiting and all(p.state == "converged" for p in rollout.services):
             reasons = self.review()
             rollout.services = [
@@ -378,15 +380,26 @@ class StackDeploy:
 
     def _inspect_tasks(self, prepared: Prepared, before: StackState, after: StackState) -> None:
         """Add what only the nodes know. The deployment's result stands even if the leader is lost now."""
+        running = {task.id for task in after.tasks if task.state == "running" and task.stays}
+        if running == self._inspected:
+            return
         with suppress(QuorateError):
             found = new_anonymous_volumes(self._request, before, after)
             known = {finding.cause for finding in prepared.preview.findings}
             self.outcome.findings = [finding for finding in found if finding.cause not in known]
+            self._inspected = running
 
-    def _follow(self, rollout: Rollout) -> None:
+    def _follow(self, rollout: Rollout, meanwhile: Callable[[StackState], None]) -> None:
+        """Call `meanwhile` once, when all tasks run and only the period of stability remains."""
+        was_called = False
         for _ in POLLS.rounds(self.deadline):
             if not rollout.poll():
                 return
+            if not was_called and all(is_settled(rollout.state, s) for s in rollout.state.services):
+                was_called = True
+                meanwhile(rollout.state)
+                if not rollout.poll():  # A slow node may have used up the timeout.
+                    return
 
     def _prune_versions(self, engine: StackEngine, specs: StackSpecs) -> None:
         """Remove the config and secret versions that no service or stored revision needs."""

@@ -125,3 +125,17 @@ def test_a_large_stack_reports_a_late_failure_without_waiting_for_the_timeout(cl
     cluster.swarm.registry.missing.add(f"{IMAGE}.1")
     result = cluster.deploy(cluster.file(stack(11, web=service(image=f"{IMAGE}.1"))), "--force")
     assert result.code == 1 and "consecutive tasks have failed" in result.output
+
+
+@pytest.mark.parametrize("login_seconds", [3, 60])
+def test_new_tasks_are_inspected_once_while_they_prove_stable(cluster, login_seconds):
+    logins, start = [], cluster.swarm.now
+
+    def log_in(_method, path):
+        if path.endswith("/containers/json"):
+            logins.append(cluster.swarm.now - start)
+            cluster.swarm.advance(login_seconds)
+
+    cluster.before_call.append(log_in)
+    deploy(cluster, stack(1), "--timeout", "30s")
+    assert len(logins) == 1 and logins[0] < 5
