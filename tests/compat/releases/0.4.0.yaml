@@ -822,9 +822,9 @@ flags:
   quorate_lab.cli.status:parser: {? '' : --directory --json --version}
   quorate_lab.cli.up:parser: {? '' : --config --directory --patience --timeout --version}
   quorate_lab.cli.zone:parser: {? '' : --directory --partition --version =down =up}
-json: {'infra/quorate/cli/app/history.py:23': current revisions stack, 'infra/quorate/cli/app/init.py:25': application
+json: {'infra/quorate/cli/app/history.py:28': current revisions stack, 'infra/quorate/cli/app/init.py:25': application
     check cluster created directory kept next region, 'infra/quorate/cli/app/ps.py:31': cluster service services
-    stack, 'infra/quorate/cli/app/release_report.py:148': applied_migrations findings restored_revision urls, 'infra/quorate/cli/app/stack_change.py:133': error
+    stack, 'infra/quorate/cli/app/release_report.py:154': applied_migrations findings restored_revision urls, 'infra/quorate/cli/app/stack_change.py:133': error
     findings stack written, 'infra/quorate/cli/app/variables/change.py:23': changes check stack, 'infra/quorate/cli/app/variables/list_variables.py:20': names
     stack unset, 'infra/quorate/cli/cluster/advise.py:186': advice command outcome service since until, 'infra/quorate/cli/cluster/advise.py:62': error
     missing services, 'infra/quorate/cli/cluster/backup.py:44': bucket cluster, 'infra/quorate/cli/cluster/cancel.py:36': check
@@ -2105,8 +2105,8 @@ modules:
   quorate.operations.cluster.access.find_tasks: {ServiceNotFound: null, ServiceTasks: service tasks nodes ready
       containers runs=, ServiceTasks.describe: task, ServiceTasks.name: task, ServiceTasks.on_ready_node: task,
     TaskLogin: tunnel container task, TaskLogin.description: null, choose_tasks: found task node, find_service: api
-      name, service_tasks: service runs tasks members, task_login: table service task node approve=, task_name: service
-      slot task_id}
+      name, service_requests: name, service_tasks: service runs tasks members, task_login: table service task node
+      approve=, task_name: service slot task_id}
   quorate.operations.cluster.access.leader_engine: {EngineTunnel: running_node docker_host first_output _ssh _shared,
     EngineTunnel.argv: command * terminal=, EngineTunnel.ends_soon: '', EngineTunnel.environment: null, EngineTunnel.lost: null,
     EngineTunnel.node: null, EngineTunnel.run: command given, leader_engine: table patience=, require_docker: ''}
@@ -3275,9 +3275,9 @@ modules:
       disk_id, AccountState.ec2_tags: region resource_id, AccountState.group: region name, AccountState.group_of: region
       instance_id, AccountState.hash_key: region table, AccountState.instance_tags: region instance_id, AccountState.key: region
       key_id, AccountState.parameter: region name, AccountState.parameters_below: region path, AccountState.role: name,
-    AccountState.role_by_arn: arn, AccountState.target_group_tags: region arn, AccountState.user: access_key_id,
-    StoredGroup: arn tags, StoredKey: arn policy, StoredParameter: name secure key_id, StoredRole: arn documents
-      boundary= trust= tags=}
+    AccountState.role_by_arn: arn, AccountState.snapshot_origin: region snapshot_id, AccountState.target_group_tags: region
+      arn, AccountState.user: access_key_id, StoredGroup: arn tags, StoredKey: arn policy, StoredParameter: name
+      secure key_id, StoredRole: arn documents boundary= trust= tags=}
   quorate_lab.cloud.judge.conditions: {Condition: operator key values, Condition.holds: request, ConditionResult: outcome
       why=, Tristate: null, Tristate.NO: null, Tristate.UNKNOWN: null, Tristate.YES: null, hold: conditions request,
     read: block}
@@ -3292,9 +3292,11 @@ modules:
   quorate_lab.cloud.judge.needs.cloudwatch: {access_requests: call}
   quorate_lab.cloud.judge.needs.dlm: {access_requests: call}
   quorate_lab.cloud.judge.needs.dynamodb: {access_requests: call}
-  quorate_lab.cloud.judge.needs.ebs: {access_requests: call}
+  quorate_lab.cloud.judge.needs.ebs: {access_requests: call, on_existing: call resource_id pairs=, on_new: call
+      kind pairs name=}
   quorate_lab.cloud.judge.needs.ec2: {access_requests: call}
   quorate_lab.cloud.judge.needs.ecr: {access_requests: call}
+  quorate_lab.cloud.judge.needs.image_builds: {access_requests: call}
   quorate_lab.cloud.judge.needs.judged_call: {JudgedCall: call account common_keys, JudgedCall.action: null, JudgedCall.arn: service
       resource, JudgedCall.name: null, JudgedCall.needs: action resource pairs= known=, JudgedCall.parameters: null,
     JudgedCall.region: null, JudgedCall.text: name, JudgedCall.texts: name, JudgedCall.via_service: ''}
