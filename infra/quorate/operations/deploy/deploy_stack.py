@@ -389,7 +389,7 @@ class StackDeploy:
             self.outcome.findings = [finding for finding in found if finding.cause not in known]
             self._inspected = running
 
-    def _follow(self, rollout: Rollout, meanwhile: Callable[[StackState], None]) -> None:
+    def _follow(self, rollout: Rollout, meanwhile: Callable[[StackState], None] = lambda _: None) -> None:
         """Call `meanwhile` once, when all tasks run and only the period of stability remains."""
         was_called = False
         for _ in POLLS.rounds(self.deadline):
