@@ -12,7 +12,7 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http import HTTPStatus
-from itertools import starmap
+from itertools import islice, starmap
 from typing import Any
 from urllib.parse import urlencode
 
@@ -41,7 +41,7 @@ class EngineApi:
         self._pipeline: tuple[UnixHTTPConnection, Pipeline] | None = None
 
     def close(self) -> None:
-        self._end_pipeline()
+        self.discard_sent()
         while self._idle:
             self._idle.pop().close()
 
@@ -53,9 +53,9 @@ class EngineApi:
     def send_ahead(self, *requests: tuple[str, dict[str, str]]) -> None:
         """Send the paths and queries that this thread will read next, so that they share one round trip."""
         targets = deque(starmap(_target, requests))
-        if not targets or targets == self._sent:
+        if targets == deque(islice(self._sent, len(targets))):
             return
-        self._end_pipeline()
+        self.discard_sent()
         connection = self._connection()
         try:
             if connection.sock is None:
@@ -110,9 +110,10 @@ class EngineApi:
                 self._sent.popleft()
         finally:
             if not (is_complete and self._sent):
-                self._end_pipeline()
+                self.discard_sent()
 
-    def _end_pipeline(self) -> None:
+    def discard_sent(self) -> None:
+        """Give up the requests that were sent ahead. Do so before other threads read the same paths."""
         if self._pipeline:
             (connection, pipeline), self._pipeline = self._pipeline, None
             pipeline.close(finished=not self._sent)

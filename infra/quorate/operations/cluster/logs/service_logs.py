@@ -36,7 +36,7 @@ from quorate.plurals import counted
 from quorate.swarm.state.services import Raw, ServiceTask, unix_time
 
 _SERVICE_SILENCE_SECONDS = 4.0
-"""Giving up early loses nothing, because the tasks are then read separately."""
+"""Giving up early loses nothing, because the tasks are then read again, on separate connections."""
 _SEARCH_SECONDS = 20.0
 _POLL_SECONDS = 2.0
 _REPLAY_NS = 120 * NANOSECONDS
@@ -64,10 +64,10 @@ class SharedReads:
 
 
 def request_logs(readers: Sequence[ServiceLogs], since: float | None, tail: int | None) -> None:
-    """Send the first request of each reader that shares a connection, so that all take one round trip."""
+    """Send the requests of all readers that share a connection, so that all take one round trip."""
     if shares := [reader.shared for reader in readers if reader.shared]:
         since_ns = _period(shares[0].info, since)[0]
-        paths = (f"/services/{share.found.service.id}" for share in shares if _has_one_stream(share.found))
+        paths = (path for share in shares for path in _task_paths(share.found))
         shares[0].api.send_ahead(*(first_request(path, tail, since_ns) for path in paths))
 
 
@@ -77,11 +77,9 @@ def _period(info: Raw, since: float | None) -> tuple[int, int]:
     return now_ns - int(since * NANOSECONDS) if since else 0, now_ns
 
 
-def _has_one_stream(found: ServiceTasks) -> bool:
-    """One stream is faster, but waits for lost nodes, and omits runs and tasks that are not healthy yet."""
-    return not found.runs and not any(
-        task.state == "starting" or (task.node and not found.on_ready_node(task)) for task in found.tasks
-    )
+def _task_paths(found: ServiceTasks) -> list[str]:
+    """A service's own stream waits for lost nodes, and often stalls if it has several tasks (moby#38640)."""
+    return [f"/tasks/{task.id}" for task in found.tasks if found.on_ready_node(task) and has_started(task)]
 
 
 @dataclass
@@ -206,14 +204,16 @@ class ServiceLogs:
     ) -> list[ServiceTask]:
         """Store the lines that the nodes have, and return the tasks that could not be read."""
         lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
-        if _has_one_stream(found):
-            with suppress(Silent, IncompleteStream, NotFound):
-                path = f"/services/{found.service.id}"
+        paths, unread = _task_paths(found), list[ServiceTask]()
+        self._api.send_ahead(*(first_request(path, tail, since_ns) for path in paths))
+        try:
+            for path in paths:
                 store_lines(self._api, store, path, tail, since_ns, silence=_SERVICE_SILENCE_SECONDS)
-                return []
+        except (Silent, IncompleteStream, NotFound):
+            self._api.discard_sent()
             store.clear()
-        reachable = filter(found.on_ready_node, found.tasks)
-        unread = store_tasks(self._api, store, reachable, tail=tail, since_ns=lambda _: since_ns)
+            reachable = filter(found.on_ready_node, found.tasks)
+            unread = store_tasks(self._api, store, reachable, tail=tail, since_ns=lambda _: since_ns)
         missing = [
             task
             for task in lost

@@ -119,12 +119,11 @@ def read(monkeypatch):
             "/services": [{"ID": "db12345", "Spec": {"Name": "web"}}],
             "/tasks": [task("a", 1), task("b", 2)],
             "/nodes": [node("a", "ready"), *([node("b", state)] if state else [])],
-            "/services/db12345/logs": output,
             "/tasks/a/logs": output,
             "/tasks/b/logs": b"",
         }
         warnings = []
-        with engine(responses, {"/services/db12345/logs", "/tasks/b/logs"}) as address:
+        with engine(responses, {"/tasks/b/logs"}) as address:
             tunnel = nullcontext(SimpleNamespace(docker_host=address))
             monkeypatch.setattr(service_logs, "leader_engine", lambda _: tunnel)
             monkeypatch.setattr(service_logs, "shipped_lines", shipped)
@@ -186,7 +185,6 @@ def run_logs(monkeypatch):
             "/services": [{"ID": "s", "Spec": {"Name": "web", "TaskTemplate": {"LogDriver": driver}}}],
             "/tasks": [{"ID": "a", "ServiceID": "s", "NodeID": "a", "Status": {"State": state}}],
             "/nodes": [{"ID": "a", "Spec": {}, "Description": {}, "Status": {"State": "ready"}}],
-            "/services/s/logs": output,
             "/tasks/a/logs": output,
         }
         with engine(responses, ()) as address:
