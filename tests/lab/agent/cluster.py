@@ -193,9 +193,10 @@ class Cluster:
             return found  # the host is powered off
         for folder in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):
-                if str((folder / "ns/pid").readlink()) == home and word in (
-                    folder / "cmdline"
-                ).read_text().split("\0"):
+                if str((folder / "ns/pid").readlink()) != home:
+                    continue
+                program, *arguments = (folder / "cmdline").read_text().split("\0")
+                if word in {Path(program).name, *arguments}:  # A selected engine is started by its path.
                     found.append(int(folder.name))
         return found
 
@@ -257,7 +258,9 @@ class Cluster:
 
     def freeze(self, host: HostState) -> None:
         """Suspend the host's engine with SIGSTOP: its sockets stay open, but it does not respond."""
-        for pid in self.processes(host, "dockerd"):
+        engines = self.processes(host, "dockerd")
+        assert engines, f"{host.instance_id} runs no engine"
+        for pid in engines:
             os.kill(pid, signal.SIGSTOP)
 
     def kill(self, host: HostState, unit: str) -> bool:
