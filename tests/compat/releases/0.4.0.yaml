@@ -2094,9 +2094,9 @@ modules:
   quorate.operations.aws_session: {default_session: '', new_session: region= profile=, prompt_for_mfa: region}
   quorate.operations.cluster: {}
   quorate.operations.cluster.access: {}
-  quorate.operations.cluster.access.engine_api: {EngineApi: docker_host, EngineApi.close: '', EngineApi.get: path
-      **kwargs, EngineApi.send_ahead: '*args', EngineApi.stream: path query timeout method=, NotFound: null, Silent: null,
-    filter_query: '**kwargs'}
+  quorate.operations.cluster.access.engine_api: {EngineApi: docker_host, EngineApi.close: '', EngineApi.discard_sent: '',
+    EngineApi.get: path **kwargs, EngineApi.send_ahead: '*args', EngineApi.stream: path query timeout method=, NotFound: null,
+    Silent: null, filter_query: '**kwargs'}
   quorate.operations.cluster.access.engine_tunnel: {EngineTunnel: running_node docker_host first_output _ssh _shared,
     EngineTunnel.argv: command * terminal=, EngineTunnel.ends_soon: '', EngineTunnel.environment: null, EngineTunnel.lost: null,
     EngineTunnel.node: null, EngineTunnel.run: command given, engine_tunnel: session node first_command=}
