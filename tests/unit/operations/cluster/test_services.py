@@ -50,8 +50,9 @@ def swarm(monkeypatch, capsys):
     monkeypatch.setattr(
         leader_engine, "leader_engine", lambda _: nullcontext(SimpleNamespace(docker_host=""))
     )
+    monkeypatch.setattr(StackEngine, "snapshot", lambda *_: nullcontext())
     monkeypatch.setattr(StackEngine, "objects", lambda *_: swarm.services)
-    monkeypatch.setattr(StackEngine, "task_history", lambda *_: list(map(read_task, swarm.tasks)))
+    monkeypatch.setattr(StackEngine, "task_history", lambda *_, among: list(map(read_task, swarm.tasks)))
     return swarm
 
 
