@@ -74,6 +74,16 @@ class EngineContract:
         *same_identity, after = engine.inspect_swarm()
         assert (same_identity, after.raw) == (identity, before.raw)
 
+    def test_extending_the_heartbeat_period_is_reversible(self, swarm):
+        engine = swarm.leader
+        *_, before = engine.inspect_swarm()
+        assert before.has_short_heartbeat
+        engine.update_swarm(before.with_extended_heartbeat())
+        *_, extended = engine.inspect_swarm()
+        assert (extended.heartbeat_seconds, extended.heartbeat_extended) == (20, True)
+        engine.update_swarm(extended.with_restored_heartbeat())
+        assert engine.inspect_swarm()[-1].raw == before.raw
+
     def test_removing_a_manager_fails_and_removing_an_unknown_node_succeeds(self, swarm):
         assert status_of(swarm.leader.remove_node, swarm.follower.membership().node_id) == 400
         swarm.leader.remove_node(UNKNOWN)

@@ -28,6 +28,9 @@ LABEL_HANDED_OVER = "quorate.handed-over"
 LABEL_SNAPSHOT_INTERVAL = "quorate.snapshot-interval"
 """Set on the swarm while the steward overrides Raft's snapshot interval. Stores the user's value."""
 
+LABEL_HEARTBEAT_PERIOD = "quorate.heartbeat-period"
+"""Set on the swarm while the steward extends the heartbeat period. Stores the user's value in nanoseconds."""
+
 LABEL_DRAIN_UNTIL = "quorate.drain-until"
 """The UTC deadline of a drain, set on the node being drained."""
 LABEL_UNNEEDED = "quorate.unneeded"

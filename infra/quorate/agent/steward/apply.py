@@ -41,6 +41,7 @@ from quorate.agent.steward.state.actions import (
     EndRetained,
     EnterIngress,
     Explained,
+    ExtendHeartbeatPeriod,
     ForceSnapshots,
     HandOver,
     Heartbeat,
@@ -58,6 +59,7 @@ from quorate.agent.steward.state.actions import (
     Remove,
     ReplaceManager,
     RequestBackup,
+    RestoreHeartbeatPeriod,
     RestoreService,
     RestoreSnapshots,
     ServiceAction,
@@ -210,6 +212,10 @@ class Applier:
             self.engine.update_swarm(snapshot.swarm_spec.with_forced_snapshots())
         elif isinstance(action, RestoreSnapshots):
             self.engine.update_swarm(snapshot.swarm_spec.restored())
+        elif isinstance(action, ExtendHeartbeatPeriod):
+            self.engine.update_swarm(snapshot.swarm_spec.with_extended_heartbeat())
+        elif isinstance(action, RestoreHeartbeatPeriod):
+            self.engine.update_swarm(snapshot.swarm_spec.with_restored_heartbeat())
         elif isinstance(action, EndDrill):
             self.engine.update_swarm(snapshot.swarm_spec.with_drill(None))
         elif isinstance(action, WriteForecast):

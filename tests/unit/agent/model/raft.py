@@ -87,7 +87,13 @@ class Swarm:
     rotations: int = 0
     signs: bool = True
     """Whether its CA has a key. An init that a power cut interrupts leaves it without one."""
-    spec: dict[str, Any] = field(default_factory=lambda: {"Labels": {}, "Raft": {"SnapshotInterval": 10000}})
+    spec: dict[str, Any] = field(
+        default_factory=lambda: {
+            "Labels": {},
+            "Raft": {"SnapshotInterval": 10000},
+            "Dispatcher": {"HeartbeatPeriod": 5 * 10**9},
+        }
+    )
     spec_version: int = 0
     ingress: str | None = "10.128.0.0/24"
     """The subnet of its ingress network, which also serves as that network's ID."""

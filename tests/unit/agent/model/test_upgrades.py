@@ -62,7 +62,11 @@ def run_until(world, condition=lambda answer: answer.finished, *, full=True):
 def assert_upgraded(world):
     world.do(do="expect whole")
     assert {node.engine for node in world.cluster().members()} == {NEW_ENGINE}
-    assert world.cluster().spec == {"Labels": {}, "Raft": {"SnapshotInterval": 7000}}
+    assert world.cluster().spec == {
+        "Labels": {},
+        "Raft": {"SnapshotInterval": 7000},
+        "Dispatcher": {"HeartbeatPeriod": 5 * 10**9},
+    }
 
 
 @pytest.mark.parametrize("crash", ["never", "snapshot after every entry"])

@@ -16,7 +16,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from quorate import timestamps
-from quorate.agent.steward.state.actions import Demote, HandOver, Label, Promote
+from quorate.agent.steward.membership.demotion_grace import may_run_tasks
+from quorate.agent.steward.state.actions import Demote, ExtendHeartbeatPeriod, HandOver, Label, Promote
 from quorate.agent.steward.state.decision import Decision, Note, Tone
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION, LABEL_HANDED_OVER
@@ -93,7 +94,9 @@ def consider_handover(
         step = HandOver(look.node_id, timestamps.format_timestamp(now), code=Code.AWS_UNREACHABLE)
         # Drop the other actions, which need a leader that can prove its leadership to AWS.
         handing = noted(Tone.WAITS, f"It is stepping down because node {answering[0].id} can reach AWS")
-        return replace(handing, actions=(step,)), silence
+        exposed = any(may_run_tasks(node) for node in look.nodes if node.id == look.node_id)
+        extend = [ExtendHeartbeatPeriod()] if exposed and look.swarm_spec.has_short_heartbeat else []
+        return replace(handing, actions=(*extend, step)), silence
     # An outage usually clears for all managers together, so poll once more after the first response.
     silence = Silence(silence.since, wanted, answered=bool(answering))
     waiting = noted(Tone.UNKNOWN, "It remains the leader until another manager can reach AWS")

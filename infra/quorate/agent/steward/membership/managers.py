@@ -6,6 +6,7 @@ import math
 from collections import Counter, defaultdict
 
 from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS, SLOW_SECONDS
+from quorate.agent.steward.membership.demotion_grace import prepare_demotions
 from quorate.agent.steward.membership.join_data import joined_at
 from quorate.agent.steward.membership.labels import expected_labels, has_labels
 from quorate.agent.steward.membership.mixed_engines import newer_predecessor, prepare_promotion
@@ -80,6 +81,8 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     free.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
     # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
     first = [node for node in free if _keeps_goal(view, node)] or free
+    allowed = [node for node in first if verdict_on_demotion(view, node, zone_rule=False).allowed]
+    prepared = prepare_demotions(view, allowed, draft)
     for node in free:
         draft.poll_within(1.0)
         about, verdict = f"{node.instance}", verdict_on_demotion(view, node, zone_rule=False)
@@ -103,6 +106,7 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
         elif (
             draft.may_change_membership
             and node in first
+            and (prepared or not node.reachable)
             and not (node.leader and _newest_settles(draft))
             and not (node is last and len(first) > 1)
         ):

@@ -66,6 +66,10 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
             return "take a Raft snapshot after every entry"
         case actions.RestoreSnapshots():
             return "restore the Raft snapshot interval"
+        case actions.ExtendHeartbeatPeriod():
+            return "extend the heartbeat period for a demotion"
+        case actions.RestoreHeartbeatPeriod():
+            return "restore the heartbeat period"
         case actions.EndDrill():
             return "remove the expired record of a drill"
         case actions.ReplaceManager(instance):

@@ -253,6 +253,16 @@ class RestoreSnapshots(Explained):
 
 
 @dataclass(frozen=True)
+class ExtendHeartbeatPeriod:
+    """Give nodes longer to send a heartbeat, so that a demoted manager is not marked down."""
+
+
+@dataclass(frozen=True)
+class RestoreHeartbeatPeriod:
+    """Restore the user's heartbeat period."""
+
+
+@dataclass(frozen=True)
 class EndDrill:
     """Remove the record of a drill that has expired."""
 
@@ -275,7 +285,15 @@ PoolAction = SetDesired | EndInstance | MarkUnneeded
 LabelAction = Label | EnterIngress | LeaveIngress | MarkUnneeded
 NodeAction = LabelAction | Promote | Demote | Drain | Remove | HandOver | Pause | Activate
 ServiceAction = MoveService | WidenService | RestoreService
-SwarmAction = NodeAction | ServiceAction | ForceSnapshots | RestoreSnapshots | EndDrill
+SwarmAction = (
+    NodeAction
+    | ServiceAction
+    | ForceSnapshots
+    | RestoreSnapshots
+    | ExtendHeartbeatPeriod
+    | RestoreHeartbeatPeriod
+    | EndDrill
+)
 """Committed through Raft, so a partitioned leader cannot apply these actions."""
 AwsAction = (
     PublishAddresses

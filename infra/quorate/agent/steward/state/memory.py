@@ -51,6 +51,8 @@ class Memory:
     """When each former manager was last kept for its services, by instance."""
     resumed_at: Mapping[str, float] = field(default_factory=dict)
     """When each pool stopped waiting for a successor, if that was recent."""
+    grace_since: Mapping[str, float] = field(default_factory=dict)
+    """The timers of `membership/demotion_grace.py`, by condition."""
 
 
 Since = Literal[
@@ -67,4 +69,5 @@ Since = Literal[
     "widened_since",
     "replacing_since",
     "unregistered_since",
+    "grace_since",
 ]
