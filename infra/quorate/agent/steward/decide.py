@@ -28,6 +28,7 @@ from quorate.agent.steward.drill.hold import announce_drill, end_drill
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.ingress.place_targets import place_targets
 from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.membership.demotion_grace import adjust_heartbeat_period
 from quorate.agent.steward.membership.join_data import publish_addresses, publish_token
 from quorate.agent.steward.membership.labels import drain_unschedulable_managers, label_nodes
 from quorate.agent.steward.membership.launches import complete_launches, note_suspended_launches
@@ -76,6 +77,7 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
         missing = "the plan" if snapshot.plan is None else "a complete list of the groups"
         draft.unknown("aws", f"AWS did not return {missing}: node changes are paused", Code.AWS_UNKNOWN)
         bridge_failed_poll(draft)
+        adjust_heartbeat_period(snapshot, [], draft)
         note_unresponsive_workers(draft)
         draft.poll_within(2.0)
         return False

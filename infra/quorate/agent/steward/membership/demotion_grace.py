@@ -9,12 +9,13 @@ Each heartbeat sets the node's next deadline, so restoring the period does not s
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from quorate.agent.steward.state.actions import ExtendHeartbeatPeriod, RestoreHeartbeatPeriod
 from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import ClusterView
-from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.snapshot import Node, Snapshot
 
 JITTER_SECONDS = 1.0  # Swarm varies each heartbeat period by 0.5 s
 EXTEND_SECONDS = 30.0  # maximum delay of a demotion, in case the swarm rejects the update
@@ -26,10 +27,24 @@ def may_run_tasks(node: Node) -> bool:
 
 
 def prepare_demotions(view: ClusterView, candidates: Iterable[Node], draft: Draft) -> bool:
-    """Extend or restore the heartbeat period, and return whether the candidates may be demoted now."""
-    spec = view.snapshot.swarm_spec
-    exposed = [node for node in candidates if may_run_tasks(node) and not _is_shutting_down(view, node)]
-    demoting = any(node.role_changing and node.role == "worker" for node in view.members)
+    """Protect the tasks of those candidates whose demotion is due, and return whether it may start now."""
+    due = [
+        node
+        for node in candidates
+        if node.reachable
+        and view.snapshot.unconfirmed <= {node.id}
+        and verdict_on_demotion(view, node, zone_rule=False).allowed
+    ]
+    # The quorum comes first: a member that is shutting down must leave Raft while it can still vote.
+    instances = [view.instances.get(node.instance or "") for node in due]
+    urgent = any(instance and instance.state != "running" for instance in instances)
+    return adjust_heartbeat_period(view.snapshot, [] if urgent else list(filter(may_run_tasks, due)), draft)
+
+
+def adjust_heartbeat_period(snapshot: Snapshot, exposed: Sequence[Node], draft: Draft) -> bool:
+    """Extend the period for the exposed nodes, or restore it. Return whether they may be demoted now."""
+    spec = snapshot.swarm_spec
+    demoting = any(node.role_changing and node.role == "worker" for node in snapshot.nodes)
     conditions = {
         "needed": bool(exposed),
         "extended": spec.heartbeat_extended,
@@ -50,9 +65,3 @@ def prepare_demotions(view: ClusterView, candidates: Iterable[Node], draft: Draf
     if not spec.heartbeat_extended or all(node.leader for node in exposed):
         return True
     return elapsed["extended"] >= spec.with_restored_heartbeat().heartbeat_seconds + JITTER_SECONDS
-
-
-def _is_shutting_down(view: ClusterView, node: Node) -> bool:
-    """Return whether the node's tasks stop anyway. It should then leave Raft while it can still vote."""
-    host = view.assignment_of.get(node.instance or "")
-    return host is not None and host.ec2 is not None and not host.running

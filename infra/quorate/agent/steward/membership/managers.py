@@ -81,8 +81,7 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     free.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
     # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
     first = [node for node in free if _keeps_goal(view, node)] or free
-    allowed = [node for node in first if verdict_on_demotion(view, node, zone_rule=False).allowed]
-    prepared = prepare_demotions(view, allowed, draft)
+    prepared = prepare_demotions(view, first, draft)
     for node in free:
         draft.poll_within(1.0)
         about, verdict = f"{node.instance}", verdict_on_demotion(view, node, zone_rule=False)
