@@ -72,9 +72,9 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     LATE_SECONDS MAKE_UP_SECONDS START_SECONDS, quorate.agent.steward.jobs.scheduler: BUSY_SECONDS QUIET_SECONDS
     WARN_SECONDS, quorate.agent.steward.leader: CHANGE_POLL_SECONDS CHANGE_SECONDS INVENTORY_TIMEOUT_SECONDS MAX_YIELD_SECONDS
     SLOW_WORKLOAD_SECONDS, quorate.agent.steward.membership.check_voters: CATCH_UP_SECONDS CHECK_SECONDS RETRY_SECONDS
-    UNANSWERED_SECONDS WAIT_SECONDS, quorate.agent.steward.membership.handover: MIN_MEMBERS PAUSE SILENCE_SECONDS
-    TIME_FORMAT, quorate.agent.steward.membership.launches: LAUNCH_SECONDS, quorate.agent.steward.membership.managers: HOLD_SECONDS
-    SETTLE_SECONDS STEADY_SECONDS YIELD_SECONDS, quorate.agent.steward.membership.mixed_engines: STRICT_ENGINE,
+    UNANSWERED_SECONDS WAIT_SECONDS, quorate.agent.steward.membership.demotion_grace: EXTEND_SECONDS JITTER_SECONDS
+    RESTORE_SECONDS, quorate.agent.steward.membership.handover: MIN_MEMBERS PAUSE SILENCE_SECONDS TIME_FORMAT, quorate.agent.steward.membership.launches: LAUNCH_SECONDS,
+  quorate.agent.steward.membership.managers: HOLD_SECONDS SETTLE_SECONDS STEADY_SECONDS YIELD_SECONDS, quorate.agent.steward.membership.mixed_engines: STRICT_ENGINE,
   quorate.agent.steward.membership.remove_dead_nodes: ENDED_SECONDS GONE_SECONDS MISSED_SECONDS UNFINISHED_SECONDS,
   quorate.agent.steward.membership.replace_unresponsive: BRAKE_REMEDY HANG_SECONDS MARK_AGAIN_SECONDS RETRY_SECONDS,
   quorate.agent.steward.membership.replacement_brake: MAX_UNRESPONSIVE_SHARE RECONNECT_SECONDS, quorate.agent.steward.membership.role_changes: ARRIVAL_SECONDS
@@ -202,23 +202,24 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     CLAIM_ITEM DISSOLVE_ITEM DOCUMENT EPOCH_ITEM FORECAST_ITEM HOLD_PREFIX INVENTORY_ITEM ITEM_KEY PLAN_ITEM POLLED_ITEMS
     REPORT_ITEM REQUEST_ITEM REQUEST_ITEMS ROLL_ITEM SCALING_ITEM, quorate.contract.labels: INGRESS_IN LABEL_APP_PREFIX
     LABEL_AWS_ANSWER LABEL_AWS_QUESTION LABEL_DISPOSABLE LABEL_DRAIN_ORDER LABEL_DRAIN_PARALLEL LABEL_DRAIN_RULE
-    LABEL_DRAIN_UNTIL LABEL_HANDED_OVER LABEL_HOME LABEL_HOME_RECORD LABEL_HOST LABEL_INGRESS LABEL_INGRESS_LEFT
-    LABEL_INSTANCE LABEL_JOB_DUE LABEL_JOB_NAME LABEL_JOB_RECORD LABEL_JOB_RUN LABEL_JOB_SCHEDULE LABEL_JOB_STATE
-    LABEL_JOB_STOPPED LABEL_JOB_TIMEOUT LABEL_MAINTENANCE LABEL_MOVING LABEL_PIN LABEL_POOL LABEL_PORT LABEL_PREFIX
-    LABEL_REDUCED LABEL_REJECTED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT LABEL_SNAPSHOT_INTERVAL
-    LABEL_STOPPED LABEL_SURGE LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN MAINTENANCE_INTERRUPT, quorate.contract.listeners: DEREGISTRATION_SECONDS
-    HEALTH_PATH, quorate.contract.membership_codes: MANAGER_KEPT, quorate.contract.metrics: DESCRIPTIONS DISK_PATH
-    MAX_IMAGE_AGE_DAYS MEMORY_PATH VOLUME_FULL_PERCENT VOLUME_METRICS, quorate.contract.node_access: LOGIN_USER
-    SSH_DOCUMENT SSH_PORT, quorate.contract.node_list: LAG_SECONDS MAX_BYTES NODE_LIST_ITEM, quorate.contract.node_reports: EXPIRES
-    KEEP_SECONDS NODE_REPORT, quorate.contract.overlay_subnets: DEFAULT_PREFIX LARGEST_INGRESS_PREFIX NO_INGRESS
-    RESERVED_ADDRESSES, quorate.contract.pool_rolls: ABANDONED_SECONDS OLDER_COMMAND_SECONDS ROLL_ABANDONED, quorate.contract.pool_scaling: UNNEEDED_SECONDS,
-  quorate.contract.port_numbers: CREDENTIALS_PORT GOSSIP_PORT HEALTH_PORT MANAGER_PORT OVERLAY_PORT PROXY_HEALTH_PORT
-    SAMPLES_PORT, quorate.contract.recovery: RECOVER_ITEM RESUME_SECONDS SURVIVOR_PREFIX, quorate.contract.reports: MAX_NAMES
-    MAX_WARNINGS_BYTES OLD_SECONDS REPORT_SECONDS, quorate.contract.requests: CANCELLED DONE FAILED FINISHED KINDS
-    MAX_CHARACTERS MAX_EVENTS OPEN PIN PORTS PROTOCOL REFUSED REPLACE ROLL ROLL_MANAGERS SCALE_IN TERMINATE UNPIN,
-  quorate.contract.restore: CLAIM_SECONDS REJOIN_PREFIX RESTORE_PROGRESS_ITEM RESTORE_REQUEST_ITEM, quorate.contract.round_trips: LONGEST_MILLISECONDS
-    ROUND_TRIPS ROUND_TRIP_SECONDS, quorate.contract.samples: METRICS_PATH METRIC_NAME METRIC_PATH SAMPLE_SECONDS
-    SERIES_AGE SERIES_CPU SERIES_CPU_TOTAL SERIES_MEMORY SERIES_METRIC SERIES_METRIC_ERROR SERIES_THROTTLED, quorate.contract.scaling_reports: LAST_SECOND
+    LABEL_DRAIN_UNTIL LABEL_HANDED_OVER LABEL_HEARTBEAT_PERIOD LABEL_HOME LABEL_HOME_RECORD LABEL_HOST LABEL_INGRESS
+    LABEL_INGRESS_LEFT LABEL_INSTANCE LABEL_JOB_DUE LABEL_JOB_NAME LABEL_JOB_RECORD LABEL_JOB_RUN LABEL_JOB_SCHEDULE
+    LABEL_JOB_STATE LABEL_JOB_STOPPED LABEL_JOB_TIMEOUT LABEL_MAINTENANCE LABEL_MOVING LABEL_PIN LABEL_POOL LABEL_PORT
+    LABEL_PREFIX LABEL_REDUCED LABEL_REJECTED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT
+    LABEL_SNAPSHOT_INTERVAL LABEL_STOPPED LABEL_SURGE LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN MAINTENANCE_INTERRUPT,
+  quorate.contract.listeners: DEREGISTRATION_SECONDS HEALTH_PATH, quorate.contract.membership_codes: MANAGER_KEPT,
+  quorate.contract.metrics: DESCRIPTIONS DISK_PATH MAX_IMAGE_AGE_DAYS MEMORY_PATH VOLUME_FULL_PERCENT VOLUME_METRICS,
+  quorate.contract.node_access: LOGIN_USER SSH_DOCUMENT SSH_PORT, quorate.contract.node_list: LAG_SECONDS MAX_BYTES
+    NODE_LIST_ITEM, quorate.contract.node_reports: EXPIRES KEEP_SECONDS NODE_REPORT, quorate.contract.overlay_subnets: DEFAULT_PREFIX
+    LARGEST_INGRESS_PREFIX NO_INGRESS RESERVED_ADDRESSES, quorate.contract.pool_rolls: ABANDONED_SECONDS OLDER_COMMAND_SECONDS
+    ROLL_ABANDONED, quorate.contract.pool_scaling: UNNEEDED_SECONDS, quorate.contract.port_numbers: CREDENTIALS_PORT
+    GOSSIP_PORT HEALTH_PORT MANAGER_PORT OVERLAY_PORT PROXY_HEALTH_PORT SAMPLES_PORT, quorate.contract.recovery: RECOVER_ITEM
+    RESUME_SECONDS SURVIVOR_PREFIX, quorate.contract.reports: MAX_NAMES MAX_WARNINGS_BYTES OLD_SECONDS REPORT_SECONDS,
+  quorate.contract.requests: CANCELLED DONE FAILED FINISHED KINDS MAX_CHARACTERS MAX_EVENTS OPEN PIN PORTS PROTOCOL
+    REFUSED REPLACE ROLL ROLL_MANAGERS SCALE_IN TERMINATE UNPIN, quorate.contract.restore: CLAIM_SECONDS REJOIN_PREFIX
+    RESTORE_PROGRESS_ITEM RESTORE_REQUEST_ITEM, quorate.contract.round_trips: LONGEST_MILLISECONDS ROUND_TRIPS ROUND_TRIP_SECONDS,
+  quorate.contract.samples: METRICS_PATH METRIC_NAME METRIC_PATH SAMPLE_SECONDS SERIES_AGE SERIES_CPU SERIES_CPU_TOTAL
+    SERIES_MEMORY SERIES_METRIC SERIES_METRIC_ERROR SERIES_THROTTLED, quorate.contract.scaling_reports: LAST_SECOND
     MAX_BYTES MAX_DECISIONS SCALING_SECONDS STALE_SECONDS, quorate.contract.service_roles: AUTHORIZATION AUTHORIZATION_VARIABLE
     ENGINE_LABEL ENGINE_LABEL_VALUE LABEL_AWS_ROLE ROLE_NAME SESSION_SECONDS TOKEN_FILE TOKEN_FILE_VARIABLE URI_PREFIX
     URI_VARIABLE, quorate.contract.sysctls: ALLOWED_SYSCTLS CONNTRACK_MAX, quorate.contract.usage_periods: HISTORY_PATH
@@ -1195,6 +1196,8 @@ modules:
   quorate.agent.steward.membership: {}
   quorate.agent.steward.membership.check_voters: {CheckedNodes: nodes unconfirmed troubles, VoterCheck: root clock=
       _voters=, VoterCheck.check: nodes leader_id, VoterCheck.clock: null}
+  quorate.agent.steward.membership.demotion_grace: {adjust_heartbeat_period: snapshot exposed draft, may_run_tasks: node,
+    prepare_demotions: view candidates draft}
   quorate.agent.steward.membership.handover: {Silence: since nonce= answered=, consider_handover: look decision
       before * unlisted now nonce silence_seconds=, usable: look}
   quorate.agent.steward.membership.handover_probe: {require_aws: user_data identity metadata, write_answer: docker
@@ -1302,12 +1305,13 @@ modules:
   quorate.agent.steward.state.actions: {AbandonLaunch: group instance * code=, Activate: node, CompleteHook: group
       instance * code=, CompleteLaunch: group instance * code=, Demote: node * code=, DeregisterTarget: target_group
       instance, Drain: node * code=, EndDrill: '', EndInstance: pool instance replaced reason, EndRetained: instance
-      * code=, EnterIngress: node, Explained: '* code=', ForceSnapshots: '* code=', HandOver: node at * code=, Heartbeat: group
-      instance, Label: node labels availability=, LeaveIngress: node at, MarkUnhealthy: instance * code=, MarkUnneeded: pool
-      node unneeded reason, MoveService: service nodes tasks at_once= mode=, Pause: node until, Promote: node *
-      code=, PublishAddresses: addresses, PublishToken: '', RegisterTarget: target_group instance, Remove: node
-      * code=, ReplaceManager: instance * code=, RequestBackup: answer, RestoreService: service, RestoreSnapshots: '*
-      code=', SetDesired: pool group count reason, WidenService: service, WriteAnswer: answer, WriteForecast: forecast}
+      * code=, EnterIngress: node, Explained: '* code=', ExtendHeartbeatPeriod: '', ForceSnapshots: '* code=', HandOver: node
+      at * code=, Heartbeat: group instance, Label: node labels availability=, LeaveIngress: node at, MarkUnhealthy: instance
+      * code=, MarkUnneeded: pool node unneeded reason, MoveService: service nodes tasks at_once= mode=, Pause: node
+      until, Promote: node * code=, PublishAddresses: addresses, PublishToken: '', RegisterTarget: target_group
+      instance, Remove: node * code=, ReplaceManager: instance * code=, RequestBackup: answer, RestoreHeartbeatPeriod: '',
+    RestoreService: service, RestoreSnapshots: '* code=', SetDesired: pool group count reason, WidenService: service,
+    WriteAnswer: answer, WriteForecast: forecast}
   quorate.agent.steward.state.awaited_successor: {AwaitedSuccessor: joined replaced= confirmed=}
   quorate.agent.steward.state.decision: {Attempt: failed=, Decision: actions= notes= memory= look_again= warnings=
       refresh_inventories=, Draft: now before after= actions= notes= look_again= membership_stable= one_too_many=
@@ -1320,7 +1324,7 @@ modules:
   quorate.agent.steward.state.memory: {Memory: arrived_since= fit_since= gone_since= launching_since= leading_since=
       silent_since= stuck_since= terminating_since= interrupted_since= unfinished_since= widened_since= heartbeat_at=
       marked_at= moves= pools= unregistered_since= zone_polled_at= replacing_since= awaited_successors= kept_at=
-      resumed_at=}
+      resumed_at= grace_since=}
   quorate.agent.steward.state.node_changes: {same_nodes: before after}
   quorate.agent.steward.state.poll_gaps: {bridge_failed_poll: draft, bridge_failed_zones: snapshot draft, without_confirmations: memory}
   quorate.agent.steward.state.pool_memory: {PoolMemory: asked= ended_at= expected_since= waiting_since= refused_since=
@@ -3058,8 +3062,10 @@ modules:
   quorate.swarm.state.start_first: {MoveMode: null, MoveMode.ABORT: null, MoveMode.START_FIRST: null, MoveMode.STOP_FIRST: null,
     is_aborted: service, moved_spec: service nodes tasks_there * at_once= mode=, replacing_spec: service, resized_spec: service
       resources, restored_spec: service, widened_spec: service}
-  quorate.swarm.state.swarm_spec: {SwarmSpec: version= raw=, SwarmSpec.drill: null, SwarmSpec.overridden: null,
-    SwarmSpec.restored: '', SwarmSpec.snapshot_interval: null, SwarmSpec.with_drill: record, SwarmSpec.with_forced_snapshots: ''}
+  quorate.swarm.state.swarm_spec: {SwarmSpec: version= raw=, SwarmSpec.drill: null, SwarmSpec.has_short_heartbeat: null,
+    SwarmSpec.heartbeat_extended: null, SwarmSpec.heartbeat_seconds: null, SwarmSpec.overridden: null, SwarmSpec.restored: '',
+    SwarmSpec.snapshot_interval: null, SwarmSpec.with_drill: record, SwarmSpec.with_extended_heartbeat: '', SwarmSpec.with_forced_snapshots: '',
+    SwarmSpec.with_restored_heartbeat: ''}
   quorate.swarm.state.task_progress: {abortable_replacements: service tasks, describe_refusal: service tasks wanted
       hostnames now, describe_task: service task hostnames, served_slots: service tasks, starting_services: services
       tasks nodes, stuck_tasks: tasks nodes, with_finished_work: workload}
