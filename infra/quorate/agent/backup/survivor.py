@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from quorate.agent.backup.log_tail import commit_log_tail
 from quorate.agent.environment import Environment
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.journal import Journal
@@ -21,6 +22,7 @@ from quorate.contract.recovery import (
     survivor_item,
 )
 from quorate.contract.user_data import UserData
+from quorate.errors import Unknown
 from quorate.swarm.backup.archive import SNAPSHOTS, WAL, require_copyable, write_archive
 from quorate.swarm.backup.wal import last_entry, last_snapshot
 from quorate.swarm.cloud.aws import Aws
@@ -74,13 +76,25 @@ class Survivor:
                 return
             self._report(replace(report, phase=SurvivorPhase.FORCING))
             self.journal.warning("forcing a new cluster", request=request.id, saved=report.detail)
+            caveat = self._keep_last_writes()
             self.forced.mark()  # The steward restarts the engine before it promotes a manager.
             self.engine.force_new_cluster(self.identity.address)
             self._election = Deadline(ELECTION_SECONDS)
-            message = "forced a new cluster; changes that only the other managers had stored are lost"
+            message = (
+                f"forced a new cluster; changes that only the other managers had stored are lost{caveat}"
+            )
             self.journal.event(EventKind.LEADER, "recover", self.identity.instance, "requested", message)
         except (BackupError, EngineRefused, OSError) as error:
             self._fail(report, str(error))
+
+    def _keep_last_writes(self) -> str:
+        """Return a suffix for the event if that fails. The others are terminated, so the recovery continues."""
+        try:
+            commit_log_tail(self.swarm, self.identity.address)
+        except Unknown as error:
+            self.journal.warning(f"cannot commit the end of the Raft log: {error}")
+            return ", and the last changes on this manager may be too"
+        return ""
 
     def _save(self, request: RecoverRequest) -> Path:
         copy = self.copies / f"before-recover-{request.term}-{request.index}.tar.gz"

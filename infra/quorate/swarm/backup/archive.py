@@ -24,7 +24,8 @@ from quorate.swarm.backup.wal import records
 
 KEY = "certificates/swarm-node.key"
 """Its PEM headers contain the key that encrypts the snapshots and the WAL."""
-CERTIFICATES = ("certificates/swarm-root-ca.crt", "certificates/swarm-node.crt", KEY)
+ROOT_CERTIFICATE = "certificates/swarm-root-ca.crt"
+CERTIFICATES = (ROOT_CERTIFICATE, "certificates/swarm-node.crt", KEY)
 SNAPSHOTS = "raft/snap-v3-encrypted"
 WAL = "raft/wal-v3-encrypted"
 RAFT_FILE = re.compile(rf"{SNAPSHOTS}/[0-9a-f-]{{33}}\.snap|{WAL}/[0-9a-f-]{{33}}\.wal")

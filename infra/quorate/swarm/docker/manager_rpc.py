@@ -56,6 +56,11 @@ def bytes_field(number: int, value: bytes) -> bytes:
     return _varint(number << 3 | BYTES) + _varint(len(value)) + value
 
 
+def integer_field(number: int, value: int) -> bytes:
+    """Encode an unsigned protobuf integer or enum field."""
+    return _varint(number << 3 | VARINT) + _varint(value)
+
+
 def read_integer(message: bytes, *path: int) -> int:
     """Return the integer at a path of field numbers. Raises ValueError if it is missing or malformed."""
     for number, kind, value, _ in _fields(read_bytes(message, *path[:-1])):
