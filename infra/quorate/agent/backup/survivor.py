@@ -88,7 +88,7 @@ class Survivor:
             self._fail(report, str(error))
 
     def _keep_last_writes(self) -> str:
-        """Return a suffix for the event if that fails. The others are terminated, so the recovery continues."""
+        """Return a suffix for the event if that fails. It is too late to cancel the recovery."""
         try:
             commit_log_tail(self.swarm, self.identity.address)
         except Unknown as error:

@@ -6,12 +6,11 @@ import shutil
 from pathlib import Path
 
 from quorate.errors import Unknown
-from quorate.swarm.backup.archive import SNAPSHOTS
+from quorate.swarm.backup.archive import ROOT_CERTIFICATE, SNAPSHOTS
 from quorate.swarm.docker import manager_rpc
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Backoff, Deadline
 
-ROOT_CERTIFICATE = "certificates/swarm-root-ca.crt"
 SNAPSHOT_SECONDS = 60.0
 EAGER_SNAPSHOTS = {"SnapshotInterval": 1, "LogEntriesForSlowFollowers": 1}
 
