@@ -7,6 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from quorate.agent.backup import survivor
 from quorate.agent.backup.survivor import Survivor
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
@@ -16,6 +17,7 @@ from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.node_reports import node_report_item
 from quorate.contract.recovery import survivor_item
 from quorate.contract.reports import Report, ReportedManager
+from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.recover import recovery
 from quorate.operations.cluster.recover.choose import RecoverFailed, plan_recovery
@@ -252,3 +254,32 @@ def test_quorum_recovery_warns_about_tasks_only_if_managers_may_run_some(
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
     recover.run(["--check", "--delete-volumes"])
     assert ("Its tasks stop" in capsys.readouterr().out) == (schedulable is not False)
+
+
+def test_a_survivor_commits_its_log_after_the_terminations_and_before_forcing(cluster, monkeypatch):
+    commits, events = [], []
+
+    def commit(swarm, address):
+        commits.append((swarm, address, cluster.existing(), list(cluster.forced)))
+
+    monkeypatch.setattr(survivor, "commit_log_tail", commit)
+    agent = cluster.agents[3]
+    agent.journal.on_event = events.append
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+
+    cluster.recover()
+
+    assert commits == [(agent.swarm, agent.identity.address, [3], [])]
+    assert "on this manager" not in events[0].message
+
+
+def test_a_survivor_that_cannot_commit_its_log_recovers_and_reports_the_risk(cluster, monkeypatch):
+    events = []
+    monkeypatch.setattr(survivor, "commit_log_tail", Mock(side_effect=Unknown("gRPC status 14")))
+    cluster.agents[3].journal.on_event = events.append
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+
+    cluster.recover()
+
+    assert cluster.forced == [3]
+    assert "the last changes on this manager" in events[0].message
