@@ -22,14 +22,14 @@ config: acceptExposure access access=none access=session-manager attachManagers 
   workers.spot workers.sysctls workers.unneededSeconds workers.volumes workers.volumes.disposable workers.volumes.replicated
   workers.warm workers.warmImages workers.workerPolicies workers.zoneHeadroom workers.zones zones
 constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.backup.leader_watch: LEADERLESS_SECONDS
-    UNUSABLE, quorate.agent.backup.objects: LIST_SECONDS Objects PATHS, quorate.agent.backup.schedule: MAX_FAILURE_LENGTH
-    PLAN_SECONDS RETRY_SECONDS, quorate.agent.backup.survivor: ELECTION_SECONDS, quorate.agent.backup.take: ATTEMPTS
-    COPIES RETRIED, quorate.agent.backup.temporary_engine: ISOLATE SETTINGS START START_SECONDS, quorate.agent.configure_engine: DAEMON_FILE
-    NEVER_BY_PROXY PROXY_FILE, quorate.agent.disk_guard.free_space: LIMIT_PERCENT, quorate.agent.disk_usage: ENGINE_DATA,
-  quorate.agent.engine_process: EXIT_SECONDS, quorate.agent.forced_engine: RESTART_SECONDS, quorate.agent.join.__main__: ENGINE_SECONDS
-    SERVICE_RECORD STANDBY_RECORD, quorate.agent.join.boot: END_SECONDS JOIN_SECONDS LOOKUP_SECONDS RECOVERY_HINT,
-  quorate.agent.join.cluster_id_check: BEGIN COMMON_NAME END EXPLICIT_VERSION OBJECT_ID ORGANISATION ORGANISATIONAL_UNIT
-    SEQUENCE SET, quorate.agent.join.founding: RENEW_BELOW_SECONDS, quorate.agent.join.ingress_network: REPLACE_SECONDS
+    UNUSABLE, quorate.agent.backup.log_tail: COMMIT COMMIT_SECONDS HEARTBEAT RECIPIENT TERM TYPE, quorate.agent.backup.objects: LIST_SECONDS
+    Objects PATHS, quorate.agent.backup.schedule: MAX_FAILURE_LENGTH PLAN_SECONDS RETRY_SECONDS, quorate.agent.backup.survivor: ELECTION_SECONDS,
+  quorate.agent.backup.take: ATTEMPTS COPIES RETRIED, quorate.agent.backup.temporary_engine: ISOLATE SETTINGS START
+    START_SECONDS, quorate.agent.configure_engine: DAEMON_FILE NEVER_BY_PROXY PROXY_FILE, quorate.agent.disk_guard.free_space: LIMIT_PERCENT,
+  quorate.agent.disk_usage: ENGINE_DATA, quorate.agent.engine_process: EXIT_SECONDS, quorate.agent.forced_engine: RESTART_SECONDS,
+  quorate.agent.join.__main__: ENGINE_SECONDS SERVICE_RECORD STANDBY_RECORD, quorate.agent.join.boot: END_SECONDS
+    JOIN_SECONDS LOOKUP_SECONDS RECOVERY_HINT, quorate.agent.join.cluster_id_check: BEGIN COMMON_NAME END EXPLICIT_VERSION
+    OBJECT_ID ORGANISATION ORGANISATIONAL_UNIT SEQUENCE SET, quorate.agent.join.founding: RENEW_BELOW_SECONDS, quorate.agent.join.ingress_network: REPLACE_SECONDS
     SETUP_SECONDS, quorate.agent.join.init_claim: CLAIM_SECONDS, quorate.agent.join.joining: ACTIVE_SECONDS LISTEN_SECONDS
     LOCAL_ERRORS PUBLISHED_FORM, quorate.agent.join.launch_hook: END_SECONDS GIVE_UP_SECONDS OVER_SECONDS WAITING,
   quorate.agent.join.restore_wait: RETRY_SECONDS, quorate.agent.join.warming: PULL_SECONDS STATE_SECONDS, quorate.agent.kept_volumes: DIRECTORY
@@ -39,11 +39,11 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
   quorate.agent.restore.claim: OWNER_SECONDS WAIT_SECONDS, quorate.agent.restore.context: ENGINE_SECONDS MIN_POLL_SECONDS
     POLLS_PER_SECOND, quorate.agent.restore.hold: ASSIGN_SECONDS RELEASE_SECONDS WATCH_SECONDS, quorate.agent.restore.homes: ONE_NODE,
   quorate.agent.restore.steadiness: HOLD_SECONDS STARTUP_SECONDS STEADY_SECONDS, quorate.agent.restore.swarm_state: EAGER_SNAPSHOTS
-    ROOT_CERTIFICATE SNAPSHOT_SECONDS, quorate.agent.restore.worker: CONCURRENT_STOPS GRACE_SECONDS IDENTITY_ATTEMPTS
-    IDLE_SECONDS LISTEN_SECONDS OVERLAY_SECONDS STATEFUL_GRACE_SECONDS, quorate.agent.roles.protocol: MAX_OUTCOME_BYTES
-    MAX_REQUEST_BYTES TASK_ID, quorate.agent.roles.runtime: HOLD_SECONDS RUNTIME, quorate.agent.sampler.__main__: EVERY_ADDRESS,
-  quorate.agent.sampler.cgroups: UNIFIED, quorate.agent.sampler.engine_poll: ENGINE_SECONDS, quorate.agent.sampler.history_file: PRUNED_SHARE
-    PRUNE_SECONDS, quorate.agent.sampler.inventory: ANONYMOUS_NAME ENGINE_SECONDS LABEL_SERVICE SANDBOXED, quorate.agent.sampler.metrics: SERIES,
+    SNAPSHOT_SECONDS, quorate.agent.restore.worker: CONCURRENT_STOPS GRACE_SECONDS IDENTITY_ATTEMPTS IDLE_SECONDS
+    LISTEN_SECONDS OVERLAY_SECONDS STATEFUL_GRACE_SECONDS, quorate.agent.roles.protocol: MAX_OUTCOME_BYTES MAX_REQUEST_BYTES
+    TASK_ID, quorate.agent.roles.runtime: HOLD_SECONDS RUNTIME, quorate.agent.sampler.__main__: EVERY_ADDRESS, quorate.agent.sampler.cgroups: UNIFIED,
+  quorate.agent.sampler.engine_poll: ENGINE_SECONDS, quorate.agent.sampler.history_file: PRUNED_SHARE PRUNE_SECONDS,
+  quorate.agent.sampler.inventory: ANONYMOUS_NAME ENGINE_SECONDS LABEL_SERVICE SANDBOXED, quorate.agent.sampler.metrics: SERIES,
   quorate.agent.sampler.sample_server: CLIENT_SECONDS MANAGERS_SECONDS STRANGER_SECONDS, quorate.agent.sampler.take_samples: LATE_SECONDS
     MAX_METRIC_BYTES METRIC_SECONDS POLL_SECONDS QUERY_SECONDS READINGS_SECONDS SHORTEST_SECONDS, quorate.agent.sampler.task_containers: KILLED
     SWARM_LABEL, quorate.agent.shipping.outbox: BATCH_SIZE CAPACITY MAX_PAUSE_SECONDS PAUSE_SECONDS T, quorate.agent.shipping.shipper: FAILURE_FLUSH_SECONDS
@@ -357,50 +357,50 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
   quorate.settings.schema.storage: EfsSetting, quorate.settings.schema.sysctls: Sysctls, quorate.settings.validation.autoscale: ONLY_WITH_AUTOSCALE,
   quorate.settings.validation.ingress: CLUSTER_PORTS ENGINE_PORTS LISTENER_RULES MAX_SOURCES SERVICE_PORTS, quorate.settings.validation.rules: RACKS_PER_ZONE
     RULES, quorate.settings.validation.service_roles: LONGEST_POLICY, quorate.swarm.backup.archive: ATTEMPTS CERTIFICATES
-    KEY RAFT_FILE RESERVED_BYTES RETRY_SECONDS SNAPSHOTS WAL, quorate.swarm.backup.store: LATEST MAX_MANIFEST_BYTES
-    MISSING PUT_ATTEMPTS S3_CALLS TAGS, quorate.swarm.backup.wal: ENTRY_RECORD HEADER_BYTES SNAPSHOT_NAME, quorate.swarm.cloud.aws: ENDING_REQUESTS
-    FILTER_VALUES GROUPS_A_CALL NO_ACTION, quorate.swarm.cloud.dynamodb: RECOVERY_HINT, quorate.swarm.cloud.errors: ABSENCES
-    DENIALS, quorate.swarm.cloud.instance_lookup: T, quorate.swarm.cloud.inventory_store: LISTS MAX_BYTES MAX_JSON_BYTES,
-  quorate.swarm.cloud.log_stream: DAY_SECONDS MAX_LINE_BYTES, quorate.swarm.cloud.table: ACCOUNTED BATCH_ITEMS Condition
-    Item KINDS NO_ITEM, quorate.swarm.docker.client: CHUNK_BYTES OVERLAY_SUBNET_BITS T, quorate.swarm.docker.manager_rpc: BYTES
-    FIXED_SIZES MORE NOT_FOUND OK PREFIX_BYTES SECONDS VARINT, quorate.swarm.docker.node_tls: MANAGER_NAME, quorate.swarm.docker.recovery_client: INIT_SECONDS
-    LABEL_TASK_NAME LEAVE_SECONDS, quorate.swarm.docker.stack_client: DRY_RUN_SECRET PORT_IN_USE REGISTRY_SECONDS,
-  quorate.swarm.docker.stored_version: VERSION_FIELD, quorate.swarm.metrics.prometheus: CONTENT_TYPE, quorate.swarm.metrics.scrape: MAX_CONNECTIONS,
-  quorate.swarm.retry: HEARTBEAT_SECONDS, quorate.swarm.rules.drill_result: ELECTION_SECONDS LEADER NO_LEADER PREDICTION_SECONDS,
-  quorate.swarm.rules.node_template: MIN_MEMORY_SHARE USABLE_MEMORY, quorate.swarm.rules.service_labels: VALIDATED_PREFIXES,
-  quorate.swarm.rules.service_load: RESOURCES, quorate.swarm.rules.service_mounts: SWARM_ID TEMPLATE UNKNOWN_ATTRIBUTES,
-  quorate.swarm.rules.termination: CODES REMEDIES, quorate.swarm.state.deployments: LABEL_LOCK_OF LABEL_LOG LABEL_LOG_ENTRIES
-    LOCK_SECONDS MAX_ENTRIES, quorate.swarm.state.fencing: NOT_JOINED OFF, quorate.swarm.state.followed_pins: LABEL_FOLLOWS_PIN,
-  quorate.swarm.state.global_health: RECOVERED_SECONDS STABLE_SECONDS, quorate.swarm.state.health_checks: HEALTH_CHECK_FAILED
-    MAX_OUTPUT_CHARACTERS MAX_PROBES UNHEALTHY, quorate.swarm.state.homes: TEMPLATE, quorate.swarm.state.ingress: DEREGISTERED
-    HEALTHY INITIAL, quorate.swarm.state.job_runs: REQUEST_SECONDS, quorate.swarm.state.migrations: LABEL_MIGRATION
-    LABEL_WITHDRAWN, quorate.swarm.state.occupancy: Raw, quorate.swarm.state.one_off: LABEL_ATTACHED ONE_OFF_PREFIX
-    START_SECONDS, quorate.swarm.state.pool_size: ENDED, quorate.swarm.state.registry_login: SHORTEST_SECONDS, quorate.swarm.state.service_state: CRASH_LOOP_FAILURES
-    EVICTED MAX_REJECTIONS RECOVERY_SECONDS REJECTION_SECONDS, quorate.swarm.state.services: ALIVE DEFAULT_RESTART_DELAY_SECONDS
-    HALTED PERIODIC_SECONDS Raw START_FIRST STOP_FIRST UPDATING, quorate.swarm.state.stacks: LABEL_IMAGE LABEL_STACK,
-  quorate.swarm.state.start_first: MONITOR_NANOSECONDS NO_PLATFORM, quorate.swarm.state.swarm_spec: DEFAULT_INTERVAL
-    EVERY_ENTRY, quorate.swarm.state.volume_marks: LABEL_STACK MARKS PATTERN, quorate.swarm.state.volumes: EBS_DRIVER
-    MEMORY_FILESYSTEMS RUNTIME_DIRECTORIES SHARED_FILESYSTEMS, quorate.swarm.volume_copy: PYTHON, quorate.timestamps: TIME_FORMAT,
-  quorate.yaml_limits: MAX_BYTES MAX_CHARACTERS MAX_VALUES, quorate_lab.aws_services: AWS_SERVICES OPTIONAL_ENDPOINTS
-    RARE_SERVICES, quorate_lab.balancing.balancer_service: IDLE_SECONDS POLL_SECONDS log, quorate_lab.balancing.forwarding_rules: HOOKS
-    NEW TO_RELAY, quorate_lab.balancing.name_server: ADDRESS_IN_INTERNET AUTHORITATIVE_ANSWER DNS_PORT HEADER NAME_OF_QUESTION
-    NO_SUCH_NAME RECURSION_AVAILABLE RECURSION_DESIRED TIME_TO_LIVE, quorate_lab.balancing.node_connections: Streams,
-  quorate_lab.balancing.proxy_header: LOCAL PROXY SIGNATURE TCP_OVER_IPV4 WITHOUT_CLIENT, quorate_lab.balancing.relay: BACKLOG
-    CONNECT_SECONDS RESET_AT_CLOSE, quorate_lab.balancing.tracked_flows: CTA_MARK CTA_MARK_MASK DELETE HEADER NETLINK_NETFILTER
-    REQUEST_WITH_ANSWER, quorate_lab.checkout: LAB_PACKAGE PRODUCT PYTHON_PATH ROOT, quorate_lab.cli.__main__: COMMANDS
-    DESCRIPTION EXAMPLES run, quorate_lab.cli.balancer: DESCRIPTION EXAMPLES, quorate_lab.cli.deploy: DESCRIPTION
-    EXAMPLES, quorate_lab.cli.down: DESCRIPTION EXAMPLES, quorate_lab.cli.drill: DESCRIPTION EXAMPLES, quorate_lab.cli.env: DESCRIPTION
-    EXAMPLES, quorate_lab.cli.execute: DESCRIPTION EXAMPLES, quorate_lab.cli.host: DESCRIPTION EXAMPLES, quorate_lab.cli.hosts: DESCRIPTION
-    EXAMPLES, quorate_lab.cli.image: DESCRIPTION EXAMPLES, quorate_lab.cli.options: LONGEST_SECONDS PROGRAM, quorate_lab.cli.outside: DESCRIPTION
-    EXAMPLES, quorate_lab.cli.start: DESCRIPTION EXAMPLES, quorate_lab.cli.status: DESCRIPTION EXAMPLES, quorate_lab.cli.tree: NUMBERS
-    WIDTH, quorate_lab.cli.up: DESCRIPTION EXAMPLES, quorate_lab.cli.zone: DESCRIPTION EXAMPLES, quorate_lab.clients: CREDENTIALS
-    REGION, quorate_lab.cloud.alarm_rules: COMPARISONS EXTRA_PERIODS STATISTICS, quorate_lab.cloud.calls: SIGNATURE_SECONDS
-    WEB_IDENTITY, quorate_lab.cloud.cbor: CBOR PATH, quorate_lab.cloud.cloud: LOOPBACK, quorate_lab.cloud.consistency: MAX_AGE_SECONDS,
-  quorate_lab.cloud.container_registry: ACTIONS LAYER_PATH PULL TOKEN_SECONDS, quorate_lab.cloud.denials: MOST RECENT
-    log, quorate_lab.cloud.ebs_settings: FAILING STUCK, quorate_lab.cloud.ec2.compute_api: SPOT_FILTERS, quorate_lab.cloud.ec2.compute_backend: CONSTRAINED_ZONE,
-  quorate_lab.cloud.ec2.ebs: ATTACHMENT_LIMIT MODIFICATIONS_PER_DAY, quorate_lab.cloud.ec2.machine_images: OWNER
-    PUBLIC_IMAGES, quorate_lab.cloud.ec2.placement_groups: ID_PREFIX MAX_PER_ZONE, quorate_lab.cloud.ec2.spot_requests: MARKED
-    NO_CAPACITY, quorate_lab.cloud.ec2.subnets: RESERVED_AT_START, quorate_lab.cloud.elb.balancer_backend: MAX_TAGS,
+    KEY RAFT_FILE RESERVED_BYTES RETRY_SECONDS ROOT_CERTIFICATE SNAPSHOTS WAL, quorate.swarm.backup.store: LATEST
+    MAX_MANIFEST_BYTES MISSING PUT_ATTEMPTS S3_CALLS TAGS, quorate.swarm.backup.wal: ENTRY_RECORD HEADER_BYTES METADATA_RECORD
+    NORMAL_ENTRY SNAPSHOT_NAME STATE_RECORD, quorate.swarm.cloud.aws: ENDING_REQUESTS FILTER_VALUES GROUPS_A_CALL
+    NO_ACTION, quorate.swarm.cloud.dynamodb: RECOVERY_HINT, quorate.swarm.cloud.errors: ABSENCES DENIALS, quorate.swarm.cloud.instance_lookup: T,
+  quorate.swarm.cloud.inventory_store: LISTS MAX_BYTES MAX_JSON_BYTES, quorate.swarm.cloud.log_stream: DAY_SECONDS
+    MAX_LINE_BYTES, quorate.swarm.cloud.table: ACCOUNTED BATCH_ITEMS Condition Item KINDS NO_ITEM, quorate.swarm.docker.client: CHUNK_BYTES
+    OVERLAY_SUBNET_BITS T, quorate.swarm.docker.manager_rpc: BYTES FIXED_SIZES MORE NOT_FOUND OK PREFIX_BYTES SECONDS
+    VARINT, quorate.swarm.docker.node_tls: MANAGER_NAME, quorate.swarm.docker.recovery_client: INIT_SECONDS LABEL_TASK_NAME
+    LEAVE_SECONDS, quorate.swarm.docker.stack_client: DRY_RUN_SECRET PORT_IN_USE REGISTRY_SECONDS, quorate.swarm.docker.stored_version: VERSION_FIELD,
+  quorate.swarm.metrics.prometheus: CONTENT_TYPE, quorate.swarm.metrics.scrape: MAX_CONNECTIONS, quorate.swarm.retry: HEARTBEAT_SECONDS,
+  quorate.swarm.rules.drill_result: ELECTION_SECONDS LEADER NO_LEADER PREDICTION_SECONDS, quorate.swarm.rules.node_template: MIN_MEMORY_SHARE
+    USABLE_MEMORY, quorate.swarm.rules.service_labels: VALIDATED_PREFIXES, quorate.swarm.rules.service_load: RESOURCES,
+  quorate.swarm.rules.service_mounts: SWARM_ID TEMPLATE UNKNOWN_ATTRIBUTES, quorate.swarm.rules.termination: CODES
+    REMEDIES, quorate.swarm.state.deployments: LABEL_LOCK_OF LABEL_LOG LABEL_LOG_ENTRIES LOCK_SECONDS MAX_ENTRIES,
+  quorate.swarm.state.fencing: NOT_JOINED OFF, quorate.swarm.state.followed_pins: LABEL_FOLLOWS_PIN, quorate.swarm.state.global_health: RECOVERED_SECONDS
+    STABLE_SECONDS, quorate.swarm.state.health_checks: HEALTH_CHECK_FAILED MAX_OUTPUT_CHARACTERS MAX_PROBES UNHEALTHY,
+  quorate.swarm.state.homes: TEMPLATE, quorate.swarm.state.ingress: DEREGISTERED HEALTHY INITIAL, quorate.swarm.state.job_runs: REQUEST_SECONDS,
+  quorate.swarm.state.migrations: LABEL_MIGRATION LABEL_WITHDRAWN, quorate.swarm.state.occupancy: Raw, quorate.swarm.state.one_off: LABEL_ATTACHED
+    ONE_OFF_PREFIX START_SECONDS, quorate.swarm.state.pool_size: ENDED, quorate.swarm.state.registry_login: SHORTEST_SECONDS,
+  quorate.swarm.state.service_state: CRASH_LOOP_FAILURES EVICTED MAX_REJECTIONS RECOVERY_SECONDS REJECTION_SECONDS,
+  quorate.swarm.state.services: ALIVE DEFAULT_RESTART_DELAY_SECONDS HALTED PERIODIC_SECONDS Raw START_FIRST STOP_FIRST
+    UPDATING, quorate.swarm.state.stacks: LABEL_IMAGE LABEL_STACK, quorate.swarm.state.start_first: MONITOR_NANOSECONDS
+    NO_PLATFORM, quorate.swarm.state.swarm_spec: DEFAULT_INTERVAL EVERY_ENTRY, quorate.swarm.state.volume_marks: LABEL_STACK
+    MARKS PATTERN, quorate.swarm.state.volumes: EBS_DRIVER MEMORY_FILESYSTEMS RUNTIME_DIRECTORIES SHARED_FILESYSTEMS,
+  quorate.swarm.volume_copy: PYTHON, quorate.timestamps: TIME_FORMAT, quorate.yaml_limits: MAX_BYTES MAX_CHARACTERS
+    MAX_VALUES, quorate_lab.aws_services: AWS_SERVICES OPTIONAL_ENDPOINTS RARE_SERVICES, quorate_lab.balancing.balancer_service: IDLE_SECONDS
+    POLL_SECONDS log, quorate_lab.balancing.forwarding_rules: HOOKS NEW TO_RELAY, quorate_lab.balancing.name_server: ADDRESS_IN_INTERNET
+    AUTHORITATIVE_ANSWER DNS_PORT HEADER NAME_OF_QUESTION NO_SUCH_NAME RECURSION_AVAILABLE RECURSION_DESIRED TIME_TO_LIVE,
+  quorate_lab.balancing.node_connections: Streams, quorate_lab.balancing.proxy_header: LOCAL PROXY SIGNATURE TCP_OVER_IPV4
+    WITHOUT_CLIENT, quorate_lab.balancing.relay: BACKLOG CONNECT_SECONDS RESET_AT_CLOSE, quorate_lab.balancing.tracked_flows: CTA_MARK
+    CTA_MARK_MASK DELETE HEADER NETLINK_NETFILTER REQUEST_WITH_ANSWER, quorate_lab.checkout: LAB_PACKAGE PRODUCT
+    PYTHON_PATH ROOT, quorate_lab.cli.__main__: COMMANDS DESCRIPTION EXAMPLES run, quorate_lab.cli.balancer: DESCRIPTION
+    EXAMPLES, quorate_lab.cli.deploy: DESCRIPTION EXAMPLES, quorate_lab.cli.down: DESCRIPTION EXAMPLES, quorate_lab.cli.drill: DESCRIPTION
+    EXAMPLES, quorate_lab.cli.env: DESCRIPTION EXAMPLES, quorate_lab.cli.execute: DESCRIPTION EXAMPLES, quorate_lab.cli.host: DESCRIPTION
+    EXAMPLES, quorate_lab.cli.hosts: DESCRIPTION EXAMPLES, quorate_lab.cli.image: DESCRIPTION EXAMPLES, quorate_lab.cli.options: LONGEST_SECONDS
+    PROGRAM, quorate_lab.cli.outside: DESCRIPTION EXAMPLES, quorate_lab.cli.start: DESCRIPTION EXAMPLES, quorate_lab.cli.status: DESCRIPTION
+    EXAMPLES, quorate_lab.cli.tree: NUMBERS WIDTH, quorate_lab.cli.up: DESCRIPTION EXAMPLES, quorate_lab.cli.zone: DESCRIPTION
+    EXAMPLES, quorate_lab.clients: CREDENTIALS REGION, quorate_lab.cloud.alarm_rules: COMPARISONS EXTRA_PERIODS
+    STATISTICS, quorate_lab.cloud.calls: SIGNATURE_SECONDS WEB_IDENTITY, quorate_lab.cloud.cbor: CBOR PATH, quorate_lab.cloud.cloud: LOOPBACK,
+  quorate_lab.cloud.consistency: MAX_AGE_SECONDS, quorate_lab.cloud.container_registry: ACTIONS LAYER_PATH PULL
+    TOKEN_SECONDS, quorate_lab.cloud.denials: MOST RECENT log, quorate_lab.cloud.ebs_settings: FAILING STUCK, quorate_lab.cloud.ec2.compute_api: SPOT_FILTERS,
+  quorate_lab.cloud.ec2.compute_backend: CONSTRAINED_ZONE, quorate_lab.cloud.ec2.ebs: ATTACHMENT_LIMIT MODIFICATIONS_PER_DAY,
+  quorate_lab.cloud.ec2.machine_images: OWNER PUBLIC_IMAGES, quorate_lab.cloud.ec2.placement_groups: ID_PREFIX MAX_PER_ZONE,
+  quorate_lab.cloud.ec2.spot_requests: MARKED NO_CAPACITY, quorate_lab.cloud.ec2.subnets: RESERVED_AT_START, quorate_lab.cloud.elb.balancer_backend: MAX_TAGS,
   quorate_lab.cloud.elb.instance_targets: AS_BALANCER CROSS_ZONE DELAY END_DRAINED END_UNHEALTHY LONGEST_DELAY PRESERVE
     PROXY_PROTOCOL, quorate_lab.cloud.elb.network_balancer: INTERNET_FACING PROTECTION PUBLIC_ADDRESSES, quorate_lab.cloud.elb.registrations: DRAINING
     HEALTHY INITIAL UNHEALTHY UNUSED, quorate_lab.cloud.faults: KINDS METADATA, quorate_lab.cloud.hosted_zones: LAB_ZONE,
@@ -942,6 +942,7 @@ modules:
   quorate.agent.backup.__main__: {BackupUnit: user_data identity environment journal, BackupUnit.run: '', main: ''}
   quorate.agent.backup.leader_watch: {LeaderWatch: user_data identity environment journal election= _node_id= _survivor=,
     LeaderWatch.poll: ''}
+  quorate.agent.backup.log_tail: {commit_log_tail: swarm address}
   quorate.agent.backup.objects: {SwarmObject: name version digest, differences: before copy after, list_objects: docker}
   quorate.agent.backup.schedule: {Schedule: read_plan requests open_store take journal clock= _config= _config_at=
       _unreported=, Schedule.clock: null, Schedule.poll: '', is_due: status config now}
@@ -2835,7 +2836,8 @@ modules:
   quorate.swarm.backup.store: {BackupStore: s3 bucket, BackupStore.download: manifest archive, BackupStore.ids: '',
     BackupStore.manifest: backup, BackupStore.mark_superseded: newest, BackupStore.upload: manifest archive, node_store: region
       metadata bucket}
-  quorate.swarm.backup.wal: {last_entry: directory, last_snapshot: directory, records: segment}
+  quorate.swarm.backup.wal: {LogTail: member term end, has_uncommitted_entries: directory, last_entry: directory,
+    last_snapshot: directory, records: segment, uncommitted_tail: directory}
   quorate.swarm.cloud: {}
   quorate.swarm.cloud.aws: {Aws: region metadata=, Aws.complete: hook group instance result, Aws.deregister_target: target_group
       instance, Aws.end_instance: instance * replaced, Aws.end_retained: instance, Aws.get_parameter: name, Aws.group_names_tagged: cluster,
@@ -2901,8 +2903,8 @@ modules:
   quorate.swarm.docker.local_socket: {NodeEvents: docker_host, NodeEvents.close: '', NodeEvents.wait: seconds, ServiceEvents: docker_host,
     UnixHTTPConnection: path timeout, UnixHTTPConnection.connect: '', answers: docker_host, ask: docker_host path
       timeout=, listening: addresses seconds grace=, powered: addresses seconds, socket_path: docker_host}
-  quorate.swarm.docker.manager_rpc: {bytes_field: number value, call: address root method message * as_node=, read_bytes: message
-      *args, read_integer: message *args}
+  quorate.swarm.docker.manager_rpc: {bytes_field: number value, call: address root method message * as_node=, integer_field: number
+      value, read_bytes: message *args, read_integer: message *args}
   quorate.swarm.docker.networks: {Networks: engine, Networks.count: '', Networks.create_ingress: subnet, Networks.ingress: '',
     Networks.peers: network_id, Networks.remove: network_id}
   quorate.swarm.docker.node_lookup: {has_node: managers root node_id}

@@ -12,7 +12,13 @@ from pathlib import Path
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Unknown
 from quorate.swarm.backup.archive import ROOT_CERTIFICATE, SNAPSHOTS, WAL
-from quorate.swarm.backup.wal import LogTail, last_entry, last_snapshot, uncommitted_tail
+from quorate.swarm.backup.wal import (
+    LogTail,
+    has_uncommitted_entries,
+    last_entry,
+    last_snapshot,
+    uncommitted_tail,
+)
 from quorate.swarm.docker import manager_rpc
 from quorate.swarm.retry import Backoff, Deadline
 
@@ -28,13 +34,15 @@ def commit_log_tail(swarm: Path, address: str) -> None:
     problem = ""
     for _ in Backoff(first=0.2, most=2.0).rounds(Deadline(COMMIT_SECONDS)):
         if (tail := uncommitted_tail(swarm / WAL)) is None:
-            return
+            problem = "a membership change is pending"
+            break
         try:
             status = _send_heartbeat(swarm, address, tail)
             problem = f"gRPC status {status}" if status else "the engine did not store the commit index"
         except Unknown as error:
             problem = str(error)
-    raise Unknown(problem)
+    if has_uncommitted_entries(swarm / WAL):
+        raise Unknown(problem)
 
 
 def _send_heartbeat(swarm: Path, address: str, tail: LogTail) -> int:

@@ -91,7 +91,7 @@ class Survivor:
         """Return a suffix for the event if that fails. It is too late to cancel the recovery."""
         try:
             commit_log_tail(self.swarm, self.identity.address)
-        except Unknown as error:
+        except (Unknown, OSError) as error:
             self.journal.warning(f"cannot commit the end of the Raft log: {error}")
             return ", and the last changes on this manager may be too"
         return ""

@@ -38,6 +38,11 @@ def last_entry(directory: Path) -> tuple[int, int]:
     return term, index
 
 
+def has_uncommitted_entries(directory: Path) -> bool:
+    state = next(_newest_first(directory, STATE_RECORD), None)
+    return state is not None and state[2] < last_entry(directory)[1]
+
+
 @dataclass(frozen=True)
 class LogTail:
     """A manager's Raft ID and current term, and the index of the last write that it could commit."""
@@ -83,7 +88,9 @@ def _newest_first(directory: Path, record_type: int) -> Iterator[tuple[int, int,
     """Yield the first three fields of each record of this type."""
     for path in sorted(directory.glob("*.wal"), reverse=True):
         with path.open("rb") as segment:
-            for start, _ in reversed(list(records(segment))):
+            offsets = records(segment)
+            # A segment has one metadata record, near its start.
+            for start, _ in offsets if record_type == METADATA_RECORD else reversed(list(offsets)):
                 # Protobuf tags alternate with values: the type, the CRC, the length, and then the fields.
                 values = list(_varints(os.pread(segment.fileno(), 64, start)))[1::2]
                 if len(values) >= 6 and values[0] == record_type:

@@ -70,3 +70,8 @@ def test_an_ignored_heartbeat_is_an_error_unless_a_snapshot_replaced_the_entries
         log_tail.commit_log_tail(swarm, "127.0.0.1")
     (swarm / SNAPSHOTS / f"{3:016x}-{7:016x}.snap").touch()
     log_tail.commit_log_tail(swarm, "127.0.0.1")
+
+
+def test_a_write_after_a_membership_change_is_reported_as_not_committed(tmp_path):
+    with pytest.raises(Unknown, match="membership change"):
+        log_tail.commit_log_tail(swarm_with(tmp_path, record(2, 1, 2, 7), entry(2, 8)), "127.0.0.1")
