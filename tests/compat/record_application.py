@@ -19,7 +19,7 @@ from quorate.operations.app.translate import translate
 from ..lab.debian_13 import compose_environment
 from ..memory_swarm.cluster import service
 from ..memory_swarm.repository import open_repository
-from ..unit.app.read.projects import draft_of, write
+from ..unit.operations.app.projects import draft_of, write
 
 LAPTOP = {
     "compose.yaml": """\

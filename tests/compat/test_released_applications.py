@@ -11,7 +11,7 @@ from quorate import __version__
 from quorate.operations.app.application import find_application
 
 from ..memory_swarm.repository import open_repository
-from ..unit.app.read.projects import write
+from ..unit.operations.app.projects import write
 from .record_application import stack_file
 from .test_released_documents import released_fields
 

@@ -13,7 +13,7 @@ from quorate.operations.deploy.read.compose_document import read_document
 from quorate.operations.deploy.read.files import read_files
 from quorate.operations.deploy.read.ignored_keys import ignored_keys
 
-from .projects import draft_of, write
+from ..projects import draft_of, write
 
 pytestmark = pytest.mark.usefixtures("real_compose")
 

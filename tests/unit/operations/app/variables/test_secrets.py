@@ -6,8 +6,8 @@ from quorate.errors import Failed
 from quorate.operations.app import release
 from quorate.operations.app.build import bake
 
-from ....memory_swarm.cluster import IMAGE, service
-from ..read.projects import draft_of, write
+from .....memory_swarm.cluster import IMAGE, service
+from ..projects import draft_of, write
 
 
 @pytest.mark.slow

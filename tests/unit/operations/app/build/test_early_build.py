@@ -9,7 +9,7 @@ from quorate.errors import Failed
 from quorate.operations.app.build import bake, images
 from quorate.operations.app.translate import translate
 
-from ..read.projects import draft_of
+from ..projects import draft_of
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from quorate.operations.app.overlay.selection import select_files
 from quorate.operations.app.variables.resolve import resolve
 from quorate.operations.app.variables.store import StoredVariables
 
-from .projects import write
+from ..projects import write
 
 DOMAIN = "--domain=example.com"
 LAYERS = {

@@ -17,7 +17,7 @@ from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.translate import translate
 from quorate.swarm.docker.stack_client import StackEngine
 
-from ..read.projects import draft_of, write
+from ..projects import draft_of, write
 
 DROP = "services: {web: {x-quorate: {drop_mounts: [/app]}}}"
 

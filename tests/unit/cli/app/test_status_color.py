@@ -6,7 +6,7 @@ from quorate.cli import main
 from quorate.cli.cluster import common, status
 from quorate.cli.cluster.render.cluster_state import ClusterState
 
-from ...pseudo_terminal import pseudo_terminal
+from ....pseudo_terminal import pseudo_terminal
 
 
 def test_an_unknown_state_is_red_on_a_terminal_and_plain_in_a_pipe(monkeypatch, capsys):

@@ -4,7 +4,7 @@ import pytest
 
 from quorate.operations.app import routes
 
-from ....memory_swarm.cluster import service
+from .....memory_swarm.cluster import service
 
 pytestmark = pytest.mark.slow
 

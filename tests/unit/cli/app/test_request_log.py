@@ -2,8 +2,8 @@
 
 import pytest
 
-from ...memory_swarm.cluster import IMAGE
-from ...memory_swarm.repository import open_repository
+from ....memory_swarm.cluster import IMAGE
+from ....memory_swarm.repository import open_repository
 
 LINES = (
     "quorate-request 200 12 -- shop_web GET example.com /",

@@ -23,8 +23,8 @@ from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
-from ..agent.steward.jobs.test_scheduler import Steward
-from ..job_swarm import JobSwarm
+from ....agent.steward.jobs.test_scheduler import Steward
+from ....job_swarm import JobSwarm
 
 SHOP = Application(Path(), (), "shop", "mine")
 HOME = Pin("quorate.instance", "i-1")

@@ -9,7 +9,7 @@ from quorate.operations.app.near_misses import environment_near_misses
 from quorate.operations.deploy.check.labels import invalid_labels
 
 from ....memory_swarm.cluster import service
-from ..read.projects import write
+from .projects import write
 
 OVERLAY = "x-quorate: {cluster: memory, stack: shop, project: ours, rules: %d}\n"
 

@@ -15,7 +15,7 @@ from quorate.operations.jobs import request_run
 from quorate.swarm.state.job_runs import next_run_spec, run_spec
 from quorate.swarm.state.services import ServiceTask
 
-from ..job_swarm import MIDNIGHT, JobSwarm, job_spec
+from ...job_swarm import MIDNIGHT, JobSwarm, job_spec
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.scaled_counts import with_scaled_count
 from quorate.operations.deploy.stack_specs import mounts_of
 
-from ....memory_swarm.cluster import service
+from .....memory_swarm.cluster import service
 
 pytestmark = pytest.mark.slow
 

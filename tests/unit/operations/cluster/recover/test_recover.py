@@ -30,7 +30,7 @@ from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud import Cloud
 
-from ...swarm.backup.samples import SEGMENT, entry, sample_state
+from ....swarm.backup.samples import SEGMENT, entry, sample_state
 
 REGION = "us-east-1"
 

@@ -13,7 +13,7 @@ from quorate.operations.app.overlay.image_contents import image_contains
 from quorate.operations.app.storage import assign_storage
 from quorate.operations.app.translate import translate
 
-from .projects import draft_of, write
+from ..projects import draft_of, write
 
 TARGET = Target("mine-prod", "eu-central-1", zones=3)
 LAPTOP = """\

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from ....memory_swarm.cluster import service
+from .....memory_swarm.cluster import service
 
 pytestmark = pytest.mark.slow
 

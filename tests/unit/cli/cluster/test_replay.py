@@ -153,7 +153,7 @@ def test_the_scaling_replay_chart_never_overwrites_the_input_recording(
 def test_the_scaling_chart_in_the_docs_matches_the_load_recording_in_the_docs(
     replay: Replay, tmp_path: Path
 ) -> None:
-    examples = Path(__file__).parents[3] / "docs/examples"
+    examples = Path(__file__).parents[4] / "docs/examples"
     replay((examples / "ab-load.jsonl").read_text(), "--svg", str(tmp_path / "load.svg"))
     assert (tmp_path / "load.svg").read_text() == (examples / "ab-load.svg").read_text()
 

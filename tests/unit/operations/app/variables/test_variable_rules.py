@@ -11,8 +11,8 @@ from quorate.operations.app.variables.secrets import is_secret
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
 from quorate.operations.app.variables.usage import released_mask
 
-from ....memory_swarm.cluster import IMAGE, service
-from ..read.projects import write
+from .....memory_swarm.cluster import IMAGE, service
+from ..projects import write
 
 RULES_2 = "x-quorate: {cluster: memory, stack: shop, project: ours, rules: 2}\n"
 

@@ -15,8 +15,8 @@ from quorate.operations.app import routes
 from quorate.operations.app.routes import planning, verification
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
-from ...memory_swarm.cluster import IMAGE, MemoryCluster, service
-from ...routed_release import Releases, approve
+from .....memory_swarm.cluster import IMAGE, MemoryCluster, service
+from .....routed_release import Releases, approve
 
 HTTPS = PlannedListener(
     name="https",

@@ -11,7 +11,7 @@ from quorate.contract.volume_options import parse_options
 from quorate.errors import Failed
 from quorate.operations.app.daily.one_off_spec import plan_one_off
 
-from ....memory_swarm.cluster import service
+from .....memory_swarm.cluster import service
 
 CONSENT = "--allow=database-change"
 MASTER = "the-master-password"

@@ -22,8 +22,8 @@ from quorate.operations.deploy.revisions import record_revision
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.registry_login import RegistryLogin
 
-from ....memory_swarm.cluster import service
-from ..read.projects import draft_of, write
+from .....memory_swarm.cluster import service
+from ..projects import draft_of, write
 
 REGISTRY = "123456789012.dkr.ecr.us-east-1.amazonaws.com"
 WEB = "memory/shop/web"

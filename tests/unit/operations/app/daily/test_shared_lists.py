@@ -2,7 +2,7 @@
 
 import pytest
 
-from ....memory_swarm.cluster import service
+from .....memory_swarm.cluster import service
 
 pytestmark = pytest.mark.slow
 

@@ -1,0 +1,3 @@
+from ...operations.app.conftest import shop, site
+
+__all__ = ["shop", "site"]
