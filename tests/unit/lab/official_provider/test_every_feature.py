@@ -22,6 +22,8 @@ VARIABLE_IDS = {
     "aws:route53/record:Record",
 }
 """Types with more than one valid ID. The provider must be able to read the one that `adopt` chooses."""
+OVERWRITTEN = {*BUCKET_SETTINGS, "aws:cloudwatch/logMetricFilter:LogMetricFilter"}
+"""Types that `adopt` leaves to the next update, which writes them again."""
 
 
 def test_the_official_aws_provider_creates_refreshes_and_destroys_every_feature(account, subtests):
@@ -41,9 +43,7 @@ def test_the_official_aws_provider_creates_refreshes_and_destroys_every_feature(
         assert account.run("refresh", EVERY_FEATURE) == []
         assert account.run("preview", EVERY_FEATURE) == []
     with subtests.test("adopt finds the official IDs"):
-        named = [
-            resource for resource in resources if resource["type"] not in (*VARIABLE_IDS, *BUCKET_SETTINGS)
-        ]
+        named = [resource for resource in resources if resource["type"] not in VARIABLE_IDS | OVERWRITTEN]
         found = {resource["urn"]: created.find(resource["type"], resource["inputs"]) for resource in named}
         assert found == {resource["urn"]: [resource["id"]] for resource in named}
         for resource in resources:
