@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from quorate.errors import UsageError
+from quorate.errors import Explanation, UsageError
 
 PROJECT_FILES = ("Pulumi.yaml", "Pulumi.yml")
 PROJECT_FOLDER = ".quorate"
@@ -21,6 +21,10 @@ PROJECT_FOLDER = ".quorate"
 LAB_STACK = "lab"
 NAMESPACE = "quorate"
 PULUMI_TIMEOUT_SECONDS = 20
+
+
+class NoStackSelected(UsageError):
+    """The project has several stacks, and nothing selects one. The message is an `Explanation`."""
 
 
 @dataclass(frozen=True)
@@ -101,9 +105,12 @@ class Project:
             raise UsageError(f"the project in {self.root} has no stack. Create one with `pulumi stack init`")
         if selected := stacks[0] if len(stacks) == 1 else _selected_stack(self.root):
             return selected
-        raise UsageError(
-            f"project {self.name} has several stacks ({', '.join(stacks)}) and Pulumi reports none as "
-            "selected. Pass --stack NAME, or run `pulumi stack select NAME`"
+        raise NoStackSelected(
+            Explanation(
+                f"project {self.name} has several stacks ({', '.join(stacks)}) and Pulumi reports none as "
+                "selected",
+                "Pass --stack NAME, or run `pulumi stack select NAME`",
+            )
         )
 
 

@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Iterable, Sequence
 
 from quorate.cli.terminal import RED, paint
-from quorate.errors import EXIT_UNKNOWN, INTERRUPTED, QuorateError, UsageError
+from quorate.errors import EXIT_UNKNOWN, INTERRUPTED, Explanation, QuorateError, UsageError
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -150,7 +150,7 @@ class Parser(argparse.ArgumentParser):
         return [name for name in self._option_string_actions if name.startswith("--")]
 
     def error(self, message: str) -> NoReturn:
-        raise UsageError(f"{printable(message)}. `{self.prog} --help` shows examples")
+        raise UsageError(Explanation(printable(message), f"`{self.prog} --help` shows examples"))
 
     def parse_known_args(self, args: Any = None, namespace: Any = None) -> tuple[Any, list[str]]:
         """Reject unknown arguments here, so that suggestions come from the subcommand's own options."""

@@ -92,7 +92,8 @@ def _plugin(load: NodeLoad, service: Service) -> str | None:
 
 def _constraints(load: NodeLoad, service: Service) -> str | None:
     unmet = [constraint for constraint in service.constraints if not satisfies(load.node, constraint)]
-    return f"constraint{'s' * (len(unmet) > 1)} {' and '.join(unmet)}" if unmet else None
+    noun = "constraints" if len(unmet) > 1 else "constraint"
+    return f"{noun} {' and '.join(unmet)}" if unmet else None
 
 
 def _platform(load: NodeLoad, service: Service) -> str | None:

@@ -13,6 +13,7 @@ import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.plurals import counted
 from quorate.scaling.scale_labels import ReplicaBounds, ScaleRule
 from quorate.scaling.schedule import MAX_REPLICAS
 
@@ -129,7 +130,7 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
     needed = sum(min(sample / target, MAX_REPLICAS) for sample in samples)
     ratio = needed / len(samples)
     found = f"{name} is {_shown(rule, signal, ratio * target)} (target {_shown(rule, signal, target)})"
-    found += f" on {len(samples)} task{'s' * (len(samples) != 1)}"
+    found += f" on {counted(len(samples), 'task')}"
     if young:
         found += f", {young} starting"
     if missing:

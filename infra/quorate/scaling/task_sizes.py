@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
 from quorate.contract.usage_periods import PERIOD_SECONDS, UsagePeriod
+from quorate.plurals import counted
 
 MIB = 2**20
 STEPS = {"cpu": 0.05, "memory": 16 * MIB}  # sizes are rounded up to a multiple of these
@@ -118,7 +119,7 @@ def _throttled(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[s
         return "", 0.0
     worst = max(found, key=lambda period: period.throttled)
     return (
-        f"its tasks were throttled in {len(found)} five-minute period{'s' * (len(found) != 1)}, peaking at "
+        f"its tasks were throttled in {counted(len(found), 'five-minute period')}, peaking at "
         f"{min(1.0, worst.throttled):.0%} of the time at {_clock_time(worst.start)}"
     ), max(period.cpu_limit for period in found)
 

@@ -213,3 +213,10 @@ def test_stack_adopt_checks_only_the_state_if_the_stacks_profile_is_encrypted():
     export_key("other")
     with pytest.raises(Failed, match=f"resources are in AWS account {PROD}"):
         main.run(["stack", "adopt", "--yes"])
+
+
+def test_a_command_without_a_stack_option_suggests_the_variable():
+    Path("Pulumi.staging.yaml").touch()
+    Path("pulumi").write_text("#!/bin/sh\nexit 1\n")
+    with pytest.raises(QuorateError, match=r"none as selected\. Set PULUMI_STACK, or run"):
+        main.run(["image", "prune"])

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
 from quorate.cli.command import Parser, complain
-from quorate.errors import Unknown, UsageError
+from quorate.errors import Explanation, Unknown, UsageError
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.access.find_tasks import TaskLogin
@@ -59,7 +59,7 @@ def parse_command(parser: Parser, argv: Sequence[str], example_service: str) -> 
         if "--" in argv or not str(error).startswith("unrecognized arguments"):
             raise
         raise UsageError(
-            f"{str(error).rpartition('. ')[0]}. Put the command after `--`, for example: "
+            f"{Explanation.of(error.args[0]).cause}. Put the command after `--`, for example: "
             f"{parser.prog} {example_service} -- ls -l"
         ) from None
 

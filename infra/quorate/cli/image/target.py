@@ -10,10 +10,10 @@ from dataclasses import dataclass
 
 from quorate.cli.command import complain
 from quorate.cli.image import options
-from quorate.errors import Unknown, UsageError
+from quorate.errors import Explanation, Unknown, UsageError
 from quorate.operations.image.variables import read_variables
 from quorate.operations.image.workspace import find_workspace, images_of, use_account_of
-from quorate.project import Project, Stack
+from quorate.project import NoStackSelected, Project, Stack
 
 
 @dataclass(frozen=True)
@@ -92,8 +92,9 @@ def select_account() -> Target:
         return Target([], [])
     try:
         stack = project.stack()
-    except UsageError as error:
-        raise UsageError(str(error).replace("Pass --stack NAME", "Set PULUMI_STACK")) from error
+    except NoStackSelected as error:
+        cause = Explanation.of(error.args[0]).cause
+        raise UsageError(f"{cause}. Set PULUMI_STACK, or run `pulumi stack select NAME`") from error
     return _activate(Target([], [stack]))
 
 

@@ -115,8 +115,10 @@ class ServiceResize:
                 self.say(name, f"not resized: {reason}")
             else:
                 self._finish(advice.service, advice.resources)
+        if len(refused) > 1:
+            raise Failed(f"{len(refused)} services were not changed. {refused[0]}")
         if refused:
-            raise Failed(f"{len(refused)} services were not changed. " * (len(refused) > 1) + refused[0])
+            raise Failed(refused[0])
 
     def _begin(self, advice: ServiceAdvice) -> str | None:
         """Submit the new resources, or return the reason that prevents it."""

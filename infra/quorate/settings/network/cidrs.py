@@ -105,8 +105,8 @@ def _taken_addresses(key: str, network: IPv4Network) -> Iterator[Problem]:
             key,
             str(network),
             f"must not overlap {' and '.join(map(str, taken.values()))}",
-            f"traffic would be routed to Docker's bridge{'s' * (len(taken) > 1)} {' and '.join(taken)} on "
-            "every node",
+            f"traffic would be routed to Docker's {'bridges' if len(taken) > 1 else 'bridge'} "
+            f"{' and '.join(taken)} on every node",
         )
 
 

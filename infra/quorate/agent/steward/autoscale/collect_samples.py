@@ -132,8 +132,9 @@ def collect_round(
         found, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
         samples |= found
         problems += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
-    more = [f"and {len(problems) - MAX_PROBLEMS} more sampling errors"] * (len(problems) > MAX_PROBLEMS)
-    return SampleRound(samples, (*problems[:MAX_PROBLEMS], *more))
+    if len(problems) > MAX_PROBLEMS:
+        problems[MAX_PROBLEMS:] = [f"and {len(problems) - MAX_PROBLEMS} more sampling errors"]
+    return SampleRound(samples, tuple(problems))
 
 
 def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str, TaskSample], dict[str, str]]:

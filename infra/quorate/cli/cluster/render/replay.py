@@ -124,8 +124,7 @@ def _lines(replay: ServiceReplay, given: Mapping[str, str]) -> Iterator[str]:
     counts = [step.replicas for step in steps]
     recorded = "" if replay.recorded_hours is None else f" (recorded: {replay.recorded_hours:.2f})"
     yield (
-        f"  {min(counts)} to {counted(max(counts), 'replica')}, {len(changes)} "
-        f"change{'s' * (len(changes) != 1)}, "
+        f"  {min(counts)} to {counted(max(counts), 'replica')}, {counted(len(changes), 'change')}, "
         f"{replay.replica_hours:.2f} replica hours{recorded}, "
         f"{replay.overloaded_seconds:.0f} s above the target"
     )

@@ -103,7 +103,8 @@ def _versions(state: ClusterState) -> list[str]:
     parts = [f"{name} {some(found, 2)}" for name, found in (("engine", engines), ("agent", agents)) if found]
     if oldest := max(state.images, key=lambda image: image.age_days, default=None):
         days = f"{'' if oldest.exact else 'at least '}{counted(oldest.age_days, 'day')}"
-        parts.append(f"{'oldest ' * (len(state.images) > 1)}image {days} old")
+        subject = "oldest image" if len(state.images) > 1 else "image"
+        parts.append(f"{subject} {days} old")
     return ["; ".join(parts)] if parts else []
 
 
@@ -114,7 +115,8 @@ def _services(state: ClusterState) -> list[str]:
         return ["not reported; run `quorate cluster services`"]
     line = ", ".join(f"{number} {phase}" for phase, number in services.states.items()) or "none"
     if services.stacks:
-        stacks = f"stack{'s' * (len(services.stacks) > 1)} {some(services.stacks, 3)}"
+        noun = "stacks" if len(services.stacks) > 1 else "stack"
+        stacks = f"{noun} {some(services.stacks, 3)}"
         line = shorten(f"{line}; {stacks}", max(WIDTH - _LABEL_WIDTH, len(line) + 20), placeholder=" ...")
     return [line]
 

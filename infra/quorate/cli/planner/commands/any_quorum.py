@@ -248,7 +248,9 @@ def _answer(
         )
         summary = f"The goal is not met: {fatal}." if fatal else good
         voters = ", ".join(f"{n} in {zone}" for n, zone in zip(system.layout, system.zones, strict=True))
-        sets = ["+".join(zones) for zones in failing[:SETS_SHOWN]] + ["…"] * (len(failing) > SETS_SHOWN)
+        sets = ["+".join(zones) for zones in failing[:SETS_SHOWN]]
+        if len(failing) > SETS_SHOWN:
+            sets.append("…")
         entries = {
             "voters": f"{voters} (rule {system.rule})",
             "no vote": ", ".join(peer.name for peer in system.peers if not peer.weight),
