@@ -75,6 +75,7 @@ def test_a_new_file_system_or_a_databases_volume_needs_no_consent(shop):
     ("volume", "placement"),
     [
         ({"x-quorate": {"storage": "pinned"}}, {}),
+        pytest.param({"driver": "local-persist"}, {}, id="plugin"),
         (
             {
                 "name": "data-{{.Task.Slot}}",
@@ -86,6 +87,8 @@ def test_a_new_file_system_or_a_databases_volume_needs_no_consent(shop):
     ],
 )
 def test_replicas_with_their_own_files_or_nodes_stop_first(shop, volume, placement):
+    for node in shop.swarm.nodes.values():
+        node["Description"]["Engine"]["Plugins"].append({"Type": "Volume", "Name": "local-persist"})
     web = WEB["web"] | {"deploy": {"replicas": 2, "placement": placement}}
     caller = service(environment={"URL": "http://web:8000"})
 
