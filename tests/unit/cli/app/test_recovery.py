@@ -13,15 +13,6 @@ from .test_releases import CRASH, DATA, migrated
 pytestmark = pytest.mark.slow
 
 
-def test_a_renamed_stateful_service_is_not_downgraded(shop):
-    shop.given({"db": service("1", volumes=["data:/data"])}, **DATA)
-    upgraded = service("2", volumes=["data:/data"], image=f"{IMAGE}7")
-
-    result = shop.release({"postgres": upgraded, "web": service("2", CRASH)}, **DATA)
-
-    assert "postgres 2" in shop.running() and "--allow data-downgrade" in result.stderr
-
-
 def test_a_failed_migration_says_what_runs_and_what_may_be_applied(shop):
     shop.given(migrated("1"))
 

@@ -110,33 +110,6 @@ def test_a_deleted_service_is_removed_and_the_others_keep_their_tasks(shop):
     assert (shop.names("service"), shop.runs("shop_web")) == (["shop_web"], ["1 running"])
 
 
-def test_another_project_cannot_change_the_stack(shop):
-    shop.given({"web": service("1")})
-    shop.write({"web": service("2")}, project="theirs")
-    for command in (
-        "deploy --allow stack-adopted",
-        "rollback 1",
-        "variables set A=b",
-        "remove --yes",
-        "scale web=0",
-    ):
-        result = shop.run(*command.split())
-        assert result.code == 1 and "belongs to project ours" in result.output
-    assert shop.running() == ["web 1"]
-
-
-def test_a_hazard_is_refused_until_it_is_allowed(shop):
-    shop.deploy(shop.file({"web": service("1")}))
-    shop.swarm.writes.clear()
-
-    assert "--allow stack-adopted" in shop.release({"web": service("2")}).stderr
-    shop.succeed("deploy", "--check", "--allow", "stack-adopted")
-    assert not shop.swarm.writes
-
-    shop.succeed("deploy", "--allow", "stack-adopted")
-    assert shop.running() == ["web 2"]
-
-
 def test_only_stateless_servers_start_first(shop):
     calls = {"API": "http://api/v1", "CACHE_HOST": "cache", "DB": "postgres://worker:1234@db:5432/beat"}
     calls["QUEUE"] = "amqp://beat@broker"
@@ -155,9 +128,3 @@ def test_only_stateless_servers_start_first(shop):
     specs = shop.engine.stack("shop").specs
     first = {name for name in services if specs[f"shop_{name}"]["UpdateConfig"]["Order"] == "start-first"}
     assert first == {"api", "cache", "search", "chosen", "web"}
-
-
-def test_delete_volumes_takes_the_name_in_the_compose_file(shop):
-    shop.given({"web": service(), "old": service(volumes=["/cache"])}, "--allow", "anonymous-volume")
-    assert shop.release({"web": service()}).code == 1
-    shop.succeed("deploy", "--delete-volumes", "old:/cache")

@@ -17,6 +17,7 @@ from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.timing import EbsTiming, Timing
 
 PULUMI = """\
+[ "$1" = --non-interactive ] && shift
 case "$1 $2" in
   version*) echo v3.274.1 ;;
   whoami*) echo '{"url": "file://~"}' ;;
@@ -35,7 +36,11 @@ class Operator:
         self.client = cache(boto3.Session(region_name="us-east-1").client)
 
     def set_state(self, *resources, pending=(), **outputs):
-        root = {"type": "pulumi:pulumi:Stack", "outputs": outputs}
+        root = {
+            "type": "pulumi:pulumi:Stack",
+            "urn": "urn:pulumi:trial::shop::pulumi:pulumi:Stack::shop-trial",
+            "outputs": outputs,
+        }
         creates = [{"type": "creating", "resource": resource} for resource in pending]
         deployment = {"resources": [root, *resources], "pending_operations": creates}
         Path("state.json").write_text(json.dumps({"deployment": deployment}))

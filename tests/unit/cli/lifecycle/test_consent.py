@@ -70,7 +70,6 @@ def build(operator, **labels):
     return built
 
 
-@slow
 def test_up_shows_the_programs_warnings_before_it_asks(operator, capsys):
     group = resource(GROUP, "general")
     deployed(operator, group)
@@ -126,6 +125,12 @@ def logs(days):
             None,
             ["delete-file-system"],
         ),
+        ("delete", resource("aws:rds/instance:Instance", "data"), None, ["delete-database"]),
+        ("delete", resource("aws:rds/cluster:Cluster", "data"), None, ["delete-database"]),
+        ("delete", resource("aws:ebs/volume:Volume", "data"), None, ["delete-disk"]),
+        ("delete", resource("aws:s3/bucket:Bucket", "data"), None, ["delete-bucket"]),
+        ("delete", resource("aws:s3/bucketV2:BucketV2", "data"), None, ["delete-bucket"]),
+        ("delete", logs(30), None, ["delete-logs"]),
         ("update", backups(90), backups(2), ["delete-backups"]),
         ("update", logs(30), logs(7), ["delete-logs"]),
         ("update", logs(0), logs(7), ["delete-logs"]),
@@ -148,6 +153,16 @@ def test_a_deletion_that_appears_while_the_question_is_open_is_refused(operator,
     preview(("update", files))
     monkeypatch.setattr("sys.stdin", mock.Mock(readline=lambda: preview(("delete", files)) or "y"))
     with pytest.raises(Failed, match="pass --allow delete-file-system"):
+        up.run(["--timeout=1"])
+    assert not operator.pulumi_calls()
+
+
+def test_a_change_that_appears_while_the_question_is_open_is_asked_about(operator, monkeypatch):
+    deployed(operator, vpc := resource("aws:ec2/vpc:Vpc", "v"))
+    preview(("update", vpc))
+    answers = iter("yn")
+    monkeypatch.setattr("sys.stdin", mock.Mock(readline=lambda: preview(("replace", vpc)) or next(answers)))
+    with pytest.raises(Failed, match="not confirmed"):
         up.run(["--timeout=1"])
     assert not operator.pulumi_calls()
 
@@ -198,7 +213,6 @@ def test_a_new_cluster_does_not_start_on_an_image_that_was_rolled_back(operator,
     assert ImageRegion.of("us-east-1").published(PARAMETER, "blog-trial").current == good
 
 
-@slow
 def test_up_lists_deletions_after_a_first_update_that_did_not_finish(operator, capsys):
     publish(operator)
     group = resource(GROUP, "manager-use1-az1-1")
@@ -240,7 +254,6 @@ def test_up_does_not_silently_use_an_image_of_another_release(operator, capsys):
     assert "built by Quorate 0.3.0" in output
 
 
-@slow
 def test_up_names_the_retained_data_that_a_new_cluster_would_take_over(operator, capsys):
     publish(operator)
     earlier = create_data(operator, CLUSTER)  # of another project in a directory with the same name
@@ -248,7 +261,6 @@ def test_up_names_the_retained_data_that_a_new_cluster_would_take_over(operator,
     assert earlier["volume"] in "".join(capsys.readouterr())
 
 
-@slow
 def test_up_withdraws_a_killed_downs_consent_when_nothing_else_is_due(operator):
     deployed(operator)
     preview()
@@ -257,7 +269,6 @@ def test_up_withdraws_a_killed_downs_consent_when_nothing_else_is_due(operator):
     assert not table.get(DISSOLVE_ITEM)
 
 
-@slow
 def test_finishing_an_earlier_replacement_needs_consent(operator):
     # The real CLI omits delete-replaced from --json without --show-replacement-steps.
     old = resource(FILES, "fs-old") | {"delete": True}

@@ -135,7 +135,6 @@ def test_delete_data_spares_similar_names_and_other_regions(operator, own):
     assert [surviving(operator, other) for other in others] == [set(other) for other in others]
 
 
-@slow
 def test_down_keeps_and_lists_all_retained_data(operator, own, capsys):
     down.run(["--yes", "--json"])
     assert {item["id"] for item in json.loads(capsys.readouterr().out)["left"]} == set(own.values())
@@ -244,7 +243,6 @@ def test_no_data_is_deleted_while_a_node_runs(operator, own, monkeypatch):
     assert surviving(operator, own) == set(own)
 
 
-@slow
 def test_down_names_local_volumes_silent_nodes_and_the_file_system(operator, capsys):
     operator.set_state(
         operator.create_table(CLUSTER), {"type": "aws:efs/fileSystem:FileSystem", "id": "fs-1"}
@@ -272,7 +270,6 @@ def test_without_a_leader_only_the_clusters_closing_groups_lose_their_hook(opera
     assert [len(describe(AutoScalingGroupName=name)["LifecycleHooks"]) for _, name, _ in groups] == [0, 1, 1]
 
 
-@slow
 def test_a_failed_destroy_withdraws_the_consent_to_dissolve_the_swarm(operator):
     operator.set_state(operator.create_table(CLUSTER))
     table, consents = RequestTable(CLUSTER, "us-east-1"), []
@@ -287,7 +284,6 @@ def test_a_failed_destroy_withdraws_the_consent_to_dissolve_the_swarm(operator):
     assert consents == ["swarm"] and not table.get(DISSOLVE_ITEM)
 
 
-@slow
 def test_data_that_was_not_listed_for_deletion_is_kept(operator, own, monkeypatch):
     ec2 = operator.client("ec2")
     ec2.create_tags(Resources=[own["volume"]], Tags=tags(data_of="successor"))
@@ -330,3 +326,9 @@ def test_variables_stay_with_a_volume_that_uses_the_users_own_key(operator, how)
         ec2.attach_volume(VolumeId=volume, InstanceId=launch(operator, "other"), Device="/dev/sdf")
     down.run(DELETE)
     assert surviving(operator, {"volume": volume, "variable": name}) == {"volume", "variable"}
+
+
+def test_a_check_deletes_nothing_even_with_yes(operator, own):
+    before = operator.writes()
+    down.run([*DELETE, "--check"])
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])

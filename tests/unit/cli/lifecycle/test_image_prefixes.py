@@ -37,3 +37,10 @@ def test_an_image_that_two_clusters_got_survives_pruning_and_can_be_restored(ope
     monkeypatch.chdir("..")
     image.run(["roll-back", "manager", "--cluster=shop-prod", "--region=us-east-1"])
     assert region.published(parameter, "shop-prod").current == shared
+
+
+def test_prune_deletes_images_only_with_yes_and_without_check(operator):
+    built = build(operator)
+    for options, left in (([], [built]), (["--yes", "--check"], [built]), (["--yes"], [])):
+        image.run(["prune", "--days=0", "--newest=0", *options])
+        assert [entry.id for entry in ImageRegion.of("us-east-1").images()] == left

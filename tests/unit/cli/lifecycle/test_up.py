@@ -37,7 +37,6 @@ def test_up_reports_everything_that_is_missing_and_creates_nothing(operator, cap
     assert (operator.writes(), operator.pulumi_calls()) == ({}, [])
 
 
-@slow
 def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, capsys):
     publish(operator)
     Path("../packer").unlink()

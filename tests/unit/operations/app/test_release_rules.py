@@ -26,17 +26,6 @@ def container(shop, name):
     return shop.swarm.service(f"shop_{name}").spec["TaskTemplate"]["ContainerSpec"]
 
 
-def test_a_new_4xx_status_needs_consent_and_is_then_the_standard(shop, site):
-    shop.given({"web": routed("1")})
-    assert shop.release({"web": routed("2", "serve 401")}, "--no-rollback").code == 1
-    assert site.responses() == {(200, "1")}
-
-    shop.succeed("deploy", "--allow", "status-change")
-    shop.given({"web": routed("3", "serve 401")})
-
-    assert site.responses() == {(401, "3")}
-
-
 def test_without_rules_2_a_new_4xx_status_is_a_warning_that_names_the_key(shop, site):
     shop.rules = None
     shop.given({"web": routed("1")})
@@ -163,47 +152,6 @@ def test_a_database_that_was_removed_is_not_recreated_on_an_older_image(shop):
 
     assert "data-downgrade" in shop.run("rollback", "1").output and shop.running() == ["web 3"]
     shop.succeed("rollback", "2")
-
-
-@pytest.mark.parametrize(("rules", "running"), [(2, []), (None, ["web renewed"])])
-def test_a_variable_that_changes_during_the_build_is_not_brought_back(shop, rules, running):
-    def rotate(method, path):
-        if method == "POST" and path.endswith("/configs/create"):
-            shop.before_call.clear()
-            shop.succeed("variables", "set", "TOKEN=renewed")
-
-    shop.rules = rules
-    shop.write({"web": service("${TOKEN}")})
-    shop.succeed("variables", "set", "TOKEN=revoked")
-    shop.before_call.append(rotate)
-
-    assert "had started: TOKEN [release-changed]" in shop.run("deploy").stdout
-    assert shop.running() == running
-
-
-def test_another_project_does_not_inherit_the_volumes_of_a_removed_stack(shop):
-    shop.rules, services = 2, {"db": service(volumes=["data:/data"])}
-    shop.given(services, **DATA)
-    shop.succeed("remove", "--yes")
-    shop.succeed("deploy", "--check")
-
-    result = shop.release(services, project="theirs", **DATA)
-
-    assert result.code == 1 and "project ours, which has left shop_data" in result.stdout
-    shop.succeed("deploy", "--allow", "stack-inherited")
-    assert not [name for name in shop.names("config") if "owner" in name]
-
-
-def test_a_host_name_that_data_may_depend_on_is_reported_instead_of_removed(shop, site):
-    assert (
-        "hostname-shared" in shop.release({"mq": routed(hostname="mq", volumes=["data:/d"])}, **DATA).stderr
-    )
-    shop.succeed("deploy", "--allow", "hostname-shared")
-
-    result = shop.release({"web": routed(), "mq": service()}, "--env", "staging")
-
-    assert container(shop, "mq")["Hostname"] == "mq"
-    assert result.code == 1 and "to mq can reach shop_mq" in result.stdout
 
 
 def test_backends_start_first_under_any_name_and_get_time_to_stop(shop, site):

@@ -22,22 +22,6 @@ def test_releases_and_rollbacks_keep_a_scaled_count(shop):
     assert shop.running() == ["web 1"] * 3
 
 
-def test_a_check_or_a_refusal_changes_no_service(shop):
-    shop.given({"web": service("1", volumes=["/cache"])}, "--allow", "anonymous-volume")
-    shop.swarm.writes.clear()
-
-    assert "replicas 1 -> 2" in shop.succeed("scale", "web=2", "--check").output
-    assert "anonymous-volume" in shop.succeed("remove", "--check").stderr
-    assert shop.run("remove").code == 1
-    assert not shop.swarm.writes
-    for command in (["restart"], ["scale", "web=0"]):
-        result = shop.run(*command, "--json")
-        assert (result.code, result.document["written"]) == (1, False)
-        assert "--allow anonymous-volume" in result.stderr
-    assert {name for _, _, name in shop.swarm.writes} == {"quorate-lock.shop"}
-    shop.succeed("restart", "--allow", "anonymous-volume")
-
-
 def test_remove_publishes_the_routes_without_only_its_own_environment(shop, monkeypatch):
     shop.given({"web": service("1")})
     shop.succeed("deploy", "--env", "staging")

@@ -219,7 +219,6 @@ def test_a_client_does_not_get_the_database_of_a_failed_switch(shop):
         plan_one_off(relay, state.services, state.tasks, volumes=True)
 
 
-@pytest.mark.slow
 def test_a_rollback_to_an_earlier_password_is_refused(shop):
     shop.given(services())
     shop.given(services(web=service("2"), POSTGRES_PASSWORD="another-long-password"))

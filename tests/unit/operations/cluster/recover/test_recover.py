@@ -283,3 +283,11 @@ def test_a_survivor_that_cannot_commit_its_log_recovers_and_reports_the_risk(clu
 
     assert cluster.forced == [3]
     assert "the last changes on this manager" in events[0].message
+
+
+def test_quorum_recovery_needs_the_clusters_name_and_not_just_y(cluster, monkeypatch):
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+    monkeypatch.setattr("sys.stdin", Mock(readline=lambda: "y"))
+    with pytest.raises(RecoverFailed) as raised:
+        recover.run([])
+    assert (raised.value.code, cluster.existing()) == ("not-confirmed", [3, 4])
