@@ -15,7 +15,7 @@ from quorate_transcripts.recorder import Result
 
 TRANSCRIPT = "picture"
 FILE = CHECKOUT / "docs/examples/zone-outage.svg"
-TITLE = "A zone fails and returns"
+TITLE = "The zone of the database fails"
 COLUMNS = 110
 PAUSE_SECONDS = 15
 """A longer time between two commands is shown."""

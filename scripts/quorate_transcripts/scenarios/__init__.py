@@ -1,11 +1,12 @@
 """The scenarios. Each starts its own lab, and takes a few minutes."""
 
-from quorate_transcripts.scenarios import application, operations, release, tutorials
+from quorate_transcripts.scenarios import application, operations, outage, projects, release
 from quorate_transcripts.steps import Scenario
 
 SCENARIOS: dict[str, Scenario] = {
     "release": release.RELEASE,
-    "outage": tutorials.OUTAGE,
+    "outage": outage.OUTAGE,
+    "projects": projects.PROJECTS,
     "application": application.APPLICATION,
     "maintenance": operations.MAINTENANCE,
     "checks": operations.CHECKS,

@@ -1,14 +1,9 @@
-"""The README's session: a release and a broken release of examples/app, under steady requests."""
+"""examples/app on one node: the local tutorial, releases, variables and the everyday commands."""
 
 from quorate_transcripts.scenarios.common import unless
+from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CURL, PROGRESS, PUSH_BASE_IMAGES, PYTHON, URL
 from quorate_transcripts.steps import Run, Scenario, Show, Wait
 
-# Recording needs no access to Docker Hub: the tests build these images from Debian's packages.
-_PUSH_BASE_IMAGES = """
-from quorate_lab.lab import Lab
-from lab.app.base_images import push_base_images
-push_base_images(Lab())
-"""
 _REQUESTS = """
 import signal
 from pathlib import Path
@@ -25,20 +20,64 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-_PYTHON = "PYTHONPATH=$CHECKOUT/tests python -c"
 _DETAILS = unless("^shop: ", "^https", "last log", "^    ", "restoring", "^quorate deploy")
 
-RELEASE: Scenario = (
-    Run('cp -r "$(quorate docs --path)/examples/app" shop && cd shop'),
-    Run("quorate init . --lab --size trial --domain example.com"),
-    Run("quorate up --no-deploy"),
-    Run(f"{_PYTHON} '{_PUSH_BASE_IMAGES}'"),
-    Run("quorate deploy"),
-    Run(f"{_PYTHON} '{_REQUESTS}' >../requests.txt &"),
+_TUTORIAL: Scenario = (
+    COPY_EXAMPLE,
+    Show("local-init", "quorate init . --lab"),
+    PUSH_BASE_IMAGES,
+    Show("local-up", "quorate up", omit=PROGRESS),
+    Show("local-request", f"{CURL} {URL}/"),
+)
+_RELEASES: Scenario = (
+    Run(f"{PYTHON} '{_REQUESTS}' >../requests.txt &"),
     Wait("test -e ../started"),
     Show("release", "sed -i 's/release 1/release 2/' app.py && quorate deploy", omit=_DETAILS),
     Show("release", "sed -i '1a import stripe' app.py && quorate deploy", code=1, omit=_DETAILS),
     Run("kill -USR1 $! && wait $!"),
     Show("release", "cat ../requests.txt"),
     Run("grep '^0 of' ../requests.txt"),
+    Show("failed-release", "quorate deploy", code=1, omit=_DETAILS),
+    Run("sed -i '/import stripe/d; s/release 2/release 3/' app.py"),
+    Show("deploy", "quorate deploy", omit=r"^#|^$"),
+    Show("rollback", "quorate history"),
+    Show("rollback", "quorate rollback", omit=PROGRESS),
+    Run("cp compose.yaml ../compose.yaml && sed -i 's/data:/records:/' compose.yaml"),
+    Show("hazard", "quorate deploy --check", code=1),
+    Run("mv ../compose.yaml compose.yaml"),
+)
+_VARIABLES: Scenario = (
+    Run(r"printf 'GREETING=Welcome\nDB_PASSWORD=shop\n' | tee production.env >staging.env"),
+    Show("variables", "quorate variables import production.env"),
+    Show("variables", "openssl rand -hex 32 | quorate variables set SECRET_KEY"),
+    Show("variables", "quorate variables list"),
+    Show("variables", "quorate deploy", omit=_DETAILS),
+    Show("staging", "quorate variables import staging.env --env staging"),
+    Show("staging", "quorate deploy --env staging", omit=_DETAILS),
+    Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
+)
+_COMMANDS: Scenario = (
+    Show("status", "quorate status"),
+    Show("ps", "quorate ps"),
+    Run(f"{CURL} --data-binary @README.md {URL}/files && {CURL} {URL}/missing"),
+    Show("logs", "quorate logs web --tail 3"),
+    Show("requests", "quorate logs --requests --tail 3"),
+    Show("exec", "quorate exec web -- ls -l uploads"),
+    Show("exec", "quorate run web -- python --version"),
+    Show("staging-copy", "quorate exec db -- pg_dump -U shop --clean --if-exists shop >shop.sql"),
+    Show("staging-copy", "quorate exec db --env staging -- psql -U shop <shop.sql", omit=unless("^COPY")),
+    Show("remove", "quorate remove --env staging --yes"),
+    Show("repair", "quorate scale db=0", omit=PROGRESS),
+    Show("repair", "quorate run db -- rm /var/lib/postgresql/data/postgresql.auto.conf"),
+    Show("repair", "quorate scale db=1", omit=PROGRESS),
+    Show("scale", "quorate restart web", omit=PROGRESS),
+    Show("scale", "quorate scale web=3", omit=PROGRESS),
+)
+
+RELEASE: Scenario = (
+    *_TUTORIAL,
+    *_RELEASES,
+    *_VARIABLES,
+    *_COMMANDS,
+    Show("local-down", "quorate down --delete-data --yes"),
 )
