@@ -1,10 +1,7 @@
 """Clusters that an earlier release provisioned, booted and deployed to are upgraded and restored."""
 
 import json
-import os
 import secrets
-import subprocess
-import sys
 from functools import partial
 
 import pytest
@@ -13,62 +10,16 @@ from quorate import __version__
 from quorate.swarm.state.proof import PROOF_CONFIG
 from quorate_lab.hosts.units import IMAGE_PRODUCT
 
-from ...compat.released_code import extract_release
-from .. import debian_13, engine_api
+from .. import engine_api
 from ..outages.operations_page import HERE, Operator, commands
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
 from .deploying import STACK
-from .operator_user import CLUSTER, REPOSITORY
-from .released_agents import install_released_agent
+from .operator_user import CLUSTER
+from .released_checkout import ReleasedCheckout
 from .shop import Shop, shop_cluster
 
 pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1500)]
-
-COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be"}
-PULUMI_UP = """
-import json, pathlib, sys
-from quorate_lab.pulumi_engine import Run
-config, state, endpoint, nonce = json.load(sys.stdin)
-run = Run(pathlib.Path(), "lab", config, state_path=pathlib.Path(state), endpoint=endpoint, nonce=nonce)
-print(json.dumps(run.up()))
-"""
-
-
-class ReleasedCheckout:
-    """The Pulumi program, the agent and the CLI of a release."""
-
-    def __init__(self, version, directory, unknown_keys=()):
-        self.commit, self.unknown_keys = COMMITS[version], unknown_keys
-        self.directory = extract_release(self.commit, directory, tree="")
-        (directory / ".venv").symlink_to(REPOSITORY / ".venv")
-
-    def install_agent(self, image):
-        install_released_agent(image, self.commit)
-
-    def provision(self, lab, config):
-        known = {key: value for key, value in config.items() if key not in self.unknown_keys}
-        stdin = json.dumps([known, str(lab.directory / "state.json"), lab.endpoint, lab.daemon.nonce])
-        environment = os.environ | {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
-        return json.loads(self._run([sys.executable, "-c", PULUMI_UP], environment, stdin))
-
-    def cluster(self, operator, *arguments):
-        environment = operator.environment
-        environment["PATH"] = f"{debian_13.cli_folder()}:{environment['PATH']}"
-        return self._run(["scripts/cluster", *arguments, "--cluster", CLUSTER], environment)
-
-    def _run(self, argv, environment, stdin=""):
-        result = subprocess.run(
-            argv,
-            cwd=self.directory,
-            env=environment,
-            input=stdin,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        assert result.returncode == 0, result.stdout + result.stderr
-        return result.stdout
 
 
 @pytest.fixture

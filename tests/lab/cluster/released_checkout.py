@@ -1,0 +1,62 @@
+"""Runs an earlier release from the git history."""
+
+import json
+import os
+import subprocess
+import sys
+
+from ...compat.released_code import extract_release
+from .. import debian_13
+from .operator_user import CLUSTER, REPOSITORY
+from .released_agents import install_released_agent
+
+COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be", "0.4.0": "3ecbcc02"}
+PULUMI_UP = """
+import json, pathlib, sys
+from quorate_lab.pulumi_engine import Run
+config, state, endpoint, nonce = json.load(sys.stdin)
+run = Run(pathlib.Path(), "lab", config, state_path=pathlib.Path(state), endpoint=endpoint, nonce=nonce)
+print(json.dumps(run.up()))
+"""
+
+
+class ReleasedCheckout:
+    """The Pulumi program, the agent and the CLI of a release."""
+
+    def __init__(self, version, directory, unknown_keys=()):
+        self.commit, self.unknown_keys = COMMITS[version], unknown_keys
+        self.directory = extract_release(self.commit, directory, tree="")
+        (directory / ".venv").symlink_to(REPOSITORY / ".venv")
+
+    def install_agent(self, image):
+        install_released_agent(image, self.commit)
+
+    def provision(self, lab, config):
+        known = {key: value for key, value in config.items() if key not in self.unknown_keys}
+        stdin = json.dumps([known, str(lab.directory / "state.json"), lab.endpoint, lab.daemon.nonce])
+        environment = os.environ | {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
+        return json.loads(self._run([sys.executable, "-c", PULUMI_UP], environment, stdin))
+
+    def cluster(self, operator, *arguments):
+        environment = operator.environment
+        environment["PATH"] = f"{debian_13.cli_folder()}:{environment['PATH']}"
+        return self._run(["scripts/cluster", *arguments, "--cluster", CLUSTER], environment)
+
+    def quorate(self, developer, *arguments):
+        """Run the release's command in the developer's repository."""
+        path = [f"{self.directory}/infra", f"{self.directory}/lab"]
+        main = f"import sys; sys.path[:0] = {path}; from quorate.cli.main import main; sys.exit(main())"
+        return self._run([sys.executable, "-c", main, *arguments], developer.environment, cwd=developer.root)
+
+    def _run(self, argv, environment, stdin="", cwd=None):
+        result = subprocess.run(
+            argv,
+            cwd=cwd or self.directory,
+            env=environment,
+            input=stdin,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
