@@ -140,7 +140,9 @@ def decide(
             if (kind := storage.get(mount.get("source"))) == "durable"
             or (kind == "pinned" and not mount.get("read_only"))
         ]
-        if target.zones > 1 and _can_replicate(services[name], storage):
+        # A single replica must stop before its successor may use its volume.
+        uses_efs = any(storage.get(mount.get("source")) == "efs" for mount in services[name]["volumes"])
+        if (target.zones > 1 or uses_efs) and _can_replicate(services[name], storage):
             decided[name].replicas = 2
             if alias := services[name].get("container_name"):
                 decided[name].aliases = dict.fromkeys(services[name]["networks"], alias)

@@ -195,8 +195,10 @@ def _describe(decisions: Decisions, target: Target) -> Iterator[str]:
             yield f"{name} is public, and gets its requests on port {service.port}"
         if service.binds_hostname:
             yield f"{name} gets HOSTNAME=0.0.0.0, because Next.js would listen on only one of its networks"
-        if service.replicas:
+        if service.replicas and target.zones > 1:
             yield f"{name} has {service.replicas} replicas in different zones"
+        elif service.replicas:
+            yield f"{name} has {service.replicas} replicas, so that releases do not interrupt it"
         if service.drop_mounts:
             yield f"{name} uses its image's files instead of the mounts at {', '.join(service.drop_mounts)}"
         if paths := ", ".join(service.loses_writes):
