@@ -16,15 +16,18 @@ UPLOADS = Path("uploads")
 MAX_BYTES, MAX_FILES = 100_000, 10_000  # Anyone can upload.
 pool = ThreadedConnectionPool(2, 20, connect_timeout=5)  # It reads PGHOST, PGUSER and PGPASSWORD.
 
+free_connections = threading.Semaphore(pool.maxconn)  # An exhausted pool would fail instead of waiting.
+
 
 def query(statement: str, *values: object) -> int:
-    connection = pool.getconn()
-    try:
-        with connection, connection.cursor() as cursor:
-            cursor.execute(statement, values)
-            return int(cursor.fetchone()[0])
-    finally:
-        pool.putconn(connection)  # The pool discards a broken connection.
+    with free_connections:
+        connection = pool.getconn()
+        try:
+            with connection, connection.cursor() as cursor:
+                cursor.execute(statement, values)
+                return int(cursor.fetchone()[0])
+        finally:
+            pool.putconn(connection)  # The pool discards a broken connection.
 
 
 class Handler(BaseHTTPRequestHandler):
