@@ -6,6 +6,7 @@ from quorate.components.iam.arns import Arns
 from quorate.components.iam.patch_policies import patch_policies
 from quorate.components.iam.statements import policy_document
 from quorate.components.naming import Naming
+from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.settings import Region, Settings
 from quorate_lab.cloud.judge.access_request import AccessRequest, context
@@ -61,3 +62,16 @@ def test_only_an_untagged_encrypted_copy_can_get_the_tag_that_allows_its_deletio
     assert not may_tag(volume="vol-0123456789abcdef0")
     assert not may_tag(encrypted="false")
     assert not may_tag(tag=DATA)
+
+
+def test_the_role_can_verify_only_its_own_databases_and_cannot_read_their_logs():
+    keys = {"zones": ["use1-az1", "use1-az2"], "image": "ami-12345678", "databases": {"db": {"version": 17}}}
+    policy = read(policy_document(patch_policies(ARNS, Settings.model_validate(STACK | keys), None)))
+
+    def may(action, cluster="shop"):
+        arn = f"{ARNS.regional('rds')}:db:{instance_identifier(cluster, 'db')}"
+        return decide(policy, AccessRequest(f"rds:{action}", arn, context([]), frozenset("*"))).allowed
+
+    assert may("DescribeDBInstances")
+    assert not may("DescribeDBInstances", "shop-two")
+    assert not may("DownloadDBLogFilePortion")

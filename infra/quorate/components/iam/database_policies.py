@@ -17,6 +17,11 @@ def read_master_passwords(arns: Arns, settings: Settings) -> list[PolicyStatemen
     return [allow("MasterPasswords", ["secretsmanager:GetSecretValue"], secrets, StringLike=own)]
 
 
+def describe_databases(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+    """Allow the database check of `cluster verify`."""
+    return [allow("Databases", ["rds:DescribeDBInstances"], _instances(arns))] if settings.databases else []
+
+
 def database_policy(arns: Arns, settings: Settings) -> str:
     """Allow `deploy`, `status`, `verify` and `logs`. The operator's policy has no room for these."""
     actions = ["rds:DescribeDBInstances", "rds:DescribeDBLogFiles", "rds:DownloadDBLogFilePortion"]

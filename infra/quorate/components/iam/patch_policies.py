@@ -11,6 +11,7 @@ from typing import Any
 
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import BackupBucket
+from quorate.components.iam.database_policies import describe_databases
 from quorate.components.iam.policies import IMAGE_PARAMETER, operator_policy
 from quorate.components.iam.statements import PolicyStatement, allow, merge_describes
 from quorate.contract.cluster_names import TAG_BUILT_FOR, TAG_CLUSTER, TAG_PREFIX
@@ -27,6 +28,7 @@ def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) 
     return merge_describes(
         [
             *json.loads(operator_policy(arns, settings, bucket, deploys=False))["Statement"],
+            *describe_databases(arns, settings),
             *_builder(arns, settings),
             *_images(arns, settings),
             *_restrictions(arns, settings),
