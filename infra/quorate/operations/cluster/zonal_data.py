@@ -13,7 +13,9 @@ from quorate.swarm.cloud.inventory_store import decode
 
 def zonal_data(table: RequestTable) -> list[str]:
     """Leave out volumes that nothing uses, such as a database's earlier copy. Raises Unknown."""
-    registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
+    registry = None
+    if (plan := table.plan()) and plan.durable_volumes:  # Otherwise an operator may not read the item.
+        registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
     found = {
         f"volume {volume.name} ({volume.zone})"
         for volume in (registry.volumes if registry else ())
