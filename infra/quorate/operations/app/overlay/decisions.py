@@ -16,7 +16,12 @@ from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.database.postgres import is_postgres_server, major_version
 from quorate.operations.app.database_images import database_of
 from quorate.operations.app.overlay import zones
-from quorate.operations.app.overlay.image_contents import dockerfile_text, ignore_rule, image_contains
+from quorate.operations.app.overlay.image_contents import (
+    dockerfile_text,
+    ignore_rule,
+    image_contains,
+    paths_in_image,
+)
 from quorate.operations.app.overlay.source_mounts import data_directories, needed_files
 from quorate.operations.app.storage import Volume, is_data, managed_volumes
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
@@ -88,6 +93,8 @@ class Decisions:
     """The volumes with database files. They get hourly snapshots, and are never on EFS."""
     unused_volumes: tuple[str, ...] = ()
     """Those that RDS replaces, and that only other environments use."""
+    with_dotenv: tuple[str, ...] = ()
+    """The services whose image would contain this machine's `.env`."""
 
 
 def decide(
@@ -150,7 +157,9 @@ def decide(
         decided[name].interrupt = name not in public and LABEL_MAINTENANCE not in service["deploy"]["labels"]
     changed = {name: decisions for name, decisions in decided.items() if decisions != ServiceDecisions()}
     unused = tuple(v.key for v in volumes if all(decided[name].database for name, _ in v.users))
-    return Decisions(changed, storage, tuple(public), databases, database_volumes, unused)
+    builds = {name: service["build"] for name, service in services.items() if "build" in service}
+    with_dotenv = tuple(name for name, build in builds.items() if paths_in_image(build, root / ".env"))
+    return Decisions(changed, storage, tuple(public), databases, database_volumes, unused, with_dotenv)
 
 
 def _choose_databases(

@@ -69,6 +69,8 @@ class Overlay:
     @property
     def summary(self) -> list[str]:
         lines = list(_describe(self.decisions, self.target)) if self.decisions else []
+        if self.decisions and (names := ", ".join(self.decisions.with_dotenv)):
+            lines.append(f"warning: the image of {names} would contain your .env. Add .env to .dockerignore")
         if self.selection and self.selection.profiles:
             lines.insert(0, f"profiles: {', '.join(self.selection.profiles)}")
         if self.selection and list(self.selection.names) != ["compose.yaml"]:

@@ -1,0 +1,39 @@
+"""`init` prepares releases that neither interrupt the application nor publish its `.env`."""
+
+import shutil
+
+import pytest
+
+from quorate.cli import init
+from quorate.operations.app.translate import translate
+from quorate.operations.app.translate.sources import Sources
+from quorate.operations.app.update_order import choose_update_order
+from quorate.resources import resource_path
+
+from ..projects import draft_of, write
+
+NFS = {"driver_opts": {"type": "nfs", "o": "addr=efs.example", "device": ":/shop_uploads"}}
+
+
+@pytest.mark.parametrize("size", ["trial", "small"])
+def test_a_public_service_with_uploads_starts_its_new_task_first(tmp_path, real_compose, size):
+    root = shutil.copytree(resource_path("examples/app"), tmp_path / "shop")
+    init.run([str(root), "--lab", f"--size={size}"])
+    draft = draft_of(root, (root / "compose.yaml").read_text(), (root / "compose.quorate.yaml").read_text())
+    assert Sources(draft.application).storage("uploads") == "efs"
+    list(translate(draft))
+    draft.document["volumes"]["uploads"] = NFS
+
+    choose_update_order(draft)
+
+    assert draft.services["web"]["deploy"]["update_config"]["order"] == "start-first"
+
+
+@pytest.mark.parametrize(("ignored", "warns"), [("", True), (".env", False)])
+def test_init_warns_before_a_release_would_push_the_dotenv(tmp_path, real_compose, capsys, ignored, warns):
+    files = {"Dockerfile": "FROM scratch\nCOPY . .\nEXPOSE 80\n", ".env": "KEY=1", ".dockerignore": ignored}
+    write(tmp_path / "shop", files)
+
+    init.run([str(tmp_path / "shop"), "--lab"])
+
+    assert ("would contain your .env" in capsys.readouterr().out) is warns
