@@ -138,7 +138,7 @@ class _Report:
         if error is None and not self.arguments.check:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
-            self._print(url.message if url.state == "ok" else f"warning: {url.message}" for url in state.urls)
+            self._print(f"warning: {url.message}" if url.is_warning else url.message for url in state.urls)
         if self.arguments.json:
             print(json.dumps(self.document(error)))
         if error:

@@ -44,6 +44,11 @@ class RouteCheck:
     """Set if the URL works only when connecting to this name, because its DNS record is pending."""
 
     @property
+    def is_warning(self) -> bool:
+        """An API may have nothing at `/`, but a 400 there usually applies to every request."""
+        return self.state != "ok" or self.status == HTTPStatus.BAD_REQUEST
+
+    @property
     def message(self) -> str:
         if self.load_balancer:
             return (
@@ -52,6 +57,11 @@ class RouteCheck:
             )
         if self.status is None:
             return f"{self.url} could not be verified from this machine: {self.detail}"
+        if self.status == HTTPStatus.BAD_REQUEST:
+            return (
+                f"{self.url} responds with 400. The application may reject this host name, as Django does "
+                "unless ALLOWED_HOSTS lists it. See `quorate logs`"
+            )
         return (
             f"{self.url} responds with {self.status}" if self.status >= HTTPStatus.BAD_REQUEST else self.url
         )
