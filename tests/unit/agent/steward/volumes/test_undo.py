@@ -497,3 +497,12 @@ def test_a_stopped_service_waits_until_its_whole_count_is_back_without_the_regis
 
     lose_registry(world)
     assert world.services["db"].replicas == 2
+
+
+def test_a_restore_says_that_it_has_not_waited_for_the_service(operator, capsys):
+    world = deploy(operator)
+    scheduled_snapshot(world, disk(world))
+
+    assert operator.run("restore db --yes") == 0
+
+    assert "db is down until it has restarted" in capsys.readouterr().out

@@ -65,6 +65,10 @@ def _plan_restore(run: Run) -> None:
         run.note(f"to undo the restore, start with `quorate cluster volume snapshot {run.name} --retired`")
     for service in (service for service in durable_users(run) if service.replicas != 0):
         run.effect(f"restart {service.name} on the restored data")
+        run.note(
+            f"{service.name} is down until it has restarted, and this command does not wait for that. "
+            "Follow it with `quorate cluster services`"
+        )
         others = [name for name in durable_names(run, service) if name != run.name]
         if others and len(durable_mounts(service.template)) > 1:
             run.note(
