@@ -35,8 +35,7 @@ STAGES = {
         "lab/cluster/test_manager_data.py",
     ),
     "recovery": long_tests(
-        "lab/cluster/test_upgrade_from_release.py"
-        "::test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup",
+        "lab/cluster/test_upgrade_application.py",
         "lab/cluster/test_restore.py",
         "lab/cluster/test_restore_data.py",
         "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",
