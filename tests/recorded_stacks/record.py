@@ -30,11 +30,18 @@ GENERAL = {
 }
 BATCH = {"name": "batch", "max": 2, "autoscale": True, "spot": True, "disk": {"gib": 50}}
 CONFIG = {
+    "autoRebalance": True,
     "backup": True,
     "crossZone": True,
+    "databases": {
+        "db": {"version": 17, "parameters": {"max_connections": 50}},
+        "staging": {"version": 15, "class": "db.t4g.small", "size": 30, "maxSize": 60, "multiAz": False},
+    },
     "durableVolumes": {"retention": "7d"},
     "ecr": True,
     "efs": True,
+    "efsBackups": True,
+    "efsRetain": True,
     "egressRules": [{"to": "10.40.0.0/24", "port": 5432}],
     "engine": {"proxy": "http://proxy.example:3128"},
     "flowLogs": "cloudwatch",
@@ -43,18 +50,27 @@ CONFIG = {
         "branch": "release",
         "environment": "production",
         "ownerId": 1,
+        "patchWorkflow": "quorate-patch.yml",
         "repositoryId": 2,
         "secrets": ["arn:aws:secretsmanager:us-east-1:123456789012:secret:shop/*"],
     },
     "ingress": [
         {"name": "web", "port": 80},
-        {"name": "https", "port": 443, "protocol": "tls", "domain": "app.example.com"},
+        {
+            "name": "https",
+            "port": 443,
+            "protocol": "tls",
+            "domain": "app.example.com",
+            "clientAddress": "preserve",
+            "trustedProxies": ["198.51.100.0/24"],
+        },
         {"name": "apps", "port": 8443, "protocol": "tls", "domains": ["example.com", "*.example.com"]},
     ],
     "logs": True,
     "managerPlacementGroup": True,
+    "managerReserve": True,
     "metricsFrom": ["10.30.0.0/24"],
-    "monitoring": {"emails": ["ops@example.com"]},
+    "monitoring": {"emails": ["ops@example.com"], "siteErrors": 5},
     "pinVolumes": True,
     "protect": True,
     "registry": {"mirror": "https://mirror.example"},
@@ -91,6 +107,8 @@ def record(state, config):
     lines = []
     for resource in map(resources.get, order):
         outputs = {**resource["outputs"], "id": resource["id"]}
+        if secrets := outputs.get("masterUserSecrets"):
+            outputs["masterUserSecrets"] = secrets[0]["secretArn"]
         for generated in resource["inputs"].pop("__defaults", ()):  # The provider chooses these again.
             del resource["inputs"][generated]
         inputs = json.dumps(resource["inputs"])
@@ -103,7 +121,7 @@ def record(state, config):
             "dependencies": sorted(index[urn] for urn in resource["dependencies"]),
             "generated": {
                 key: outputs[key]
-                for key in ("id", "arn", "dnsName", "uniqueId")
+                for key in ("id", "arn", "dnsName", "uniqueId", "masterUserSecrets")
                 if outputs.get(key, "") not in inputs
             },
         }

@@ -23,6 +23,10 @@ def translated(value):
     )
 
 
+def metric_dimension(arn):
+    return arn.rpartition(":")[2].removeprefix("loadbalancer/")
+
+
 for entry in recording["resources"]:
     options = pulumi.ResourceOptions(
         parent=None if entry["parent"] is None else declared[entry["parent"]],
@@ -39,7 +43,10 @@ for entry in recording["resources"]:
             properties["valueWo"] = "write-only values are not in the state"
         resource = pulumi.CustomResource(entry["type"], entry["name"], properties, options)
         for key, old in entry["generated"].items():
-            current.setdefault(old, getattr(resource, key))
+            new = getattr(resource, key)
+            current.setdefault(old, new[0]["secretArn"] if key == "masterUserSecrets" else new)
+            if key == "arn" and ":elasticloadbalancing:" in old:
+                current.setdefault(metric_dimension(old), new.apply(metric_dimension))
     else:
         resource = pulumi.ComponentResource(entry["type"], entry["name"], None, options)
     declared.append(resource)

@@ -1,0 +1,52 @@
+"""Today's commands recognize the RDS database and the EFS files that each release gave an application."""
+
+import json
+from itertools import count
+from operator import attrgetter
+from pathlib import Path
+
+import pytest
+
+from quorate import __version__
+
+from ..memory_swarm.repository import open_repository
+from ..unit.operations.app.projects import write
+from .record_managed_data import SERVICES, provision
+
+RECORDINGS = sorted(Path(__file__).with_name("managed_data").iterdir())
+
+
+@pytest.fixture(params=RECORDINGS, ids=attrgetter("stem"))
+def shop(request, real_compose, tmp_path, monkeypatch):
+    stored = json.loads(request.param.read_text())
+    with open_repository(tmp_path / "shop", monkeypatch) as shop:
+        write(shop.folder, stored["files"])
+        provision(shop, stored["items"])
+        shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
+        shop.sleep(3600)
+        for spec in stored["services"]:
+            assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
+        shop.sleep(60)
+        yield shop
+
+
+def test_the_current_release_has_a_recording():
+    assert __version__ in {file.stem for file in RECORDINGS}
+
+
+def test_a_redeployment_replaces_no_task(shop):
+    tasks = list(shop.swarm.history)
+
+    shop.succeed("deploy")
+
+    assert shop.swarm.history == tasks
+
+
+def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):
+    shop.succeed("remove", "--yes")
+    container = SERVICES | {"db": SERVICES["db"] | {"x-quorate": {}}}
+
+    result = shop.release(container, volumes={"uploads": {"x-quorate": {"storage": "pinned"}}})
+
+    assert result.code == 1
+    assert "database-change" in result.output and "files-on-efs" in result.output
