@@ -41,4 +41,5 @@ OUTAGE: Scenario = (
     Show("move-load", "quorate scale web=2", omit=PROGRESS),
     Show("efs-list", "quorate run efs-directories --no-entrypoint -- ls /efs"),
     Show("small-down", "quorate down --yes"),
+    Show("small-down", "quorate down --delete-data --yes"),
 )
