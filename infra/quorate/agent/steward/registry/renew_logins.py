@@ -30,7 +30,9 @@ from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.registry_login import RegistryLogin
+from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.start_first import replacing_spec, restored_spec
 
@@ -128,7 +130,8 @@ class LoginRenewal:
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if isinstance(step, LoginWait):
-                notes.append(self._note(service, Tone.WAITS, step.reason))
+                if not (is_migration(service) and finished_slots(service, own)):  # It has nothing to pull.
+                    notes.append(self._note(service, Tone.WAITS, step.reason))
                 if step.on_demand:
                     self._on_demand.add(service.id)
             elif step is not None:

@@ -9,6 +9,7 @@ from quorate.agent.steward import apply
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.task_history import misleading_tasks
 from quorate.errors import Failed
+from quorate.swarm.state.migrations import LABEL_MIGRATION
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.reduced_count import counted_spec, reduced_spec, unreduced_spec
 from quorate.swarm.state.registry_login import RegistryLogin
@@ -289,3 +290,11 @@ def test_the_steward_reverts_its_temporary_service_change_even_if_a_task_finishe
     swarm = Swarm(changed, [task(app, "complete")])
     apply.update_service(swarm, changed, undo(changed))
     assert swarm.service.spec == undo(changed) != changed.spec
+
+
+def test_a_finished_migration_is_neither_renewed_nor_reported():
+    migration = service(NEVER)
+    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
+    swarm = Swarm(migration, [task(migration, "complete")])
+
+    assert not swarm.renews() and not swarm.notes
