@@ -139,6 +139,8 @@ class _Report:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
             self._print(f"warning: {url.message}" if url.is_warning else url.message for url in state.urls)
+        elif error is None and state.target:
+            self._print([f"{self.application.stack}: this would restore revision {state.target}"])
         if self.arguments.json:
             print(json.dumps(self.document(error)))
         if error:

@@ -128,3 +128,10 @@ def test_only_stateless_servers_start_first(shop):
     specs = shop.engine.stack("shop").specs
     first = {name for name in services if specs[f"shop_{name}"]["UpdateConfig"]["Order"] == "start-first"}
     assert first == {"api", "cache", "search", "chosen", "web"}
+
+
+def test_the_check_of_a_rollback_names_its_revision(shop):
+    shop.given({"web": service(1)})
+    shop.given({"web": service(2)})
+
+    assert "would restore revision 1" in shop.succeed("rollback", "--check").output
