@@ -17,7 +17,7 @@ from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import POLLS, StackDeploy
 from quorate.operations.deploy.findings import Finding, Level
-from quorate.operations.deploy.follow.stopping import has_stopping_tasks
+from quorate.operations.deploy.follow.stopping import has_stopping_tasks, shrinking_services
 from quorate.operations.deploy.follow.task_containers import HealthStops
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.plan.preview import DeployPreview
@@ -77,6 +77,22 @@ class StackChange(StackDeploy):
                 if not rollout.poll():
                     break
             self.outcome.services, self.outcome.not_updated = rollout.services, rollout.waiting
+        if all(progress.state == "converged" for progress in rollout.services):
+            self._await_surplus_tasks({change.service for change in prepared.preview.changes})
+
+    def _await_surplus_tasks(self, names: set[str]) -> None:
+        """A task can write until it exits, and the next command may take a dump or mount its volume."""
+        reported: set[str] = set()
+        for _ in POLLS.rounds(self.deadline):
+            if not (names := names & self._ask(partial(shrinking_services, stack=self.stack))):
+                return
+            for name in sorted(names - reported):
+                self.say(name, "waiting for the removed tasks to exit")
+            reported |= names
+        raise Failed(
+            f"tasks of {', '.join(sorted(names))} are still stopping after {self.deadline.seconds:g} s. "
+            "Run the command again to wait for them"
+        )
 
     def stop_migrations(self, application: Application, names: Sequence[str], *, check: bool) -> bool:
         """Stop these services if all are unfinished migrations, and return whether they are.

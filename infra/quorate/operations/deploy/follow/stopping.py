@@ -29,6 +29,15 @@ def has_stopping_tasks(engine: StackEngine, stack: str) -> bool:
     return bool(nodes) and any(node.ready and node.id in nodes for node in engine.nodes())
 
 
+def shrinking_services(engine: StackEngine, stack: str) -> set[str]:
+    """Name the services whose surplus tasks have not exited. A node that is down never reports an exit."""
+    state = engine.stack(stack)
+    surplus = [task for task in state.tasks if task.wanted == "remove" and task.alive]
+    nodes = {node.id for node in engine.nodes() if not node.down} if surplus else set()
+    ids = {task.service for task in surplus if task.node in nodes}
+    return {service.name for service in state.services if service.id in ids}
+
+
 def awaited_stops(state: StackState) -> dict[str, ServiceTask]:
     """Return, by service, an old task whose successor waits for it. Another update would not wait."""
     found = {}
