@@ -130,7 +130,8 @@ class LoginRenewal:
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if isinstance(step, LoginWait):
-                if not (is_migration(service) and finished_slots(service, own)):  # It has nothing to pull.
+                is_finished = len(finished_slots(service, own)) >= (service.replicas or 1)
+                if not (is_migration(service) and is_finished):  # It has nothing to pull.
                     notes.append(self._note(service, Tone.WAITS, step.reason))
                 if step.on_demand:
                     self._on_demand.add(service.id)

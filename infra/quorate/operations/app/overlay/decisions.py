@@ -95,6 +95,8 @@ class Decisions:
     """Those that RDS replaces, and that only other environments use."""
     with_dotenv: tuple[str, ...] = ()
     """The services whose image would contain this machine's `.env`."""
+    unknown_files: tuple[str, ...] = ()
+    """The volumes on EFS whose name and path do not suggest uploads."""
 
 
 def decide(
@@ -159,7 +161,10 @@ def decide(
     unused = tuple(v.key for v in volumes if all(decided[name].database for name, _ in v.users))
     builds = {name: service["build"] for name, service in services.items() if "build" in service}
     with_dotenv = tuple(name for name, build in builds.items() if paths_in_image(build, root / ".env"))
-    return Decisions(changed, storage, tuple(public), databases, database_volumes, unused, with_dotenv)
+    unknown = tuple(v.key for v in volumes if storage[v.key] == "efs" and not zones.holds_uploads(v))
+    return Decisions(
+        changed, storage, tuple(public), databases, database_volumes, unused, with_dotenv, unknown
+    )
 
 
 def _choose_databases(

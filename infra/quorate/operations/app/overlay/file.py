@@ -236,6 +236,11 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
             details.append(f"{DEFAULT_GIB} GiB by default")
             details += ["hourly snapshots"] if key in decisions.database_volumes else []
         yield f"volume {key} ({', '.join(details)}) {_survival(target)[kind]}"
+        if key in decisions.unknown_files:
+            yield (
+                f"warning: if volume {key} holds SQLite or other database files, replicas on EFS can corrupt "
+                f"them. In that case, set `storage: durable` and `replicas: 1` in {OVERLAY_FILE}"
+            )
     if target.zones > 1 and (zonal := [key for key, kind in used.items() if kind != "efs"]):
         yield f"still depends on one zone: {', '.join(f'volume {key}' for key in zonal)}"
 

@@ -298,3 +298,12 @@ def test_a_finished_migration_is_neither_renewed_nor_reported():
     swarm = Swarm(migration, [task(migration, "complete")])
 
     assert not swarm.renews() and not swarm.notes
+
+
+def test_a_migration_is_reported_while_one_of_its_replicas_cannot_pull():
+    migration = service(NEVER, replicas=2)
+    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
+    rejected = task(migration, "rejected", slot=2, error="No such image")
+    swarm = Swarm(migration, [task(migration, "complete"), rejected])
+
+    assert not swarm.renews() and "--with-registry-auth" in swarm.notes

@@ -37,3 +37,24 @@ def test_init_warns_before_a_release_would_push_the_dotenv(tmp_path, real_compos
     init.run([str(tmp_path / "shop"), "--lab"])
 
     assert ("would contain your .env" in capsys.readouterr().out) is warns
+
+
+@pytest.mark.parametrize(("path", "replicates"), [("/app/data", True), ("/app/db", False)])
+def test_a_trial_replicates_only_without_known_database_files(
+    tmp_path, real_compose, capsys, path, replicates
+):
+    compose = f"""
+        services:
+          web: {{build: ., ports: ["8000:8000"], volumes: ["uploads:/app/uploads", "files:{path}"]}}
+          db: {{image: "postgres:17"}}
+        volumes: {{uploads: {{}}, files: {{}}}}
+    """
+    write(tmp_path / "shop", {"Dockerfile": "FROM scratch\n", "compose.yaml": compose})
+
+    init.run([str(tmp_path / "shop"), "--lab"])
+
+    output = capsys.readouterr().out
+    assert "volume uploads (efs)" in output
+    assert ("web has 2 replicas" in output) is replicates
+    assert ("if volume files holds SQLite" in output) is replicates
+    assert "if volume uploads" not in output

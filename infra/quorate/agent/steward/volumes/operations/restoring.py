@@ -66,8 +66,8 @@ def _plan_restore(run: Run) -> None:
     for service in (service for service in durable_users(run) if service.replicas != 0):
         run.effect(f"restart {service.name} on the restored data")
         run.note(
-            f"{service.name} is down until it has restarted, and this command does not wait for that. "
-            "Follow it with `quorate cluster services`"
+            f"after the restore, {service.name} is down until it has restarted, and this command does not "
+            "wait for that. Follow it with `quorate cluster services`"
         )
         others = [name for name in durable_names(run, service) if name != run.name]
         if others and len(durable_mounts(service.template)) > 1:
