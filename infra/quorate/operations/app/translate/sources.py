@@ -118,6 +118,8 @@ def _scalars(node: Node | None) -> Iterator[Node]:
 
 
 def _is_valid(section: str, node: Node) -> bool:
+    if node.tag == "tag:yaml.org,2002:null":  # The user has deleted its last setting.
+        return True
     return isinstance(node, MappingNode) and all(
         key == "storage" and scalar(value) in STORAGE_KINDS
         if section == "volumes"

@@ -252,3 +252,14 @@ def test_a_missing_instance_or_another_version_cannot_be_allowed(shop):
     assert_refused(shop.release(services("other"), CONSENT), "database-missing")
     provide(shop, replace(MAIN, version=16))
     assert_refused(shop.release(services(), CONSENT), "database-unsupported")
+
+
+def test_deleting_only_the_database_line_moves_to_a_container_with_consent(shop):
+    shop.given(services())
+    edited = services()
+    edited["db"]["x-quorate"] = None
+
+    assert_refused(shop.release(edited))
+    shop.given(edited, CONSENT)
+
+    assert hosts(shop) == {None}
