@@ -32,7 +32,9 @@ def has_stopping_tasks(engine: StackEngine, stack: str) -> bool:
 def shrinking_services(engine: StackEngine, stack: str) -> set[str]:
     """Name the services whose surplus tasks have not exited. A node that is down never reports an exit."""
     state = engine.stack(stack)
-    surplus = [task for task in state.tasks if task.wanted == "remove" and task.alive]
+    # A task that an earlier update replaced may still be stopping, and is not marked for removal.
+    stopped = {service.id for service in state.services if service.replicas == 0}
+    surplus = [t for t in state.tasks if t.alive and (t.wanted == "remove" or t.service in stopped)]
     nodes = {node.id for node in engine.nodes() if not node.down} if surplus else set()
     ids = {task.service for task in surplus if task.node in nodes}
     return {service.name for service in state.services if service.id in ids}
