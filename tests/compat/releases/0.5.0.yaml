@@ -859,7 +859,7 @@ flags:
   quorate_lab.cli.zone:parser: {? '' : --directory --partition --version =down =up}
 json: {'infra/quorate/cli/app/history.py:28': current revisions stack, 'infra/quorate/cli/app/init.py:26': application
     check cluster created directory kept next region, 'infra/quorate/cli/app/ps.py:39': cluster service services
-    stack, 'infra/quorate/cli/app/release_report.py:174': applied_migrations findings outcome restored_revision
+    stack, 'infra/quorate/cli/app/release_report.py:176': applied_migrations findings outcome restored_revision
     urls, 'infra/quorate/cli/app/request_log.py:34': at cluster service stack, 'infra/quorate/cli/app/stack_change.py:145': error
     findings stack written, 'infra/quorate/cli/app/variables/change.py:25': changes check stack, 'infra/quorate/cli/app/variables/list_variables.py:20': names
     stack unset, 'infra/quorate/cli/cluster/advise.py:186': advice command outcome service since until, 'infra/quorate/cli/cluster/advise.py:62': error
@@ -874,7 +874,7 @@ json: {'infra/quorate/cli/app/history.py:28': current revisions stack, 'infra/qu
     code dependencies error findings former_revision growth logs message migration_reasons migrations new_volumes
     not_updated pins problems revision services stack subject unplaced volume_zones warnings way_back written zone_loss,
   'infra/quorate/cli/cluster/render/deploy_outcome.py:63': commit converged created deployed_by images revision,
-  'infra/quorate/cli/cluster/render/replay.py:134': at before changes from labels name reason recorded_replica_hours
+  'infra/quorate/cli/cluster/render/replay.py:133': at before changes from labels name reason recorded_replica_hours
     replica_hours replicas seconds_above_target to, 'infra/quorate/cli/cluster/render/replay.py:30': --replay --svg
     nodes recorded_nodes services, 'infra/quorate/cli/cluster/render/status.py:30': problems verdict, 'infra/quorate/cli/cluster/restore.py:133': age_seconds
     backup cluster_id counts engine_version restarts waiting_managers warnings workers, 'infra/quorate/cli/cluster/restore.py:62': check
@@ -903,7 +903,7 @@ json: {'infra/quorate/cli/app/history.py:28': current revisions stack, 'infra/qu
     reason slack, 'infra/quorate/layout/move_files.py:36': digest, 'infra/quorate/layout/move_files.py:40': from
     goal kind max_managers replace replace_slots replacements spare_zone steps to unsafe_catch_ups unsafe_steps
     zones, 'infra/quorate/layout/plans.py:29': layouts, 'infra/quorate/layout/survival.py:24': nodes zone_plus_nodes
-    zones, 'infra/quorate/layout/survival.py:35': survived total zones_lost, 'infra/quorate/operations/app/overlay/file.py:81': decisions
+    zones, 'infra/quorate/layout/survival.py:35': survived total zones_lost, 'infra/quorate/operations/app/overlay/file.py:83': decisions
     files profiles stack, 'infra/quorate/operations/cluster/backups.py:44': age_seconds enabled overdue, 'infra/quorate/operations/cluster/latencies.py:27': assumed_within
     measured_at rtt_ms zones, 'infra/quorate/operations/cluster/verify/report.py:49': agent architecture aws_error
     checks code ecr engine error features instance_type kernel leader_agent managers managersSchedulable name node
@@ -914,7 +914,7 @@ json: {'infra/quorate/cli/app/history.py:28': current revisions stack, 'infra/qu
     healthy leader managers node reachability spread state tolerates workers zone, 'quorate.cli.cluster.render.problems:Problem': code
     message severity subject, 'quorate.cli.cluster.render.versions:NodeVersions': agent engine group instance outdated
     role, 'quorate.contract.published_ports:ProxyBackend': ambiguous name proxy services, 'quorate.operations.app.overlay.decisions:Decisions': database_volumes
-    databases public services storage unused_volumes, 'quorate.operations.app.overlay.decisions:ServiceDecisions': aliases
+    databases public services storage unknown_files unused_volumes with_dotenv, 'quorate.operations.app.overlay.decisions:ServiceDecisions': aliases
     binds_hostname database disposable drop_mounts interrupt loses_writes port read_only replicas stays_container
     stops_for volumes, 'quorate.operations.app.routes.verification:RouteCheck': detail load_balancer service state
     status url, 'quorate.operations.cluster.alarms:AlarmState': description name since state topics, 'quorate.operations.cluster.drill.prediction:Prediction': election
@@ -1780,7 +1780,8 @@ modules:
   quorate.components.iam.backup_policies: {BackupBucket: name key, bucket_policy: arns settings bucket, manager_backup_policy: arns
       settings bucket, manager_recovery: arns, operator_backups: arns bucket, recovery_policy: arns settings bucket=,
     worker_recovery: arns}
-  quorate.components.iam.database_policies: {database_policy: arns settings, read_master_passwords: arns settings}
+  quorate.components.iam.database_policies: {database_policy: arns settings, describe_databases: arns settings,
+    read_master_passwords: arns settings}
   quorate.components.iam.deploy_policies: {deny_variables: '', deploy_statements: arns settings, operator_deployments: arns
       settings}
   quorate.components.iam.ingress_policies: {manager_ingress: arns settings, operator_ingress: settings}
@@ -2152,10 +2153,10 @@ modules:
   quorate.operations.app.near_misses: {environment_near_misses: application, near_misses: draft}
   quorate.operations.app.outbound: {check_outbound: draft}
   quorate.operations.app.overlay: {}
-  quorate.operations.app.overlay.decisions: {Decisions: services storage public databases= database_volumes= unused_volumes=,
-    ServiceDecisions: port= replicas= aliases= drop_mounts= volumes= read_only= disposable= interrupt= loses_writes=
-      stops_for= database= stays_container= binds_hostname=, Target: cluster region zones= durable= efs= routes=
-      without_rds= efs_backups=, decide: root model target choose_public route=}
+  quorate.operations.app.overlay.decisions: {Decisions: services storage public databases= database_volumes= unused_volumes=
+      with_dotenv= unknown_files=, ServiceDecisions: port= replicas= aliases= drop_mounts= volumes= read_only= disposable=
+      interrupt= loses_writes= stops_for= database= stays_container= binds_hostname=, Target: cluster region zones=
+      durable= efs= routes= without_rds= efs_backups=, decide: root model target choose_public route=}
   quorate.operations.app.overlay.file: {Overlay: stack target text decisions selection=, Overlay.databases: '',
     Overlay.exists: null, Overlay.new_files: null, Overlay.summary: null, Overlay.to_json: '', plan_overlay: root
       target name choose_public * selection= public=, require_compose_file: root}
@@ -2190,9 +2191,9 @@ modules:
       state, without_one_shots: target state}
   quorate.operations.app.routes: {INGRESS_STACK: null, Route: host service port stack path= timeout= is_pending=,
     Route.address: null, Route.is_wildcard: null, Route.request_host: null, Route.url: null, RouteCheck: url service
-      state status= detail= load_balancer=, RouteCheck.message: null, RouteCheck.to_json: '', draft_routes: draft,
-    ensure_ingress: leader plan say, ingress_obstacle: plan live, plan_routes: draft, publish_routes: leader say,
-    routes_of: specs, verify_routes: leader stack say table=}
+      state status= detail= load_balancer=, RouteCheck.is_warning: null, RouteCheck.message: null, RouteCheck.to_json: '',
+    draft_routes: draft, ensure_ingress: leader plan say, ingress_obstacle: plan live, plan_routes: draft, publish_routes: leader
+      say, routes_of: specs, verify_routes: leader stack say table=}
   quorate.operations.app.routes.claim_format: {claim_fields: new old, claimed_routes: claim}
   quorate.operations.app.routes.first_router: {has_first_config: engine state routes}
   quorate.operations.app.routes.ingress: {Ingress: leader say _lock=, Ingress.apply: services login=, Ingress.ask: call,
@@ -2218,8 +2219,8 @@ modules:
   quorate.operations.app.routes.verdict: {RouteVerdict: client stack policy report failing= _succeeding= _statuses=,
     RouteVerdict.confirmed: urls, RouteVerdict.failures: specs * is_restore=, RouteVerdict.observe: specs wanted
       earlier, RouteVerdict.responds: specs, RouteVerdict.status_changes: '', RouteVerdict.strict: null}
-  quorate.operations.app.routes.verification: {RouteCheck: url service state status= detail= load_balancer=, RouteCheck.message: null,
-    RouteCheck.to_json: '', verify_routes: leader stack say table=}
+  quorate.operations.app.routes.verification: {RouteCheck: url service state status= detail= load_balancer=, RouteCheck.is_warning: null,
+    RouteCheck.message: null, RouteCheck.to_json: '', verify_routes: leader stack say table=}
   quorate.operations.app.serving: {StackHistory: revisions log, StackHistory.changes_since: seen stack, StackHistory.find: number,
     StackHistory.last_good: null, StackHistory.listings: stack, StackHistory.read: engine stack, StackHistory.verified: state,
     content_digest: specs fingerprints, find_serving: state history now * responds, store_serving: engine stack
@@ -2573,7 +2574,7 @@ modules:
     is_ready: stack service, is_settled: stack service, monitor_seconds: spec, progress_text: progress, with_masked_error: progress
       mask, with_probe_output: services describe}
   quorate.operations.deploy.follow.stopping: {SlowStops: report _since= _reported=, SlowStops.look: state now, awaited_stops: state,
-    has_stopping_tasks: engine stack}
+    has_stopping_tasks: engine stack, shrinking_services: engine stack}
   quorate.operations.deploy.follow.task_containers: {HealthStops: request _unhealthy= _skipped=, HealthStops.review: progress,
     new_anonymous_volumes: request before state}
   quorate.operations.deploy.history: {DeploymentHistory: ask stack origin restores= revision= former= _id= content=
@@ -2896,9 +2897,9 @@ modules:
   quorate.placement.unneeded: {UnneededNodes: nodes= verified= step= refused= shortages=, find_unneeded: now offers
       movable most before, shortage_without: now offers gone}
   quorate.plurals: {counted: count thing}
-  quorate.project: {Project: root name stack_files defaults runtime_options=, Project.stack: name=, Project.stacks: '',
-    Stack: project name file config defaults, Stack.cluster: null, Stack.is_lab: null, Stack.profile: null, Stack.region: null,
-    find_project: start=, project_folders: start}
+  quorate.project: {NoStackSelected: null, Project: root name stack_files defaults runtime_options=, Project.stack: name=,
+    Project.stacks: '', Stack: project name file config defaults, Stack.cluster: null, Stack.is_lab: null, Stack.profile: null,
+    Stack.region: null, find_project: start=, project_folders: start}
   quorate.resources: {resource_path: relative, source_checkout: ''}
   quorate.scaling: {}
   quorate.scaling.cron_dialects: {Dialect: reason fields=, expand_macro: words, find_dialect: words}
