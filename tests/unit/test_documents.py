@@ -1,4 +1,4 @@
-"""Every command, flag, path and link in the documentation exists, and the manual stays short."""
+"""Every command, flag, path and link in the documentation exists."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from quorate.cli.main import parser
+from quorate_transcripts import pages as transcripts
 
 ROOT = Path(__file__).parents[2]
 READMES = (ROOT / "lab/README.md", ROOT / "ansible/README.md", *ROOT.glob("examples/**/README.md"))
@@ -39,13 +40,22 @@ def relative(path: Path) -> str:
     return str(path.relative_to(ROOT))
 
 
+def written_text(page: Path) -> str:
+    """Return a page without the recorded output of its transcripts."""
+    text = page.read_text()
+    prompts = {
+        name: "".join(re.findall(r"^\$ .*\n", body, re.MULTILINE)) for name, body in transcripts.blocks(text)
+    }
+    return transcripts.rewrite(text, prompts)
+
+
 # Commands, files and links of every page
 
 
 def code(page: Path) -> list[str]:
     """Each piece of code of a page: spans, and lines of blocks."""
     fenced = r"^```\w*\n(.*?)^```"
-    text = page.read_text()
+    text = written_text(page)
     blocks = re.findall(fenced, text, re.DOTALL | re.MULTILINE)
     text = re.sub(fenced, "", text, flags=re.DOTALL | re.MULTILINE)
     indented = re.findall(r"^ {4,}(?![-*\d] )(.+)$", text, re.MULTILINE)
@@ -134,7 +144,7 @@ def repository() -> frozenset[str]:
 def test_every_documented_file_path_exists(page: Path) -> None:
     paths = repository()
     tops = "|".join(re.escape(path) for path in paths if "/" not in path and (ROOT / path).is_dir())
-    text = re.sub(r"\]\([^)]*\)|https?://\S+", "", page.read_text())
+    text = re.sub(r"\]\([^)]*\)|https?://\S+", "", written_text(page))
     named = [found.rstrip("./") for found in re.findall(rf"(?<![\w./:$~-])((?:{tops})/[\w./*-]+)", text)]
     wrong = [path for path in named if path not in paths and not ("*" in path and any(ROOT.glob(path)))]
     names = {Path(path).name for path in paths} | PROJECT_FILES
@@ -208,5 +218,5 @@ def test_no_two_pages_share_a_name_or_a_title() -> None:
 
 
 def test_deploying_an_application_needs_no_cluster_internals() -> None:
-    text = "".join(page.read_text() for page in pages_of(PARTS["Deploy an application"]))
+    text = "".join(written_text(page) for page in pages_of(PARTS["Deploy an application"]))
     assert re.findall(r"\b(?:swarm|raft|quorum|steward|pulumi up)\b", text, re.IGNORECASE) == []

@@ -1,12 +1,16 @@
 """Steps and patterns for the scenarios that deploy examples/app."""
 
+from quorate_transcripts.scenarios.common import unless
 from quorate_transcripts.steps import Run
 
 URL = "https://shop.example.com"
 CURL = "quorate lab outside -- curl --silent --insecure"
 PYTHON = "PYTHONPATH=$CHECKOUT/tests python -c"
-PROGRESS = r"^#|^$|^\S+Z  "
+PROGRESS = r"^\S+Z  "
 """Matches the lines of a build and of a rollout."""
+UP_DETAILS = unless(
+    "^Cluster", "building", "pushing", "converged", "^note", "^  Run", "^shop: ", "^https", "^warning"
+)
 
 # Recording needs no access to Docker Hub: the tests build these images from Debian's packages.
 _PUSH = """

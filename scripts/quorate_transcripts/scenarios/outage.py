@@ -1,33 +1,47 @@
 """examples/app in three zones: the AWS tutorial, the README's picture and the database's procedures."""
 
 from quorate_transcripts.scenarios.common import USE_LAB_AWS, unless
-from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CURL, PROGRESS, PUSH_BASE_IMAGES, URL
+from quorate_transcripts.scenarios.example import (
+    COPY_EXAMPLE,
+    CURL,
+    PROGRESS,
+    PUSH_BASE_IMAGES,
+    UP_DETAILS,
+    URL,
+)
 from quorate_transcripts.steps import Run, Scenario, Show, Wait
 
-_PRIMARY = "aws rds describe-db-instances --output text --query 'DBInstances[0].AvailabilityZone'"
-_ZONE_ID = "aws ec2 describe-availability-zones --output text --query 'AvailabilityZones[0].ZoneId'"
+_ACCOUNT = "us-east-1:123456789012"
+_SUBSCRIPTION = (
+    f"--topic-arn arn:aws:sns:{_ACCOUNT}:shop-lab-alarms --notification-endpoint arn:aws:sqs:{_ACCOUNT}:pager"
+)
+_ZONES = unless("^shop-lab", "^The swarm", "^Databases")
+_LAB_STEPS = r"^\$ |^  destroy|^The lab"
 _RESULT = unless("^shop: ", "^https", "database-change")
 
 OUTAGE: Scenario = (
     COPY_EXAMPLE,
     Run("quorate init . --lab --size small"),
     PUSH_BASE_IMAGES,
-    Show("small-up", "quorate up", omit=PROGRESS),
+    Show("small-up", "quorate up", omit=UP_DETAILS),
     USE_LAB_AWS,
     Show("password", "openssl rand -hex 16 | quorate variables set DB_PASSWORD"),
     Show("password", "quorate deploy", omit=_RESULT),
-    Run(f'zone=$({_ZONE_ID} --zone-names "$({_PRIMARY})")'),
+    Run(f"aws sns subscribe --protocol sqs {_SUBSCRIPTION}"),
+    Wait("quorate status | grep '^shop-lab: healthy'"),
+    Show("status", "quorate status"),
+    Run("quorate status | grep 'db: available in us-east-1b'"),
     Run(f'curl() {{ {CURL} --fail --max-time 5 "$@"; }}'),
-    Show("picture", "quorate status"),
+    Show("picture", "quorate status", omit=_ZONES),
     Show("picture", f"curl --data 'Uploaded before the outage' {URL}/files"),
     Show("picture", f"curl {URL}"),
-    Show("picture", "quorate lab zone down $zone"),
-    Wait("quorate status | grep '2 of 3'"),
+    Show("picture", "quorate lab zone down use1-az1    # the ID of us-east-1b"),
+    Wait("quorate status | grep 'is unreachable'"),
     Wait(f"(for _ in 1 2 3 4 5 6 7 8; do curl {URL}/files/1 || exit; done)"),
     Show("picture", f"curl {URL}"),
     Show("picture", f"curl {URL}/files/1"),
-    Show("picture", "quorate status", code=1),
-    Run("quorate lab zone up $zone"),
+    Show("picture", "quorate status", code=1, omit=_ZONES),
+    Run("quorate lab zone up use1-az1"),
     Wait("quorate status"),
     Show("move-dump", "quorate scale web=0", omit=PROGRESS),
     Show("move-dump", "quorate exec db -- pg_dump -U shop --clean --if-exists shop >shop.sql"),
@@ -40,6 +54,7 @@ OUTAGE: Scenario = (
     ),
     Show("move-load", "quorate scale web=2", omit=PROGRESS),
     Show("efs-list", "quorate run efs-directories --no-entrypoint -- ls /efs"),
-    Show("small-down", "quorate down --yes"),
-    Show("small-down", "quorate down --delete-data --yes"),
+    Show("site-request", f"curl -sSi --max-time 90 {URL}/"),
+    Show("small-down", "quorate down --yes", omit=_LAB_STEPS),
+    Show("small-down", "quorate down --delete-data --yes", omit=unless("deleted", "is removed")),
 )

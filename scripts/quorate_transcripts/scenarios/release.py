@@ -1,7 +1,15 @@
 """examples/app on one node: the local tutorial, releases, variables and the everyday commands."""
 
 from quorate_transcripts.scenarios.common import unless
-from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CURL, PROGRESS, PUSH_BASE_IMAGES, PYTHON, URL
+from quorate_transcripts.scenarios.example import (
+    COPY_EXAMPLE,
+    CURL,
+    PROGRESS,
+    PUSH_BASE_IMAGES,
+    PYTHON,
+    UP_DETAILS,
+    URL,
+)
 from quorate_transcripts.steps import Run, Scenario, Show, Wait
 
 _REQUESTS = """
@@ -20,13 +28,13 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-_DETAILS = unless("^shop: ", "^https", "last log", "^    ", "restoring", "^quorate deploy")
+_DETAILS = unless("^shop(-staging)?: ", "^https", "last log", "^    ", "restoring", "^quorate deploy")
 
 _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
     Show("local-init", "quorate init . --lab"),
     PUSH_BASE_IMAGES,
-    Show("local-up", "quorate up", omit=PROGRESS),
+    Show("local-up", "quorate up", omit=UP_DETAILS),
     Show("local-request", f"{CURL} {URL}/"),
 )
 _RELEASES: Scenario = (
@@ -39,7 +47,7 @@ _RELEASES: Scenario = (
     Run("grep '^0 of' ../requests.txt"),
     Show("failed-release", "quorate deploy", code=1, omit=_DETAILS),
     Run("sed -i '/import stripe/d; s/release 2/release 3/' app.py"),
-    Show("deploy", "quorate deploy", omit=r"^#|^$"),
+    Show("deploy", "quorate deploy", omit=r"\[\d/\d\]"),
     Show("rollback", "quorate history"),
     Show("rollback", "quorate rollback", omit=PROGRESS),
     Run("cp compose.yaml ../compose.yaml && sed -i 's/data:/records:/' compose.yaml"),
@@ -57,7 +65,6 @@ _VARIABLES: Scenario = (
     Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
 )
 _COMMANDS: Scenario = (
-    Show("status", "quorate status"),
     Show("ps", "quorate ps"),
     Run(f"{CURL} --data-binary @README.md {URL}/files && {CURL} {URL}/missing"),
     Show("logs", "quorate logs web --tail 3"),
@@ -79,5 +86,5 @@ RELEASE: Scenario = (
     *_RELEASES,
     *_VARIABLES,
     *_COMMANDS,
-    Show("local-down", "quorate down --delete-data --yes"),
+    Show("local-down", "quorate down --delete-data --yes", omit=r"^\$ |^deleted|^  (variable|destroy)|^key "),
 )
