@@ -15,7 +15,7 @@ from quorate.components.naming import Naming, child, named_child
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.components.vpc.node_access import ServicePort, open_to_nodes
 from quorate.contract.durable_volumes import TAG_DATA_OF
-from quorate.contract.file_system import creation_token
+from quorate.contract.file_system import TAG_FIRST_GROUP, creation_token
 from quorate.settings import Settings
 from quorate.settings.changes.stack import KeptFileSystem
 
@@ -40,12 +40,12 @@ class SharedFileSystem(pulumi.ComponentResource):
         kept: KeptFileSystem | None = None,
     ) -> None:
         super().__init__("quorate:components:SharedFileSystem", name, None, opts)
-        files = kept or self._create(name, settings, naming)
+        group = open_to_nodes(self, name, _PORT, nodes=nodes, network=network, naming=naming)
+        files = kept or self._create(name, settings, naming, group)
         if settings.efs_backups:
             efs.BackupPolicy(
                 name, file_system_id=files.id, backup_policy={"status": "ENABLED"}, opts=child(self)
             )
-        group = open_to_nodes(self, name, _PORT, nodes=nodes, network=network, naming=naming)
         targets = {
             zone: efs.MountTarget(
                 f"{name}-{zone}",
@@ -68,9 +68,13 @@ class SharedFileSystem(pulumi.ComponentResource):
             self.exports["reattached"] = True
         self.register_outputs({})
 
-    def _create(self, name: str, settings: Settings, naming: Naming) -> efs.FileSystem:
+    def _create(
+        self, name: str, settings: Settings, naming: Naming, group: ec2.SecurityGroup
+    ) -> efs.FileSystem:
         token = creation_token(naming.cluster)
-        marks = {TAG_DATA_OF: naming.cluster} if settings.efs_retain else {}
+        marks: dict[str, pulumi.Input[str]] = {}
+        if settings.efs_retain:
+            marks = {TAG_DATA_OF: naming.cluster, TAG_FIRST_GROUP: group.id}
         return efs.FileSystem(
             name,
             # The token makes creation idempotent after an interrupted update.

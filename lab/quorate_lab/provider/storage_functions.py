@@ -1,4 +1,4 @@
-"""The data sources for RDS instances, their snapshots and EFS file systems."""
+"""The data sources for RDS instances, their snapshots, and EFS file systems with their security groups."""
 
 from __future__ import annotations
 
@@ -62,7 +62,14 @@ def _file_system(aws: AwsClients, arguments: Values) -> Values:
     raise AwsRefused("reading EFS File System", "Query", "no matching EFS File System found")
 
 
+def _security_groups(aws: AwsClients, arguments: Values) -> Values:
+    filters = [{"Name": entry["name"], "Values": entry["values"]} for entry in arguments["filters"]]
+    groups = aws.call("ec2", "describe_security_groups", Filters=filters)["SecurityGroups"]
+    return {"id": aws.region, "ids": [group["GroupId"] for group in groups]}
+
+
 FUNCTIONS: Final = {
+    "aws:ec2/getSecurityGroups:getSecurityGroups": (_security_groups, frozenset({"filters"})),
     "aws:rds/getInstance:getInstance": (_instance, frozenset({"dbInstanceIdentifier"})),
     "aws:rds/getSnapshot:getSnapshot": (_snapshot, frozenset({"mostRecent", *_SNAPSHOT_QUERY.values()})),
     "aws:efs/getFileSystem:getFileSystem": (_file_system, frozenset({"creationToken"})),

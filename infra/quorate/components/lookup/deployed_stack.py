@@ -21,7 +21,7 @@ from quorate.components.lookup.invokes import (
 from quorate.components.lookup.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.durable_volumes import TAG_DATA_OF, VOLUMES_ITEM, VolumeRegistry
-from quorate.contract.file_system import FILE_SYSTEM_ITEM, creation_token
+from quorate.contract.file_system import FILE_SYSTEM_ITEM, TAG_FIRST_GROUP, creation_token
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
 from quorate.contract.plan import Plan, read_plan
 from quorate.contract.reports import Report
@@ -108,7 +108,19 @@ def read_kept_file_system(cluster: str) -> KeptFileSystem | None:
     # Without the tag, it may be in the state and not be retained, so that omitting it would delete it.
     if (found.get("tags") or {}).get(TAG_DATA_OF) != cluster:
         return None
+    # The update that created it has left no outputs if it was interrupted.
+    if not recorded and (group := found["tags"].get(TAG_FIRST_GROUP)) and _group_exists(group):
+        return None
     return KeptFileSystem(found["fileSystemId"], found["dnsName"])
+
+
+def _group_exists(group: str) -> bool:
+    function, filters = (
+        "aws:ec2/getSecurityGroups:getSecurityGroups",
+        [{"name": "group-id", "values": [group]}],
+    )
+    found = wait_for_responses(require_answer(f"security group {group}", function, filters=filters))
+    return bool(found.get("ids"))
 
 
 def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:

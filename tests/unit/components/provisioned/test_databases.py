@@ -97,3 +97,13 @@ def test_a_new_stack_continues_only_with_the_latest_data(account):
     account.aws("rds").copy_db_snapshot(SourceDBSnapshotIdentifier=first, TargetDBSnapshotIdentifier="old")
     assert "must name its final snapshot" in account.refused(**BASE, databases={"shop": SHOP})[0]
     account.warned(**BASE, databases={"shop": SHOP | {"restore": {"snapshot": second}}})
+
+
+def test_a_repeated_first_update_does_not_take_its_file_system_for_an_earlier_one(account):
+    account.deny("autoscaling:CreateAutoScalingGroup")
+    assert account.run("up", **BASE).errors and file_systems(account)
+    account.cloud.faults.clear()
+
+    account.warned("up", **BASE)
+
+    assert REATTACHED not in item(account, FILE_SYSTEM_ITEM)

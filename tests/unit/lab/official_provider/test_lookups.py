@@ -2,6 +2,8 @@
 
 import pytest
 
+from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.contract.file_system import TAG_FIRST_GROUP, creation_token
 from quorate.errors import QuorateError
 
 from ....lab.waiting import eventually
@@ -45,3 +47,17 @@ def test_the_log_guards_read_log_groups_and_user_data_with_the_official_aws_prov
 
     with pytest.raises(QuorateError, match=r"tasks on i-\w+, i-\w+ could not stop"):
         account.run("preview", keys | {"logs": False})
+
+
+def test_a_file_system_is_reattached_only_once_its_first_security_group_is_gone(account):
+    ec2, keys = account.aws("ec2"), SMALL | {"cluster": "kept", "efs": True, "efsRetain": True}
+    group = ec2.create_security_group(GroupName="first", Description="first")["GroupId"]
+    tags = [{"Key": TAG_DATA_OF, "Value": "kept"}, {"Key": TAG_FIRST_GROUP, "Value": group}]
+    account.aws("efs").create_file_system(CreationToken=creation_token("kept"), Tags=tags)
+
+    def is_declared():
+        return any("efs/fileSystem" in change.type for change in account.run("preview", keys))
+
+    assert is_declared()
+    ec2.delete_security_group(GroupId=group)
+    assert not is_declared()
