@@ -39,6 +39,7 @@ def started(monkeypatch):
         DurableVolume("2", "shop_unused", "b", VolumeOptions(20)),
     )
     table.read_item = lambda key, _parse: VolumeRegistry(1, volumes) if key == VOLUMES_ITEM else None
+    table.plan = lambda: SimpleNamespace(durable_volumes=True)
     monkeypatch.setattr(drill.common, "open_table", lambda _: table)
     monkeypatch.setattr(drill, "interrupt_on_sigterm", lambda: None)
     monkeypatch.setattr(ssh, "require_ssh", lambda: None)
