@@ -10,7 +10,7 @@ It is not in the plan, because an older leader reports every key of the plan tha
 REATTACHED = "reattached"
 """The item has this attribute if an earlier cluster has left the file system."""
 TAG_FIRST_GROUP = "quorate:first-security-group"
-"""A retained file system's tag. While this group exists, the file system is in the state of its stack."""
+"""A retained file system's tag. It names a group that lasts as long as the stack that created both."""
 
 
 def creation_token(cluster: str) -> str:

@@ -107,3 +107,20 @@ def test_a_repeated_first_update_does_not_take_its_file_system_for_an_earlier_on
     account.warned("up", **BASE)
 
     assert REATTACHED not in item(account, FILE_SYSTEM_ITEM)
+
+
+@pytest.mark.part("kills")
+def test_a_file_system_is_reattached_once_an_interrupted_destroy_has_finished(tmp_path):
+    with new_account(tmp_path, "in process") as account:
+        account.deny("autoscaling:CreateAutoScalingGroup")
+        account.deny("ec2:DeleteSecurityGroup")
+        assert account.run("up", **BASE).errors and account.run("destroy").errors
+        (files,) = file_systems(account)
+        account.cloud.faults.clear()
+        assert "FileSystemAlreadyExists" in str(account.run("up", **BASE).errors)
+
+        destroy(account)
+        account.warned("up", **BASE)
+
+        assert REATTACHED in item(account, FILE_SYSTEM_ITEM)
+        assert [found["FileSystemId"] for found in file_systems(account)] == [files["FileSystemId"]]
