@@ -63,10 +63,12 @@ def deploy_statements(arns: Arns, settings: Settings) -> list[PolicyStatement]:
 
 
 def operator_deployments(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Allow operators to push images and to manage variables."""
+    """Allow operators to push images, to manage variables, and to look up an application's volumes."""
+    # A deployment reads the registry even without `durableVolumes`, which may have been set earlier.
+    volumes = allow_items("FindVolumes", ["dynamodb:GetItem"], arns.table, [VOLUMES_ITEM])
     actions = ["ssm:GetParametersByPath", "ssm:PutParameter"]
     variables = allow("Variables", actions, _variables(arns))
-    return [variables, *(_images(arns) if settings.ecr else [])]
+    return [volumes, variables, *(_images(arns) if settings.ecr else [])]
 
 
 def deny_variables() -> PolicyStatement:

@@ -5,14 +5,18 @@ from __future__ import annotations
 import ast
 import json
 import re
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 import botocore.session
 from botocore import xform_name
 
+from quorate.components.iam.deploy_policies import deploy_statements
+from quorate.components.iam_reference import ARNS, MINIMAL
 from quorate.contract import items
 from quorate.operations.image.bundle import OPERATOR_ONLY
+from quorate.settings import Settings
 
 ROOT = Path(__file__).resolve().parents[4]
 PACKAGE = ROOT / "infra/quorate"
@@ -175,7 +179,7 @@ def test_dynamodb_permissions_cover_exactly_the_table_items_that_quorate_uses(de
     ]
     own = "report#${ec2:SourceInstanceARN}"
     defined |= {"request#restore", "answer#restore", "request#recover", "rejoin#*", "report#events#*"}
-    defined.add("report#nodes")
+    defined |= {"report#nodes", "volumes"}
     defined |= {own.replace("report", prefix) for prefix in ("rejoin", "survivor")}
     assert set.union(*named) == defined | {own, "report#*", "hold#*"}
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
@@ -216,3 +220,18 @@ def test_with_ecr_only_managers_get_pull_permissions_and_the_plan_names_the_regi
     (item,) = stack.of("aws:dynamodb/tableItem:TableItem")
     plan = json.loads(json.loads(item.inputs["item"])["document"]["S"])
     assert plan["ecr_registry"] == "123456789012.dkr.ecr.us-east-1.amazonaws.com" and "requires" not in plan
+
+
+def test_an_operator_may_read_every_item_that_the_deploy_role_reads(deploy):
+    def readable(granted_to):
+        return {
+            item
+            for statement in granted_to
+            if "dynamodb:GetItem" in statement["Action"]
+            for item in statement["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"]
+        }
+
+    needed = readable(deploy_statements(ARNS, Settings.model_validate(MINIMAL)))
+    patterns = readable(operator_statements(deploy))
+
+    assert {item for item in needed if any(fnmatchcase(item, pattern) for pattern in patterns)} == needed
