@@ -32,8 +32,8 @@ from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.registry_login import RegistryLogin
-from quorate.swarm.state.reruns import finished_slots
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.reruns import finished_slots, was_rejected
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.start_first import replacing_spec, restored_spec
 
 QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
@@ -126,12 +126,12 @@ class LoginRenewal:
             context = RenewalContext(self.wall_clock(), self._long_run_seconds, service.id in self._on_demand)
             try:
                 step = next_step(service, own, self.registry, expiring=expiring, context=context)
+                is_reported = not is_migration(service) or _lacks_image(service, own)
             except Exception as error:  # noqa: BLE001 - skips only this service
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if isinstance(step, LoginWait):
-                is_finished = len(finished_slots(service, own)) >= (service.replicas or 1)
-                if not (is_migration(service) and is_finished):  # It has nothing to pull.
+                if is_reported:
                     notes.append(self._note(service, Tone.WAITS, step.reason))
                 if step.on_demand:
                     self._on_demand.add(service.id)
@@ -167,6 +167,12 @@ class LoginRenewal:
         return Note(
             f"login {service.id}", tone, f"cannot renew ECR credentials for service {service.name}: {reason}"
         )
+
+
+def _lacks_image(migration: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+    """A migration pulls once, with its deployment's credentials, so they matter only after a rejection."""
+    is_finished = len(finished_slots(migration, tasks)) >= (migration.replicas or 1)
+    return not is_finished and any(map(was_rejected, tasks))
 
 
 def _spec_for(service: SwarmService, step: LoginStep) -> Raw:

@@ -292,10 +292,11 @@ def test_the_steward_reverts_its_temporary_service_change_even_if_a_task_finishe
     assert swarm.service.spec == undo(changed) != changed.spec
 
 
-def test_a_finished_migration_is_neither_renewed_nor_reported():
+@pytest.mark.parametrize("state", ["starting", "running", "complete"])
+def test_a_migration_that_has_its_image_is_neither_renewed_nor_reported(state):
     migration = service(NEVER)
     migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
-    swarm = Swarm(migration, [task(migration, "complete")])
+    swarm = Swarm(migration, [task(migration, state)])
 
     assert not swarm.renews() and not swarm.notes
 
