@@ -17,7 +17,6 @@ from quorate.operations.cluster.stopped_voters import SHORT_CALLS
 
 ALARM_FIRING = "alarm-firing"
 NO_SUBSCRIBER = "alarm-topic-unsubscribed"
-_RUNBOOK = "Quorate runbook: "
 
 
 @dataclass(frozen=True)
@@ -58,15 +57,9 @@ def read_alarms(session: Session, cluster: str) -> tuple[AlarmState, ...]:
 
 
 def firing_warning(alarm: AlarmState) -> ReportedWarning:
-    """Describe an alarm with the summary and the runbook from its description."""
-    summary = alarm.description.partition(". First run ")[0]
-    runbook = alarm.description.partition(_RUNBOOK)[2] or "`quorate docs monitoring alarms`"
-    state = f"firing: {summary}" if summary else "firing"
-    return ReportedWarning(
-        ALARM_FIRING,
-        alarm.name,
-        f"alarm {alarm.name} is {state}. See {runbook}",
-    )
+    """Describe an alarm. Its description, which is also the notification's text, names the next step."""
+    details = f": {alarm.description}" if alarm.description else ""
+    return ReportedWarning(ALARM_FIRING, alarm.name, f"alarm {alarm.name} is firing{details}")
 
 
 def subscriber_warnings(session: Session, alarms: Iterable[AlarmState]) -> list[ReportedWarning]:

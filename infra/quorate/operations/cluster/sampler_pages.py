@@ -22,4 +22,5 @@ def sampler_page(shell: LeaderShell, address: PageAddress, seconds: float, max_b
     try:
         return read_page(shell(command, address.request))
     except Unknown as error:
+        # Bash reports a failed connection only as text: "bash: /dev/tcp/HOST/PORT: Connection refused".
         return FetchedPage(trouble=str(error).rpartition(": ")[2].lower())

@@ -189,3 +189,9 @@ def test_status_offers_a_restore_only_for_a_volume_whose_zone_is_down():
     )
     (line,) = problem_lines(healthy(volumes=(replace(volume, last_snapshot=0.0),)))
     assert "No snapshot" in line
+
+
+def test_a_command_in_a_probes_output_does_not_replace_the_next_step():
+    message = "task t on n failed its health check; the last probe exited with 1: try `docker ps`"
+    (line,) = problem_lines(warned(("health-check-failed", "web", message)))
+    assert line.endswith("See `quorate docs troubleshooting a-service-is-unhealthy`")

@@ -77,7 +77,8 @@ def test_status_names_the_firing_alarms_of_its_own_cluster_with_their_runbooks(a
     subscribe(aws, CONFIRMED)
     state = read()
     assert [warning.message for warning in state.warnings] == [
-        "alarm worker-disk is firing: A disk is full. See `quorate docs monitoring disk`"
+        "alarm worker-disk is firing: A disk is full. First run `quorate cluster status --cluster shop "
+        "--region us-east-1`. Quorate runbook: `quorate docs monitoring disk`"
     ]
     assert "Alarms    1 of 2 firing: worker-disk" in shown(state)
 

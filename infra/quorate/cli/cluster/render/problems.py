@@ -24,6 +24,7 @@ _NOT_REPLACED = "See `quorate docs troubleshooting an-unresponsive-node-is-not-r
 _MANAGERS_MISSING = "Postpone maintenance, and see `quorate docs monitoring managers-are-missing`"
 _LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
 _NEXT_STEPS = {
+    "alarm-firing": "See `quorate docs monitoring alarms`",
     "drill": "Wait for it to end",
     "health-check-failed": "See `quorate docs troubleshooting a-service-is-unhealthy`",
     "invalid-label": "Correct the label, and deploy again",
@@ -159,9 +160,8 @@ def _reported_warnings(state: ClusterState) -> _Found:
 
 
 def _with_next_step(warning: ReportedWarning) -> str:
-    # A probe's output can contain anything.
-    own_text = warning.message.partition("; the last probe")[0]
-    if any(hint in own_text for hint in ("`quorate ", "`pulumi ", "`docker ", "docs/")):
+    names_step = any(hint in warning.message for hint in ("`quorate ", "`pulumi ", "`docker ", "docs/"))
+    if names_step and warning.code != "health-check-failed":  # A probe's output can contain anything.
         return warning.message
     step = next(step for prefix, step in _NEXT_STEPS.items() if warning.code.startswith(prefix))
     return f"{warning.message.rstrip('.')}. {step}"

@@ -31,6 +31,14 @@ END_SECONDS = 2.0
 CLOSING_SECONDS = 0.2
 
 
+class RemoteCommandError(Unknown):
+    """A command on a node failed. `reason` is the last line of its error output, or its exit code."""
+
+    def __init__(self, node: str, reason: str) -> None:
+        super().__init__(f"a command on {node} failed: {reason}")
+        self.reason = reason
+
+
 @dataclass(frozen=True)
 class EngineTunnel:
     """A node's engine, served at `docker_host`. `first_output` is the output of the first command."""
@@ -63,11 +71,11 @@ class EngineTunnel:
         return [self._shared[0], *options, *self._shared[1:], command]
 
     def run(self, command: str, given: bytes) -> bytes:
-        """Run a shell command on the node and return its output. Raises Unknown on failure."""
+        """Run a shell command on the node and return its output. Raises RemoteCommandError on failure."""
         done = subprocess.run(self.argv(command), input=given, capture_output=True, check=False)
         if done.returncode:
             text = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
-            raise Unknown(f"a command on {self.node} failed: {text or f'exit code {done.returncode}'}")
+            raise RemoteCommandError(self.node, text or f"exit code {done.returncode}")
         return done.stdout
 
     def ends_soon(self) -> bool:

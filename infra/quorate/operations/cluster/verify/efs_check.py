@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from quorate.contract.verification import LABEL_VERIFY
-from quorate.errors import Unknown
+from quorate.operations.cluster.access.engine_tunnel import RemoteCommandError
 from quorate.operations.cluster.verify.background import for_each
 from quorate.operations.cluster.verify.probe_image import NODE_DIRECTORIES, PROBE_COMMAND
 from quorate.operations.cluster.verify.probe_nodes import NodeLogin
@@ -36,10 +36,10 @@ def check_efs(
     def use(login: NodeLogin, action: str = "read") -> NodeProblem | None:
         try:
             use_shared_file(login, images[login.node.id], options, action, run=run, seconds=seconds)
-        except Unknown as error:
+        except RemoteCommandError as error:
             if login.tunnel.lost:
                 raise
-            return NodeProblem(login.node.name, "task-failed", str(error).partition(": ")[2])
+            return NodeProblem(login.node.name, "task-failed", error.reason)
         return None
 
     if problem := use(logins[0], "write"):
