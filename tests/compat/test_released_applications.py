@@ -1,7 +1,6 @@
 """Today's commands continue with the files, variables and revisions that each release stored."""
 
 import json
-from itertools import count
 from operator import attrgetter
 from pathlib import Path
 
@@ -10,9 +9,8 @@ import pytest
 from quorate import __version__
 from quorate.operations.app.application import find_application
 
-from ..memory_swarm.repository import open_repository
-from ..unit.operations.app.projects import write
 from .record_application import stack_file
+from .recorded_repository import recorded_repository
 from .test_released_documents import released_fields
 
 RECORDINGS = sorted(Path(__file__).with_name("applications").iterdir())
@@ -27,15 +25,9 @@ def recording(request, real_compose):
 def shop(recording, tmp_path, monkeypatch):
     """The repository and the cluster as the release left them."""
     stored = recording["releases"]
-    with open_repository(tmp_path / "shop", monkeypatch) as shop:
-        write(shop.folder, stored["files"])
+    with recorded_repository(stored, tmp_path / "shop", monkeypatch) as shop:
         for parameter in stored["parameters"]:
             shop.ssm.put_parameter(**parameter)
-        shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
-        shop.sleep(3600)
-        for spec in stored["services"]:
-            assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
-        shop.sleep(60)
         yield shop
 
 

@@ -1,7 +1,6 @@
 """Today's commands recognize the RDS database and the EFS files that each release gave an application."""
 
 import json
-from itertools import count
 from operator import attrgetter
 from pathlib import Path
 
@@ -9,9 +8,8 @@ import pytest
 
 from quorate import __version__
 
-from ..memory_swarm.repository import open_repository
-from ..unit.operations.app.projects import write
 from .record_managed_data import SERVICES, provision
+from .recorded_repository import recorded_repository
 
 RECORDINGS = sorted(Path(__file__).with_name("managed_data").iterdir())
 
@@ -19,14 +17,8 @@ RECORDINGS = sorted(Path(__file__).with_name("managed_data").iterdir())
 @pytest.fixture(params=RECORDINGS, ids=attrgetter("stem"))
 def shop(request, real_compose, tmp_path, monkeypatch):
     stored = json.loads(request.param.read_text())
-    with open_repository(tmp_path / "shop", monkeypatch) as shop:
-        write(shop.folder, stored["files"])
+    with recorded_repository(stored, tmp_path / "shop", monkeypatch) as shop:
         provision(shop, stored["items"])
-        shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
-        shop.sleep(3600)
-        for spec in stored["services"]:
-            assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
-        shop.sleep(60)
         yield shop
 
 

@@ -1,0 +1,19 @@
+"""Opens a repository and its cluster as a release left them."""
+
+from contextlib import contextmanager
+from itertools import count
+
+from ..memory_swarm.repository import open_repository
+from ..unit.operations.app.projects import write
+
+
+@contextmanager
+def recorded_repository(stored, folder, monkeypatch):
+    with open_repository(folder, monkeypatch) as shop:
+        write(shop.folder, stored["files"])
+        shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
+        shop.sleep(3600)
+        for spec in stored["services"]:
+            assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
+        shop.sleep(60)
+        yield shop
