@@ -7,8 +7,9 @@ import pytest
 
 from quorate_lab.cloud import Cloud
 
-from .configurations import EVERY_FEATURE, POOL
+from .configurations import EVERY_FEATURE, GITHUB, POOL
 from .conftest import Account
+from .prerequisites import image
 
 ROLE_LIMIT, MANAGED_POLICY_LIMIT = 10_240, 6_144
 HEADROOM = 0.9
@@ -42,6 +43,26 @@ def test_the_inline_policies_of_each_role_fit_the_combined_size_limit(state):
     print(f"largest role: {max(totals.values())} of {ROLE_LIMIT} characters")
     assert len(totals) > len(LARGEST["workers"])
     assert {role: total for role, total in totals.items() if total > HEADROOM * ROLE_LIMIT} == {}
+
+
+@pytest.mark.part("official-provider")
+def test_the_policy_of_a_restricted_patch_role_fits_the_size_limit(tmp_path):
+    keys = LARGEST | {"github": GITHUB | {"patchWorkflow": "quorate-patch.yml"}}
+    with Cloud() as cloud:
+        account = Account(cloud, None, tmp_path)
+        for key, role in (("image", "manager"), ("workerImage", "worker")):
+            name = f"/quorate/{keys['cluster']}/images/{role}"
+            account.aws("ssm").put_parameter(Name=name, Value=account.get(image), Type="String")
+            keys[key] = f"resolve:ssm:{name}"
+        account.run("up", keys)
+
+    (policy,) = [
+        resource["inputs"]["policy"]
+        for resource in account.resources(keys)
+        if resource["urn"].endswith(f"{ROLE_POLICY}::github-patch")
+    ]
+    print(f"patch role: {size(policy)} of {ROLE_LIMIT} characters")
+    assert size(policy) <= ROLE_LIMIT
 
 
 def exported_policies(state):
