@@ -2270,7 +2270,8 @@ modules:
     Silent: null, filter_query: '**kwargs'}
   quorate.operations.cluster.access.engine_tunnel: {EngineTunnel: running_node docker_host first_output _ssh _shared,
     EngineTunnel.argv: command * terminal=, EngineTunnel.ends_soon: '', EngineTunnel.environment: null, EngineTunnel.lost: null,
-    EngineTunnel.node: null, EngineTunnel.run: command given, engine_tunnel: session node first_command=}
+    EngineTunnel.node: null, EngineTunnel.run: command given, RemoteCommandError: node reason, engine_tunnel: session
+      node first_command=}
   quorate.operations.cluster.access.find_nodes: {RunningNode: instance name address slot, RunningNode.names: null,
     managers_leader_first: table, named_node: word nodes, running_nodes: table}
   quorate.operations.cluster.access.find_tasks: {ServiceNotFound: null, ServiceTasks: service tasks nodes ready
