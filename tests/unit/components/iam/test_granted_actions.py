@@ -235,3 +235,14 @@ def test_an_operator_may_read_every_item_that_the_deploy_role_reads(deploy):
     patterns = readable(operator_statements(deploy))
 
     assert {item for item in needed if any(fnmatchcase(item, pattern) for pattern in patterns)} == needed
+
+
+def test_an_operator_may_only_read_the_volume_registry(deploy):
+    actions = {
+        action
+        for statement in operator_statements(deploy)
+        if '"volumes"' in json.dumps(statement.get("Condition"))
+        for action in statement["Action"]
+    }
+
+    assert actions == {"dynamodb:GetItem"}

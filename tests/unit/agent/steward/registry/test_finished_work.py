@@ -308,3 +308,12 @@ def test_a_migration_is_reported_while_one_of_its_replicas_cannot_pull():
     swarm = Swarm(migration, [task(migration, "complete"), rejected])
 
     assert not swarm.renews() and "--with-registry-auth" in swarm.notes
+
+
+def test_a_migration_that_finished_after_a_rejected_pull_is_not_reported():
+    migration = service(NEVER)
+    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
+    rejected = task(migration, "rejected", age=120, error="No such image")
+    swarm = Swarm(migration, [rejected, task(migration, "complete")])
+
+    assert not swarm.renews() and not swarm.notes
