@@ -16,6 +16,7 @@ from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.registry.login_rules import (
     LONG_RUN_SECONDS,
+    PULLED,
     AppliedLogin,
     LoginStep,
     LoginWait,
@@ -171,8 +172,9 @@ class LoginRenewal:
 
 def _lacks_image(migration: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
     """A migration pulls once, with its deployment's credentials, so they matter only after a rejection."""
-    is_finished = len(finished_slots(migration, tasks)) >= (migration.replicas or 1)
-    return not is_finished and any(map(was_rejected, tasks))
+    running = [task for task in tasks if task.stays and task.state in PULLED]
+    pulled = len(running) + len(finished_slots(migration, tasks))
+    return pulled < (migration.replicas or 1) and any(map(was_rejected, tasks))
 
 
 def _spec_for(service: SwarmService, step: LoginStep) -> Raw:

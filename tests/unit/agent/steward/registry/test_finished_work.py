@@ -317,3 +317,12 @@ def test_a_migration_that_finished_after_a_rejected_pull_is_not_reported():
     swarm = Swarm(migration, [rejected, task(migration, "complete")])
 
     assert not swarm.renews() and not swarm.notes
+
+
+def test_a_migration_that_runs_after_a_rejected_pull_is_not_reported():
+    migration = service(NEVER)
+    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
+    rejected = task(migration, "rejected", age=120, error="No such image")
+    swarm = Swarm(migration, [rejected, task(migration, "running")])
+
+    assert not swarm.renews() and not swarm.notes
