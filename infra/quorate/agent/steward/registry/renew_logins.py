@@ -34,6 +34,7 @@ from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.reruns import finished_slots, was_rejected
+from quorate.swarm.state.service_state import service_state
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.start_first import replacing_spec, restored_spec
 
@@ -172,9 +173,11 @@ class LoginRenewal:
 
 def _lacks_image(migration: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
     """A migration pulls once, with its deployment's credentials, so they matter only after a rejection."""
-    running = [task for task in tasks if task.stays and task.state in PULLED]
-    pulled = len(running) + len(finished_slots(migration, tasks))
-    return pulled < (migration.replicas or 1) and any(map(was_rejected, tasks))
+    finished = finished_slots(migration, tasks)
+    return any(
+        slot.task.state not in PULLED and slot not in finished and any(map(was_rejected, slot.failures))
+        for slot in service_state(migration, tasks).slots
+    )
 
 
 def _spec_for(service: SwarmService, step: LoginStep) -> Raw:

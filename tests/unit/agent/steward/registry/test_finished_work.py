@@ -292,37 +292,41 @@ def test_the_steward_reverts_its_temporary_service_change_even_if_a_task_finishe
     assert swarm.service.spec == undo(changed) != changed.spec
 
 
-@pytest.mark.parametrize("state", ["starting", "running", "complete"])
-def test_a_migration_that_has_its_image_is_neither_renewed_nor_reported(state):
-    migration = service(NEVER)
+def migrating(*histories):
+    """Return a swarm with a migration. Each history has the states of one replica's tasks, oldest first."""
+    migration = service(NEVER, replicas=len(histories))
     migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
-    swarm = Swarm(migration, [task(migration, state)])
+    tasks = [
+        task(
+            migration, state, slot=slot, age=120 - index, error="No such image" if state == "rejected" else ""
+        )
+        for slot, history in enumerate(histories, 1)
+        for index, state in enumerate(history.split())
+    ]
+    return Swarm(migration, tasks)
+
+
+@pytest.mark.parametrize(
+    "histories",
+    [
+        ["running"],
+        ["complete"],
+        ["rejected running"],
+        ["rejected complete"],
+        ["rejected running", "preparing"],
+    ],
+    ids=", ".join,
+)
+def test_a_migration_that_can_pull_is_neither_renewed_nor_reported(histories):
+    swarm = migrating(*histories)
 
     assert not swarm.renews() and not swarm.notes
 
 
-def test_a_migration_is_reported_while_one_of_its_replicas_cannot_pull():
-    migration = service(NEVER, replicas=2)
-    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
-    rejected = task(migration, "rejected", slot=2, error="No such image")
-    swarm = Swarm(migration, [task(migration, "complete"), rejected])
+@pytest.mark.parametrize(
+    ("other", "advice"), [("complete", "--with-registry-auth"), ("running running", "when a task needs them")]
+)
+def test_a_migration_is_reported_while_one_of_its_replicas_cannot_pull(other, advice):
+    swarm = migrating(other, "rejected")
 
-    assert not swarm.renews() and "--with-registry-auth" in swarm.notes
-
-
-def test_a_migration_that_finished_after_a_rejected_pull_is_not_reported():
-    migration = service(NEVER)
-    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
-    rejected = task(migration, "rejected", age=120, error="No such image")
-    swarm = Swarm(migration, [rejected, task(migration, "complete")])
-
-    assert not swarm.renews() and not swarm.notes
-
-
-def test_a_migration_that_runs_after_a_rejected_pull_is_not_reported():
-    migration = service(NEVER)
-    migration = replace(migration, spec=migration.spec | {"Labels": {LABEL_MIGRATION: "true"}})
-    rejected = task(migration, "rejected", age=120, error="No such image")
-    swarm = Swarm(migration, [rejected, task(migration, "running")])
-
-    assert not swarm.renews() and not swarm.notes
+    assert not swarm.renews() and advice in swarm.notes
