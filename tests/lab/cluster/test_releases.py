@@ -100,12 +100,16 @@ def tasks(deployer, name):
     return sorted((task for task in found if task["ServiceID"] in ids), key=lambda task: task["CreatedAt"])
 
 
+def attempts(deployer, name):
+    """Omit tasks that never started, because their node still had the previous test's network."""
+    return [task for task in tasks(deployer, name) if "network" not in task["Status"].get("Err", "")]
+
+
 def runs(deployer):
-    """Return the version and state of each run of the migration, but not of tasks that lacked a network."""
+    """Return the version and state of each run of the migration."""
     return [
         f"{task['Spec']['ContainerSpec']['Env'][0][8:]} {task['Status']['State']}"
-        for task in tasks(deployer, "migrate")
-        if "network" not in task["Status"].get("Err", "")
+        for task in attempts(deployer, "migrate")
     ]
 
 
@@ -124,7 +128,7 @@ def test_a_migration_runs_after_its_database_is_healthy_and_before_its_dependent
     assert (checked.code, deployer.ask("/services"), deployer.configs()) == (0, [], [])
 
     assert run(deployer, file)["migrations"] == {"shop_migrate": "run"}
-    (db,), (migrate,), (web,) = (tasks(deployer, name) for name in ("db", "migrate", "web"))
+    (db,), (migrate,), (web,) = (attempts(deployer, name) for name in ("db", "migrate", "web"))
     assert db["Status"]["Timestamp"] < migrate["CreatedAt"]
     assert migrate["Status"]["Timestamp"] < web["CreatedAt"]
 
@@ -303,7 +307,7 @@ def test_a_renamed_migration_waits_for_the_one_that_is_still_running(deployer):
 
     run(deployer, write(deployer, {"migrate2": deployer.service("2", "true"), "web": web}))
 
-    (first,), (second,) = tasks(deployer, "migrate"), tasks(deployer, "migrate2")
+    (first,), (second,) = attempts(deployer, "migrate"), attempts(deployer, "migrate2")
     assert first["Status"]["State"] == "complete" and first["Status"]["Timestamp"] < second["CreatedAt"]
 
 
