@@ -313,6 +313,7 @@ def migrating(*histories):
         ["complete"],
         ["rejected running"],
         ["rejected complete"],
+        ["rejected failed"],
         ["rejected running", "preparing"],
     ],
     ids=", ".join,
