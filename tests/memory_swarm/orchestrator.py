@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from itertools import count
 
+from quorate.contract.labels import LABEL_KILL_UNREADY
+
 from .containers import Program, Registry, health_check_of, probe_arguments, program_of
 
 STEP_SECONDS = 0.125
@@ -224,8 +226,9 @@ class Orchestrator:
         ):
             # Swarm reports only the exit code, so a clean exit on SIGTERM looks like a success.
             clean = task.program.exits_cleanly_on_sigterm and task.container.get("StopSignal") != "SIGKILL"
+            is_killed = LABEL_KILL_UNREADY in (task.container.get("Labels") or {})
             task.unhealthy = True
-            self._exit(task, 0 if clean else 137)
+            self._exit(task, 0 if clean and not is_killed else 137)
 
     def _passes_next_check(self, task, check):
         """Follow probe.sh, which test_readiness_probe.py tests with a real BusyBox."""

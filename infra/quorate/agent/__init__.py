@@ -16,4 +16,5 @@ journal.py                   logging
 metadata.py                  IMDSv2 client
 report_node.py               reports node problems to operators
 time_peers.py                measures round-trip times between managers
+unready_tasks.py             kills a server's task that never became healthy; runs in the sampler's process
 """

@@ -65,6 +65,8 @@ LABEL_APP_PREFIX = "quorate.app."
 """The prefix of the labels in which `quorate deploy` keeps its own records."""
 LABEL_LINGERS = f"{LABEL_APP_PREFIX}lingers"
 """Marks a container that keeps long connections open after its stop signal, without delaying a drain."""
+LABEL_KILL_UNREADY = f"{LABEL_APP_PREFIX}kill-unready"
+"""Marks a container that its node kills if it fails its health check without ever having passed it."""
 
 LABEL_SCALE = "quorate.scale."
 """The prefix of a service's autoscaling labels, such as `min`, `max` and `cpu`."""

@@ -69,6 +69,9 @@ class Httpbin:
         self.write(*options, **keys)
         error = self.deploy(code=1).splitlines()[-1]
         assert self.tasks("running") == serving
+        # On its way to `complete`, a task is briefly `running`, which can stop its predecessor.
+        assert "complete" not in {task["Status"]["State"] for task in self.developer.tasks()}
+        assert "its health check failed" in error
         return error
 
     def release_refusing(self):

@@ -16,6 +16,7 @@ from quorate.agent.sampler.inventory import InventoryReader
 from quorate.agent.sampler.sample_server import ManagerAddresses, SampleServer
 from quorate.agent.sampler.take_samples import Sampler
 from quorate.agent.sampler.task_containers import TaskContainers
+from quorate.agent.unready_tasks import UnreadyTasks
 from quorate.contract.port_numbers import SAMPLES_PORT
 
 EVERY_ADDRESS = "0.0.0.0"  # noqa: S104 - the sampler is blocked from reading its address from IMDS
@@ -24,6 +25,8 @@ EVERY_ADDRESS = "0.0.0.0"  # noqa: S104 - the sampler is blocked from reading it
 def main() -> int:
     journal = Journal("sampler")
     environment = read_environment()
+    # This is the only agent process that keeps running on every node.
+    Thread(target=UnreadyTasks(environment.docker, journal).run, daemon=True).start()
     history = HistoryFile(environment.history, journal)
     sampler = Sampler(TaskContainers(environment.docker), history, journal)
     managers = ManagerAddresses(environment.docker)

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_PORT
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_KILL_UNREADY, LABEL_PORT
 from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.draft import Draft
@@ -29,7 +29,7 @@ from quorate.operations.app.update_order import LABEL_CALLED, called_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, published, with_container
 from quorate.operations.deploy.written_data import written_data
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.first_runs import RESTART_DELAY_SECONDS
@@ -101,6 +101,9 @@ class TaskDefaults:
             spec = with_early_checks(spec, self._image(name))
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
+        is_server = LABEL_PORT in spec["Labels"] or name in self.called or published(spec.get("EndpointSpec"))
+        if is_server and starts_first(spec):
+            spec = _with_kill_label(spec)
         if name in self.first_runs:
             spec = _with_restart_policy(spec, {"Condition": "any", "Delay": RESTART_DELAY_SECONDS * _SECOND})
         return spec
@@ -200,11 +203,19 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
         spec = _with_restart_policy(spec, live["TaskTemplate"].get("RestartPolicy"))
     else:
         return None
+    if LABEL_KILL_UNREADY in (present.get("Labels") or {}):
+        spec = _with_kill_label(spec)
     for index, mount in enumerate(mounts_of(live)):
         if mount["Target"] == PROBE_TARGET:  # Swarm also compares the order.
             mounts = mounts_of(spec)
             spec = with_container(spec, {"Mounts": [*mounts[:index], mount, *mounts[index:]]})
     return spec
+
+
+def _with_kill_label(spec: Raw) -> Raw:
+    """Keep an unhealthy new task from stopping its predecessor; see `agent.unready_tasks`."""
+    labels = container_of(spec).get("Labels") or {}
+    return with_container(spec, {"Labels": {**labels, LABEL_KILL_UNREADY: "true"}})
 
 
 def _with_restart_policy(spec: Raw, policy: Raw | None) -> Raw:

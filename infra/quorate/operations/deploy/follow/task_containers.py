@@ -21,6 +21,8 @@ from quorate.swarm.state.stacks import StackState
 
 _DEFAULT_RETRIES = 3
 _CLEAN_EXIT = task_error(ServiceTask("", "", state="complete"))
+_KILLED = f"task: non-zero exit (137): dockerexec: {UNHEALTHY}"
+_HEALTH_STOP = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
 
 
 def new_anonymous_volumes(request: DeployRequest, before: StackState, state: StackState) -> Iterator[Finding]:
@@ -60,6 +62,8 @@ class HealthStops:
     def review(self, progress: ServiceProgress) -> ServiceProgress:
         """Correct the error of a service's failed task. Its node is queried once."""
         task = progress.task
+        if task and task.error == _KILLED and self.request.rules:  # The code would suggest a lack of memory.
+            return replace(progress, task=replace(task, error=_HEALTH_STOP))
         if task is None or task.error != _CLEAN_EXIT or progress.service in self._skipped:
             return progress
         if task.id not in self._unhealthy:
@@ -67,8 +71,9 @@ class HealthStops:
             self._unhealthy[task.id] = _failed_health_check(container)
             if container and not (container.get("State") or {}).get("Health"):
                 self._skipped.add(progress.service)
-        error = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
-        return replace(progress, task=replace(task, error=error)) if self._unhealthy[task.id] else progress
+        if self._unhealthy[task.id]:
+            return replace(progress, task=replace(task, error=_HEALTH_STOP))
+        return progress
 
     def _inspect(self, task: FailedTask) -> Raw:
         if inspect := self.request.readers.inspect_tasks:
