@@ -122,6 +122,7 @@ class HostBoot:
         self._off = threading.Event()
         self._threads: list[threading.Thread] = []
         self._unit: subprocess.Popen[bytes] | ForkedProgram | None = None
+        self._programs: dict[str, subprocess.Popen[bytes] | ForkedProgram | None] = {}
         self._fork_server = fork_server
         self._disks = disks or HostDisks(host.names, say)
         self._mounts_volumes = mounts_volumes
@@ -169,6 +170,9 @@ class HostBoot:
     def shut_down(self) -> None:
         """Stop the engine gracefully and wait for it, as an operating system does before powering off."""
         self._off.set()
+        # systemd stops the sampler first. The engine would wait five seconds for its event stream.
+        if sampler := self._programs.get("sampler"):
+            self.host.signal(sampler, signal.SIGTERM)
         self.dockerd.shut_down()
 
     def set_clock(self, seconds: float) -> None:
@@ -239,8 +243,9 @@ class HostBoot:
             return
         while not self._off.is_set():
             with (self.host.log / f"{module}.log").open("ab") as log:
-                process = self._start(module, log)
+                self._programs[module] = process = self._start(module, log)
             code = None if process is None else process.wait()
+            del self._programs[module]
             if code is None or self._off.wait(RESTART_SECONDS):
                 return
             self._report(f"{self.host.spec.name}: the {module} exited with code {code}; restarting")
