@@ -226,7 +226,7 @@ class Orchestrator:
         ):
             # Swarm reports only the exit code, so a clean exit on SIGTERM looks like a success.
             clean = task.program.exits_cleanly_on_sigterm and task.container.get("StopSignal") != "SIGKILL"
-            is_killed = LABEL_KILL_UNREADY in (task.container.get("Labels") or {})
+            is_killed = (task.container.get("Labels") or {}).get(LABEL_KILL_UNREADY) == "true"
             task.unhealthy = True
             self._exit(task, 0 if clean and not is_killed else 137)
 

@@ -29,7 +29,7 @@ from quorate.operations.app.update_order import LABEL_CALLED, called_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import container_of, mounts_of, published, with_container
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.operations.deploy.written_data import written_data
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.first_runs import RESTART_DELAY_SECONDS
@@ -101,12 +101,18 @@ class TaskDefaults:
             spec = with_early_checks(spec, self._image(name))
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
-        is_server = LABEL_PORT in spec["Labels"] or name in self.called or published(spec.get("EndpointSpec"))
-        if is_server and starts_first(spec):
+        if starts_first(spec) and self._may_be_killed(spec):
             spec = _with_kill_label(spec)
         if name in self.first_runs:
             spec = _with_restart_policy(spec, {"Condition": "any", "Delay": RESTART_DELAY_SECONDS * _SECOND})
         return spec
+
+    def _may_be_killed(self, spec: Raw) -> bool:
+        """An unready server has no requests. A worker may have a job, and a database may be recovering."""
+        if LABEL_PORT in spec["Labels"]:
+            return True
+        is_server = spec["Name"] in self.called or bool((spec.get("EndpointSpec") or {}).get("Ports"))
+        return is_server and not written_data(spec)
 
     def _with_readiness(self, spec: Raw, findings: list[Finding]) -> Raw:
         name, key, image = spec["Name"], self._key(spec["Name"]), self._image(spec["Name"])
@@ -186,6 +192,7 @@ def _was_migration(draft: Draft, key: str) -> bool:
 def _digest(spec: Raw) -> str:
     own = {key: container_of(spec).get(key) for key in _CONTAINER_KEYS}
     own |= {"restart": spec["TaskTemplate"].get("RestartPolicy"), "route": _route(spec)}
+    own["kill"] = _kill_label(spec)
     return hashlib.sha256(json.dumps(by_path(own), sort_keys=True).encode()).hexdigest()[:12]
 
 
@@ -203,7 +210,7 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
         spec = _with_restart_policy(spec, live["TaskTemplate"].get("RestartPolicy"))
     else:
         return None
-    if LABEL_KILL_UNREADY in (present.get("Labels") or {}):
+    if _kill_label(live) == "true":
         spec = _with_kill_label(spec)
     for index, mount in enumerate(mounts_of(live)):
         if mount["Target"] == PROBE_TARGET:  # Swarm also compares the order.
@@ -212,10 +219,14 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
     return spec
 
 
+def _kill_label(spec: Raw) -> str | None:
+    return (container_of(spec).get("Labels") or {}).get(LABEL_KILL_UNREADY)
+
+
 def _with_kill_label(spec: Raw) -> Raw:
     """Keep an unhealthy new task from stopping its predecessor; see `agent.unready_tasks`."""
     labels = container_of(spec).get("Labels") or {}
-    return with_container(spec, {"Labels": {**labels, LABEL_KILL_UNREADY: "true"}})
+    return with_container(spec, {"Labels": {LABEL_KILL_UNREADY: "true", **labels}})
 
 
 def _with_restart_policy(spec: Raw, policy: Raw | None) -> Raw:

@@ -1,14 +1,65 @@
-"""The label that lets a node kill an unready task never replaces a task by itself."""
+"""A release marks the servers that a node kills if they never become healthy."""
+
+import json
 
 import pytest
 
 from quorate.contract.labels import LABEL_KILL_UNREADY
 from quorate.operations.app import task_defaults
 
+from ....memory_swarm.cluster import service
 from ....memory_swarm.site import routed
-from .test_release_rules import container
+from .test_release_rules import DATA, STOP_FIRST, container
 
 pytestmark = pytest.mark.slow
+
+START_FIRST = {"update_config": {"order": "start-first"}}
+
+
+def test_only_servers_that_start_first_are_killed_if_they_never_become_healthy(shop, site):
+    services = {
+        "web": routed(environment={"A": "http://api:8000", "B": "db:5432"}, labels={"team": "shop"}),
+        "api": service(),
+        "mail": service(),
+        "worker": service(deploy=START_FIRST),
+        "db": service(volumes=["data:/data"], deploy=START_FIRST),
+    }
+    shop.write(services, **DATA)
+    overlay = shop.folder / "compose.quorate.yaml"
+    ports = {"services": {"mail": {"ports": ["25"]}}}
+    overlay.write_text(json.dumps(json.loads(overlay.read_text()) | ports))
+    shop.succeed("deploy")
+
+    marked = [name for name in services if LABEL_KILL_UNREADY in container(shop, name)["Labels"]]
+    assert marked == ["web", "api", "mail"]
+    assert container(shop, "web")["Labels"]["team"] == "shop"
+
+
+def test_a_killed_task_is_reported_as_unhealthy_without_its_exit_code(shop, site):
+    shop.given({"web": routed("1")})
+
+    error = shop.release({"web": routed("2", "trap 'exit 0' TERM; serve 500")}).stderr.splitlines()[-1]
+
+    assert "its health check failed" in error and "(137)" not in error
+    assert "complete" not in {task.state for task in shop.swarm.history}
+
+
+@pytest.mark.parametrize(("order", "label"), [({}, "true"), (STOP_FIRST, None)])
+def test_a_routed_service_with_shared_files_is_marked_if_it_starts_first(shop, site, order, label):
+    shop.given({"web": routed(volumes=["data:/uploads"], deploy={"replicas": 2, **order})}, **DATA)
+
+    assert container(shop, "web")["Labels"].get(LABEL_KILL_UNREADY) == label
+
+
+@pytest.mark.parametrize("value", ["true", "false"])
+def test_the_files_own_value_applies_until_it_is_removed(shop, site, value):
+    def release(labels):
+        shop.given({"web": routed(labels=labels), "worker": service(labels=labels)})
+        return [container(shop, name)["Labels"].get(LABEL_KILL_UNREADY) for name in ("web", "worker")]
+
+    for _ in range(2):
+        assert release({LABEL_KILL_UNREADY: value}) == [value, value]
+    assert release({}) == ["true", None]
 
 
 def test_an_older_service_gets_the_label_only_with_its_next_good_release(shop, site):

@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from quorate.contract.labels import LABEL_KILL_UNREADY
 from quorate.errors import Unknown
 from quorate.operations.app import private_folder, release
 from quorate.operations.app.routes import RouteCheck, inside, verdict
@@ -171,34 +170,6 @@ def test_backends_start_first_under_any_name_and_get_time_to_stop(shop, site):
     assert [name for name in services if orders[name] == "stop-first"] == ["worker", "db"]
     periods = [container(shop, name).get("StopGracePeriod") for name in ("web", "api", "worker", "db")]
     assert periods == [60e9, 3e9, 30e9, None]
-
-
-def test_only_servers_that_start_first_are_killed_if_they_never_become_healthy(shop, site):
-    services = {
-        "web": routed(environment={"A": "http://api:8000", "B": "db:5432"}, labels={"team": "shop"}),
-        "api": service(),
-        "mail": service(),
-        "worker": service(deploy={"update_config": {"order": "start-first"}}),
-        "db": service(volumes=["data:/data"]),
-    }
-    shop.write(services, **DATA)
-    overlay = shop.folder / "compose.quorate.yaml"
-    ports = {"services": {"mail": {"ports": ["2525:25"]}}}
-    overlay.write_text(json.dumps(json.loads(overlay.read_text()) | ports))
-    shop.succeed("deploy")
-
-    marked = [name for name in services if LABEL_KILL_UNREADY in container(shop, name)["Labels"]]
-    assert marked == ["web", "api", "mail"]
-    assert container(shop, "web")["Labels"]["team"] == "shop"
-
-
-def test_a_killed_task_is_reported_as_unhealthy_without_its_exit_code(shop, site):
-    shop.given({"web": routed("1")})
-
-    error = shop.release({"web": routed("2", "trap 'exit 0' TERM; serve 500")}).stderr.splitlines()[-1]
-
-    assert "its health check failed" in error and "(137)" not in error
-    assert "complete" not in {task.state for task in shop.swarm.history}
 
 
 def test_the_command_waits_for_a_slow_worker_and_says_why_but_not_for_a_routed_task(shop, site):
