@@ -208,10 +208,10 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
     LABEL_AWS_QUESTION LABEL_DISPOSABLE LABEL_DRAIN_ORDER LABEL_DRAIN_PARALLEL LABEL_DRAIN_RULE LABEL_DRAIN_UNTIL
     LABEL_HANDED_OVER LABEL_HEARTBEAT_PERIOD LABEL_HOME LABEL_HOME_RECORD LABEL_HOST LABEL_INGRESS LABEL_INGRESS_LEFT
     LABEL_INSTANCE LABEL_JOB_DUE LABEL_JOB_NAME LABEL_JOB_RECORD LABEL_JOB_RUN LABEL_JOB_SCHEDULE LABEL_JOB_STATE
-    LABEL_JOB_STOPPED LABEL_JOB_TIMEOUT LABEL_LINGERS LABEL_MAINTENANCE LABEL_MOVING LABEL_PIN LABEL_POOL LABEL_PORT
-    LABEL_PREFIX LABEL_REDUCED LABEL_REJECTED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT
-    LABEL_SNAPSHOT_INTERVAL LABEL_STOPPED LABEL_SURGE LABEL_TIMEOUT LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN MAINTENANCE_INTERRUPT,
-  quorate.contract.listeners: DEREGISTRATION_SECONDS HEALTH_PATH, quorate.contract.membership_codes: MANAGER_KEPT,
+    LABEL_JOB_STOPPED LABEL_JOB_TIMEOUT LABEL_KILL_UNREADY LABEL_LINGERS LABEL_MAINTENANCE LABEL_MOVING LABEL_PIN
+    LABEL_POOL LABEL_PORT LABEL_PREFIX LABEL_REDUCED LABEL_REJECTED LABEL_REPLICATED LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE
+    LABEL_SLOT LABEL_SNAPSHOT_INTERVAL LABEL_STOPPED LABEL_SURGE LABEL_TIMEOUT LABEL_UNNEEDED LABEL_ZONE LABEL_ZONE_PIN
+    MAINTENANCE_INTERRUPT, quorate.contract.listeners: DEREGISTRATION_SECONDS HEALTH_PATH, quorate.contract.membership_codes: MANAGER_KEPT,
   quorate.contract.metrics: DESCRIPTIONS DISK_PATH MAX_IMAGE_AGE_DAYS MEMORY_PATH VOLUME_FULL_PERCENT VOLUME_METRICS,
   quorate.contract.node_access: LOGIN_USER SSH_DOCUMENT SSH_PORT, quorate.contract.node_list: LAG_SECONDS MAX_BYTES
     NODE_LIST_ITEM, quorate.contract.node_reports: EXPIRES KEEP_SECONDS NODE_REPORT, quorate.contract.overlay_subnets: DEFAULT_PREFIX
@@ -1453,6 +1453,7 @@ modules:
   quorate.agent.time_peers: {handshake_milliseconds: address, main: '', measure: own_id nodes, time_peers_forever: ''}
   quorate.agent.timers: {Timers: unresponsive= handover= autoscale_warmup= stalled_connection= image_grace= role_renewal=
       role_tasks= stable_nodes=, parse_timers: text}
+  quorate.agent.unready_tasks: {UnreadyTasks: docker_host journal, UnreadyTasks.run: '', UnreadyTasks.watch: ''}
   quorate.agent.volumes: {}
   quorate.agent.volumes.__main__: {main: ''}
   quorate.agent.volumes.disks: {Damaged: null, Device: path number, Disks: sys_block devices, Disks.find: volume_id,
