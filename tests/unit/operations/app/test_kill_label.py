@@ -83,3 +83,8 @@ def test_an_unchanged_service_keeps_the_label_together_with_its_older_defaults(s
     shop.given({"web": routed("1")})
 
     assert shop.runs("shop_web") == ["1 running"]
+
+
+def test_a_service_without_its_own_value_keeps_the_digest_that_is_stored():
+    """Another digest would replace the tasks of every service that has older defaults."""
+    assert task_defaults._digest({"Labels": {}, "TaskTemplate": {"ContainerSpec": {}}}) == "f89af7cfcff9"
