@@ -81,7 +81,8 @@ class ActionEvents:
     def _record_sizes(self, snapshot: Snapshot) -> None:
         # `cluster scale`, Pulumi and the console resize groups without the steward.
         for name, group in (snapshot.groups or {}).items():
-            before, self._desired[name] = self._desired.get(name, group.desired), group.desired
+            before = self._desired.get(name, group.desired)
+            self._desired[name] = group.desired
             if before != group.desired:
                 message = f"the desired capacity changed from {before} to {group.desired}"
                 self.journal.event(EventKind.SCALING, "resize", name, "capacity-changed", message)

@@ -126,7 +126,8 @@ class Leadership:
                 raise Failed("epoch: another steward started an epoch concurrently; retrying")
             self.journal.info(f"epoch {self.epoch} started: this node is the leader", node=node_id)
         elif not self.table.hold_epoch(node_id, self.epoch):
-            lost, self.epoch = self.epoch, None
+            lost = self.epoch
+            self.epoch = None
             raise Failed(f"epoch {lost} was superseded by another leader; retrying")
 
 
@@ -167,10 +168,13 @@ class Applier:
         After a failed swarm write or proof the snapshot may be stale, so the rest waits for the next poll.
         A write that keeps failing backs off and no longer holds up the others, nor does a failed AWS call.
         """
-        self.done, self.applied = [], []
-        proved_at, retries = float("-inf"), self._retries
+        self.done = []
+        self.applied = []
+        proved_at = float("-inf")
+        retries = self._retries
         for action in decision.actions:
-            name, needs_proof = describe(action), isinstance(action, AwsAction)
+            name = describe(action)
+            needs_proof = isinstance(action, AwsAction)
             if retries.backing_off(name) or (needs_proof and retries.backing_off(PROOF)):
                 continue
             subject = PROOF

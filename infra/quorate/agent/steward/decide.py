@@ -141,7 +141,8 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
 
 def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
     """Run the rules for drains, autoscaling and load balancers, after `decide_membership` returned True."""
-    plan, groups = snapshot.plan, snapshot.groups
+    plan = snapshot.plan
+    groups = snapshot.groups
     assert plan is not None and groups is not None
     if not snapshot.workload_known:
         # A forecast or a scale-in would treat every node as empty.

@@ -107,7 +107,8 @@ class Leader:
         self._logins = LoginRenewal(self._engine, aws, ServiceEvents(docker), journal)
         self._pins = PinKeeper(StackEngine(docker), ServiceEvents(docker), journal, time.monotonic)
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
-        root, reader = environment.root_certificate, StackEngine(docker)
+        root = environment.root_certificate
+        reader = StackEngine(docker)
         self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
         self._deployments = DeploymentWatch(self._engine, reader, journal, time.monotonic, time.time)
         self._spread = SpreadWatch(
@@ -136,7 +137,8 @@ class Leader:
         self._volumes = BackgroundMover(
             user_data, docker, metadata, journal, environment.timers, lambda: leadership.epoch
         )
-        self._status_file, self._journal = status_file, journal
+        self._status_file = status_file
+        self._journal = journal
         self._pending = PendingChanges()
         self._silence: Silence | None = None
         self._tasks = TaskWatch(self._engine.task)
@@ -186,7 +188,8 @@ class Leader:
         self._isolation.run("durable volumes", partial(self._volumes.follow, snapshot))
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
-        done, began = list(self._applier.applied), time.monotonic()
+        done = list(self._applier.applied)
+        began = time.monotonic()
         if began < self._yield_until and _is_repairing(snapshot, draft.after):
             self._yield_to_repair(draft)
             return
@@ -217,7 +220,8 @@ class Leader:
 
     def _run_features(self, snapshot: Snapshot, draft: Draft, done: Sequence[Action]) -> None:
         """Run the features that keep their own state, and add their notes and warnings to the draft."""
-        requested, epoch = draft.refresh_inventories, self._applier.leadership.epoch
+        requested = draft.refresh_inventories
+        epoch = self._applier.leadership.epoch
         self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)

@@ -139,10 +139,12 @@ class Observer:
 
         Raises Unknown or EngineRefused if the swarm itself does not respond.
         """
-        self.troubles, self.unlisted = [], False
+        self.troubles = []
+        self.unlisted = False
         cluster_id, token, swarm_spec = self.engine.inspect_swarm()
         checked = self.voters.check(self.engine.nodes(), node_id)
-        nodes, now = checked.nodes, self.clock()
+        nodes = checked.nodes
+        now = self.clock()
         self.troubles += checked.troubles
         items = self._or_none("table", self._read_items)
         # Store the requests before any early return, because an unseen request triggers an immediate poll.

@@ -49,7 +49,8 @@ class InstanceReader:
 
     def read(self, view: ClusterView) -> Zones:
         """Return the instances of each zone for which EC2 returned a complete response."""
-        wanted, steady = _instances_by_zone(view), self._find_steady(view)
+        wanted = _instances_by_zone(view)
+        steady = self._find_steady(view)
         # One steady worker in each zone shows whether EC2 responds for that zone, and whether it still runs.
         probes = {min(ids & steady) for ids in wanted.values() if ids & steady}
         sample = probes | {instance for instance in steady if self._is_due(instance, view.snapshot.now)}
@@ -92,7 +93,8 @@ class InstanceReader:
         return zones
 
     def _find_steady(self, view: ClusterView) -> set[str]:
-        snapshot, requests = view.snapshot, view.snapshot.requests
+        snapshot = view.snapshot
+        requests = view.snapshot.requests
         open_requests = (requests.open, requests.check) if requests else ()
         named = {name for request in open_requests if request for name in request.nodes}
         excluded = self.data_holders | (snapshot.interrupted or frozenset())
@@ -100,7 +102,8 @@ class InstanceReader:
         steady = set()
         for group in (view.groups[pool.group] for pool in view.plan.pools if pool.group in view.groups):
             for listed in () if group.emptying else group.instances:
-                known, nodes = self._known.get(listed.id), view.nodes_labelled.get(listed.id, [])
+                known = self._known.get(listed.id)
+                nodes = view.nodes_labelled.get(listed.id, [])
                 if (
                     known
                     and len(nodes) == 1
@@ -160,7 +163,8 @@ class InstanceReader:
 
 def find_data_holders(snapshot: Snapshot) -> frozenset[str]:
     """Return the instances whose data a rule may count on: as a copy of a volume, or as a service's home."""
-    known, plan = snapshot.inventories, snapshot.plan
+    known = snapshot.inventories
+    plan = snapshot.plan
     if plan is None or snapshot.groups is None or not (known.replicas or plan.pin_volumes):
         return frozenset()
     checker = TerminationChecker(ClusterView(snapshot, plan, snapshot.groups), Draft(snapshot.now, Memory()))

@@ -40,7 +40,8 @@ class WorkloadReader:
         """Return the completed snapshot. `complain` receives a line for each failed AWS call."""
         if snapshot.plan is None or snapshot.groups is None:
             return snapshot
-        run, requests = self.isolation.run, snapshot.requests
+        run = self.isolation.run
+        requests = snapshot.requests
         # An operator who has just asked expects the current states.
         source = self.aws if requests and requests.new else self._targets
         targets = partial(read_ingress, source, self.engine, snapshot.plan, snapshot.nodes)
@@ -62,7 +63,8 @@ class WorkloadReader:
     def _read_occupancy(self, snapshot: Snapshot, workload: Workload) -> Occupancy | None:
         if not snapshot.requests or not snapshot.requests.needs_occupancy:
             return self.engine.occupancy() if snapshot.spreading else None
-        now, check = self.engine.occupancy(), snapshot.requests.check
+        now = self.engine.occupancy()
+        check = snapshot.requests.check
         if check is None or check.delete_volumes is None:
             return now
         # Deleting a service's data releases its pin, so its task needs capacity on another node.

@@ -70,7 +70,8 @@ class TaskHistory:
             if not (service.is_job or service.run_of) and service.restart_condition != "any"
         }
         updated = self.reader.tasks_of_stopped_services(one_shot) if one_shot else {}
-        tasks, times = list(updated), {task.id: at for task, at in updated.items()}
+        tasks = list(updated)
+        times = {task.id: at for task, at in updated.items()}
         for service in (one_shot[key] for key in {task.service for task in tasks}):
             for task in misleading_tasks(service, tasks, times):
                 apply.remove_task(self.address, self.root, task.id)

@@ -31,7 +31,8 @@ class AddressCounter:
 
     def refresh(self, nodes: Sequence[Node], *, force: bool = False) -> None:
         """Count again if it is due or forced."""
-        began, ids = self.clock(), frozenset(node.id for node in nodes if node.ready)
+        began = self.clock()
+        ids = frozenset(node.id for node in nodes if node.ready)
         if not force and began < self._counted_at + self._interval(joined=not ids <= self._counted_nodes):
             return
         self.count = None

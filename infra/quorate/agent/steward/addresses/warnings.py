@@ -51,7 +51,8 @@ def _network_warnings(network: NetworkUse) -> Iterator[ReportedWarning]:
 
 def _waiting(network: NetworkUse) -> str:
     """Return a sentence about the tasks that wait for an address, or an empty string."""
-    names, count = sorted(network.waiting), sum(network.waiting.values())
+    names = sorted(network.waiting)
+    count = sum(network.waiting.values())
     if not count:
         return ""
     more = len(names) - MAX_NAMED_SERVICES

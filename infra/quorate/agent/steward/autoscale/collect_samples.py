@@ -54,7 +54,9 @@ class SampleCollector:
         port: int = SAMPLES_PORT,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._interval, self._port, self._clock = interval, port, clock
+        self._interval = interval
+        self._port = port
+        self._clock = clock
         self._thread: Thread | None = None
         self._arrived = self._round = SampleRound()
         self._begun_at = self._round_at = -math.inf

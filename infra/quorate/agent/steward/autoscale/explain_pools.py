@@ -27,7 +27,8 @@ def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: 
         node.ready and node.availability == "active" and node.labels.get(LABEL_POOL) == pool.name
         for node in view.snapshot.nodes
     )
-    size, smallest = pool.size, pool.planned.smallest
+    size = pool.size
+    smallest = pool.planned.smallest
     wanted = memory.asked.get(pool.name, (size.desired,))[0] - len(size.staying & memory.ended_at.keys())
     return ScaledPool(
         pool.name, nodes, wanted, size.smallest, size.largest, reason, smallest.cpus, smallest.memory
@@ -36,7 +37,8 @@ def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: 
 
 def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePurchase) -> str:
     """Return why the pool is scaling out."""
-    services, name = purchase.present.services, pool.name
+    services = purchase.present.services
+    name = pool.name
     parts = []
     if count := purchase.for_pending[name]:
         cured = _tasks(purchase.waiting - purchase.uncured, services)
@@ -50,7 +52,8 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
         parts.append(
             f"1 as headroom for another task of {largest.name} ({_size(largest.cpus, largest.memory)})"
         )
-    node, before = next(iter(pool.offer.templates.values())), pool.size.desired
+    node = next(iter(pool.offer.templates.values()))
+    before = pool.size.desired
     return (
         f"{before} -> {counted(before + purchase.nodes[name], 'node')}: {'; '.join(parts)}. "
         f"A {pool.planned.smallest.name} has {_size(node.cpus, node.memory)} "

@@ -35,9 +35,12 @@ LAUNCH_POLL_SECONDS = 5.0  # poll interval while a group is below its desired ca
 
 def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     """Take the next step of autoscaling and of zone balancing in every pool."""
-    before, demand, warmup = draft.before.pools, view.snapshot.demand, draft.timers.autoscale_warmup
+    before = draft.before.pools
+    demand = view.snapshot.demand
+    warmup = draft.timers.autoscale_warmup
     giving = ScaleIn(view, moves, draft)
-    zones_out, drill = _zones_out(view), view.snapshot.drill
+    zones_out = _zones_out(view)
+    drill = view.snapshot.drill
     halt = _reason_not_to_scale_in(view, zones_out, warmup)
 
     def continue_drains(memory: PoolMemory) -> PoolMemory:
@@ -111,7 +114,8 @@ def _zones_out(view: ClusterView) -> frozenset[str]:
 
 
 def _reason_not_to_scale_in(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
-    requests, demand = view.snapshot.requests, view.snapshot.demand
+    requests = view.snapshot.requests
+    demand = view.snapshot.demand
     if view.snapshot.drill:
         return view.snapshot.drill.description
     if zones_out:

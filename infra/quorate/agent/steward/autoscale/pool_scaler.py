@@ -58,16 +58,19 @@ class PoolScaler:
 
     def with_demand(self, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot with the swarm's demand, if there are pools to scale and a read is due."""
-        plan, began = snapshot.plan, self.clock()
+        plan = snapshot.plan
+        began = self.clock()
         resizing = self._rebalancing or self._surging or self._volume_may_wait
         if plan is None or not (plan.autoscaled or resizing) or snapshot.groups is None:
-            self._left_unread, self._trouble = False, ""
+            self._left_unread = False
+            self._trouble = ""
             return snapshot
         self._left_unread = began < self._next_read
         if self._left_unread:
             return snapshot
         try:
-            demand, self._trouble = self._read(snapshot, plan), ""
+            demand = self._read(snapshot, plan)
+            self._trouble = ""
         except (Unknown, Failed) as error:
             self._trouble = f"pool autoscaling is paused: {error}"
             return snapshot
@@ -95,7 +98,8 @@ class PoolScaler:
                 text = f"pool {action.pool}: the leader failed to {describe(action)}; see its journal"
                 self._not_done[action.pool] = text, self.clock()
         failed = [text for text, at in self._not_done.values() if self.clock() - at < FORMER_SECONDS]
-        memory, former = decision.memory.pools, self.notes
+        memory = decision.memory.pools
+        former = self.notes
         self.reported, self.notes = memory.reported, (*filter(None, [self._trouble]), *failed, *memory.notes)
         for note in self.notes:
             if note not in former:
@@ -123,7 +127,8 @@ class PoolScaler:
         return found
 
     def _read(self, snapshot: Snapshot, plan: Plan) -> Demand:
-        demand, failures = self.engine.demand(), self._read_launch_failures(snapshot, plan)
+        demand = self.engine.demand()
+        failures = self._read_launch_failures(snapshot, plan)
         # Read holds last, because an operator resizes a pool immediately after placing a hold.
         holds, roll = self.table.read_holds([pool.name for pool in plan.autoscaled])
         if roll is not None and is_abandoned(roll, snapshot.utc):

@@ -130,7 +130,8 @@ def _view_pool(
     pool: tuple[AutoscaledPool, PlannedPool, Group],
 ) -> PoolView:
     planned, plain, group = pool
-    now, name = view.snapshot.now, planned.name
+    now = view.snapshot.now
+    name = planned.name
     ended = group.size.staying & memory.ended_at.keys()
     size = replace(
         group.size,

@@ -27,7 +27,8 @@ class Removal:
     """The checks for one pass."""
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
-        self._view, self._moves = view, moves
+        self._view = view
+        self._moves = moves
         self.checker = TerminationChecker(view, draft)
         self.nodes = {node.id: node for node in view.snapshot.nodes}
         self.drain_seconds = view.plan.drain_seconds + leaving_seconds(view.plan)

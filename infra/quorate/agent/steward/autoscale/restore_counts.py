@@ -46,7 +46,8 @@ class CountRestorer:
         # Any update would resume a paused rollout, or stop the old task in a slot that has two.
         if service.touched or service.update in UPDATING | HALTED:
             return
-        count, name = intended_count(service), f"service {service.name}"
+        count = intended_count(service)
+        name = f"service {service.name}"
         try:
             if in_flight(self.engine.tasks(services=[service.id], wanted="running")):
                 return

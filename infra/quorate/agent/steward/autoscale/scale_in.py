@@ -37,7 +37,9 @@ class ScaleIn:
     """The scale-in steps of one pass. Each returns the updated memory; `advance` must run last."""
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
-        self._view, self._moves, self._draft = view, moves, draft
+        self._view = view
+        self._moves = moves
+        self._draft = draft
         self._removal = Removal(view, moves, draft)
         self._nodes = self._removal.nodes
         self._refused: dict[str, str] = {}
@@ -59,7 +61,8 @@ class ScaleIn:
 
     def begin(self, pools: Sequence[PoolView], memory: PoolMemory) -> PoolMemory:
         """Start removing nodes that have been unneeded for long enough, a few at a time."""
-        by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
+        by_name = {pool.name: pool for pool in pools}
+        leaving = dict(memory.leaving)
         workers = sum(not node.member for node in self._nodes.values())
         limit = max(1, min(MAX_AT_ONCE, workers // SHARE_AT_ONCE))
         waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
@@ -91,9 +94,11 @@ class ScaleIn:
             if shortage_without(self._simulation(purchase, memory), offers, ids):
                 since = {node: at for node, at in memory.unneeded_since.items() if node not in ids}
                 return replace(memory, unneeded_since=since)
-        ended_at, desired = dict(memory.ended_at), {pool.name: pool.size.desired for pool in pools}
+        ended_at = dict(memory.ended_at)
+        desired = {pool.name: pool.size.desired for pool in pools}
         for pool, node in drained:
-            instance, seconds = f"{node.instance}", self._draft.now - memory.unneeded_since[node.id]
+            instance = f"{node.instance}"
+            seconds = self._draft.now - memory.unneeded_since[node.id]
             reason = (
                 f"{desired[pool]} -> {counted(desired[pool] - 1, 'node')}: "
                 f"terminating drained node {node.hostname_or_id} ({instance}, {self._view.zone_of(node)}), "
@@ -113,7 +118,9 @@ class ScaleIn:
         """Advance each drain, and reactivate nodes whose drain was cancelled."""
         if halt:
             memory = replace(memory, search=UnneededNodes(), unneeded_since={})
-        leaving, called_off, retry = {}, {}, dict(memory.scale_in_retry)
+        leaving = {}
+        called_off = {}
+        retry = dict(memory.scale_in_retry)
         for node_id, until in memory.leaving.items():
             node = self._nodes.get(node_id)
             if node is None:

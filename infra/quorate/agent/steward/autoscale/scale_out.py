@@ -24,7 +24,8 @@ def launch_nodes(
 
     Capacities are absolute values, so repeating a call launches no extra instances.
     """
-    requested, reasons = dict(memory.asked), {}
+    requested = dict(memory.asked)
+    reasons = {}
     for pool in pools:
         more = purchase.nodes[pool.name]
         if more and pool.in_doubt:
@@ -52,7 +53,8 @@ def cancel_unneeded_launches(
     for pool in pools:
         if pool.hold or pool.in_doubt or purchase.nodes or pool.name in memory.asked:
             continue
-        size, needed = pool.size, pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
+        size = pool.size
+        needed = pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
         if pool.failure and not needed and size.launched < size.desired:
             reason = (
                 f"{size.desired} -> {counted(size.launched, 'node')}: no task needs them, and {pool.failure}"

@@ -167,10 +167,12 @@ class ServiceScaler:
 
     def _scale(self, followed: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
         """Choose the service's replica count, and apply it unless the update is blocked."""
-        service, loads = followed.service, task_loads(followed.tasks, samples)
+        service = followed.service
+        loads = task_loads(followed.tasks, samples)
         found = service.replicas or 0
         own = (intended_count(service) or 0) if service.own_count is None else service.own_count
-        now, utc = self.clock(), self.log.wall_clock()
+        now = self.clock()
+        utc = self.log.wall_clock()
         if followed.count is not None and own > followed.count and now - followed.since < ADOPT_SECONDS:
             # An older `deploy` reduces a service without a label, so the first count may have been temporary.
             followed.count, followed.history = None, replace(followed.history, recommended=())
@@ -182,7 +184,8 @@ class ServiceScaler:
         decision = decide_replicas(followed.rule, last, loads, followed.history, now=now, utc=utc)
         # The window advances while scaling is paused, but only an applied update counts as a scale-up.
         followed.history = replace(followed.history, recommended=decision.history.recommended)
-        reason, note = decision.reason, ""
+        reason = decision.reason
+        note = ""
         if self._has_samples and (missing := unsampled_signals(followed.rule, loads)):
             note = f"service {service.name}: cannot scale on {missing} because no task has a sample"
         if alone := reason_to_leave(service, followed.tasks):

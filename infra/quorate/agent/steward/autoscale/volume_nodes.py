@@ -102,7 +102,9 @@ class _Launcher:
     memory: PoolMemory
 
     def step(self) -> PoolMemory:
-        needs, awaited, without_node = self._needs(), set[str](), {}
+        needs = self._needs()
+        awaited = set[str]()
+        without_node = {}
         for need in needs:
             pools = [pool for pool in self.view.plan.pools if self._could_run(pool, need)]
             awaited |= {pool.name for pool in pools}
@@ -123,7 +125,9 @@ class _Launcher:
         return replace(memory, surges=surges, surge_retry=retry, without_node=without_node)
 
     def _needs(self) -> list[_Need]:
-        registry, demand, utc = self.view.snapshot.volumes, self.demand, self.view.snapshot.utc
+        registry = self.view.snapshot.volumes
+        demand = self.demand
+        utc = self.view.snapshot.utc
         zones = {volume.zone for volume in registry.volumes} if registry else set()
         durable = {service.id: service for service in demand.occupancy.services if service.durable}
         tasks = [task for task in demand.pending if task.service in durable and not task.bound]
@@ -151,7 +155,8 @@ class _Launcher:
 
     def _could_run(self, pool: PlannedPool, need: _Need) -> bool:
         """Return whether a new node of the pool in the volume's zone would take the task."""
-        group, occupancy = self.view.groups.get(pool.group), self.demand.occupancy
+        group = self.view.groups.get(pool.group)
+        occupancy = self.demand.occupancy
         if group is None or group.closing or need.zone not in group.zones:
             return False
         members = [node for node in occupancy.nodes if node.labels.get(LABEL_POOL) == pool.name]
@@ -192,7 +197,8 @@ class _Launcher:
 
     def _is_changing(self, pool: str, group: Group) -> bool:
         """Return whether the pool is waiting for a node, or is in the middle of another resize."""
-        view, memory = self.view, self.memory
+        view = self.view
+        memory = self.memory
         hosts = (view.assignment_of[instance.id] for instance in group.instances if instance.stays)
         joined = {node.id for node in self.demand.occupancy.nodes if LABEL_ZONE in node.labels}
         count = sum(
@@ -200,7 +206,8 @@ class _Launcher:
             for host in hosts
             if not is_ending(view, host, memory)
         )
-        surge, move = memory.surges.get(pool), memory.rebalancing.get(pool)
+        surge = memory.surges.get(pool)
+        move = memory.rebalancing.get(pool)
         unseen = (
             surge is not None and group.desired != surge.peak and self.draft.now - surge.at < SHOWN_SECONDS
         )
@@ -208,7 +215,8 @@ class _Launcher:
 
     def _obstacle(self, pool: str, group: Group, need: _Need) -> str:
         """Return why the pool cannot grow. After a surge in vain, this also delays the next one."""
-        roll, surge = self.demand.roll, self.memory.surges.get(pool)
+        roll = self.demand.roll
+        surge = self.memory.surges.get(pool)
         if group.launches_nothing:
             return f"has its Launch process suspended ({group.launches_nothing})"
         if roll is not None and pool in roll.nodes:
@@ -231,7 +239,8 @@ class _Launcher:
         return reason
 
     def _grow(self, pool: str, group: Group, need: _Need) -> None:
-        former, wanted = self.memory.surges.get(pool), group.desired + 1
+        former = self.memory.surges.get(pool)
+        wanted = group.desired + 1
         surge = Surge(former.size if former else group.desired, wanted, self.draft.now)
         self.memory = replace(self.memory, surges={**self.memory.surges, pool: surge})
         _label(self.view, self.draft, pool, surge)

@@ -64,8 +64,12 @@ class _Pool:
     def __init__(
         self, view: ClusterView, draft: Draft, removal: Removal, memory: PoolMemory, pool: PlannedPool
     ) -> None:
-        self._view, self._draft, self._removal, self._memory = view, draft, removal, memory
-        self._name, self._group = pool.name, view.groups[pool.group]
+        self._view = view
+        self._draft = draft
+        self._removal = removal
+        self._memory = memory
+        self._name = pool.name
+        self._group = view.groups[pool.group]
         listed = (view.assignment_of[instance.id] for instance in self._group.instances if instance.stays)
         staying = [instance for instance in listed if not is_ending(view, instance, memory)]
         self._zone_of = {host.id: host.listed.zone for host in staying}
@@ -149,11 +153,14 @@ class _Pool:
         demand = self._view.snapshot.demand
         if demand is None:
             return False
-        hold, roll = demand.holds.get(self._name), demand.roll
+        hold = demand.holds.get(self._name)
+        roll = demand.roll
         return bool((hold and hold.until > self._view.snapshot.utc) or (roll and self._name in roll.nodes))
 
     def _start(self, state: ZoneBalancing, halt: str) -> ZoneBalancing:
-        now, group, surge = self._draft.now, self._group, self._surge
+        now = self._draft.now
+        group = self._group
+        surge = self._surge
         crowded = self._ready if surge else self._crowded()
         settled = (
             len(self._zone_of) == group.desired and self._zone_of.keys() <= self._view.nodes_labelled.keys()
@@ -184,7 +191,8 @@ class _Pool:
         return self._launch(state, crowded)
 
     def _launch(self, state: ZoneBalancing, crowded: list[Node]) -> ZoneBalancing:
-        now, group = self._draft.now, self._group
+        now = self._draft.now
+        group = self._group
         if self._view.snapshot.demand is None:
             return replace(state, searching=True)
         launched = self._surge is not None
@@ -292,7 +300,8 @@ class _Pool:
         return state
 
     def _withdraw_launch(self, state: ZoneBalancing, joining: list[str]) -> ZoneBalancing:
-        reason, checker = f"no successor joined within {LAUNCH_SECONDS} s", self._removal.checker
+        reason = f"no successor joined within {LAUNCH_SECONDS} s"
+        checker = self._removal.checker
         if not state.surge:
             return self._give_up(state, reason)
         state = replace(state, retry=replace(state.retry, reason=reason))

@@ -56,7 +56,8 @@ def require_clearance(action: Action, snapshot: Snapshot) -> None:
 
 def clearance(view: ClusterView, action: Termination, draft: Draft) -> Assessment:
     """Return the assessment that `require_clearance` enforces, and request an inventory if it needs one."""
-    checker, instance = TerminationChecker(view, draft), action.instance
+    checker = TerminationChecker(view, draft)
+    instance = action.instance
     if exempt := exemption(view, action):
         return Assessment(instance, checker.name(instance), note=exempt)
     consent = consent_for(view, instance)

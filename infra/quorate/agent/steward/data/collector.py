@@ -61,7 +61,8 @@ class InventoryCollector:
     def attach(self, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot with the inventories collected so far. Does no I/O."""
         known, polled = self._result
-        targets, requests = _targets(snapshot), _request_ids(snapshot)
+        targets = _targets(snapshot)
+        requests = _request_ids(snapshot)
         # A requested result counts however long the last pass took, or a slow leader would never decide.
         oldest = (self.clock() if self._waiting_since is None else self._waiting_since) - FRESH_SECONDS
         fresh = frozenset(
@@ -96,7 +97,8 @@ class InventoryCollector:
         self._waiting_since = self.clock() if requested else None
         if self._busy.locked():
             return
-        targets, (_, polled) = _targets(snapshot), self._result
+        targets = _targets(snapshot)
+        _, polled = self._result
         routine = self.clock() >= self._next_poll
         if routine:
             self._next_poll = self.clock() + POLL_SECONDS
@@ -122,7 +124,8 @@ class InventoryCollector:
                 problem = f"the inventory poll failed: {describe_error(error)}"
                 errors = {**known.errors, **dict.fromkeys(due, problem)}
                 known = replace(known, errors=errors, replicas={}, problems={"poll": problem})
-            now, requests = self.clock(), _request_ids(snapshot)
+            now = self.clock()
+            requests = _request_ids(snapshot)
             polled = {**polled, **{key: Polled(now, target.state, requests) for key, target in due.items()}}
             gone = _gone(snapshot, {*known.nodes, *polled} - due.keys())
             known = replace(
@@ -142,7 +145,8 @@ class InventoryCollector:
         if known.restored or self.clock() < self._store_retry:
             return known
         try:
-            self._saved, self._store_problem = self.store.load(), ""
+            self._saved = self.store.load()
+            self._store_problem = ""
         except (Unknown, Failed) as error:
             self._store_failed("read", error)
             return known
@@ -158,7 +162,8 @@ class InventoryCollector:
         try:
             if known.nodes != self._saved:
                 self.store.save(known.nodes, epoch)
-            self._saved, self._store_problem = known.nodes, ""
+            self._saved = known.nodes
+            self._store_problem = ""
         except (Unknown, Failed) as error:
             self._saved = None
             self._store_failed("write", error)

@@ -27,7 +27,8 @@ class LeftBehind:
 
 def left_behind(view: ClusterView) -> list[LeftBehind]:
     """Return the data of each replicated service that is on none of the instances that the service uses."""
-    checker, places = TerminationChecker(view, Draft(view.snapshot.now, Memory())), _places(view)
+    checker = TerminationChecker(view, Draft(view.snapshot.now, Memory()))
+    places = _places(view)
     found: dict[tuple[str, str], list[LocalMount]] = defaultdict(list)
     for instance, inventory in view.snapshot.inventories.nodes.items():
         ec2 = view.instances.get(instance)
@@ -69,7 +70,8 @@ def _describe(view: ClusterView, service: str, instance: str, mounts: list[Local
     if len(listed) > MAX_MOUNTS_CHARACTERS:
         listed = f"{listed[: MAX_MOUNTS_CHARACTERS - 3]}..."
     name = next((node.hostname_or_id for node in view.nodes_labelled.get(instance, ())), instance)
-    pins, replicas = view.snapshot.pins, view.snapshot.inventories.replicas.get(service)
+    pins = view.snapshot.pins
+    replicas = view.snapshot.inventories.replicas.get(service)
     if pins and service in pins.homes and service in pins.services and pin_of(pins.services[service].spec):
         return (
             f"{service} is pinned to {pins.homes[service].place}, and has left a stray copy of {listed} on "

@@ -53,7 +53,9 @@ def fetch_inventories(addresses: Sequence[str], port: int = SAMPLES_PORT) -> Seq
 
 def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetch: Fetch) -> Inventories:
     """Return `known`, updated with a new inventory or an error for each target."""
-    specs, problem, invalid = None, "", {}
+    specs = None
+    problem = ""
+    invalid = {}
     names: set[str] = set()
     try:
         services = engine.services()
@@ -71,11 +73,14 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
         problem = f"cannot read the services' mounts: {describe_error(error)}"
     addresses = {instance: target.address for instance, target in targets.items() if target.address}
     pages = dict(zip(addresses, fetch(list(addresses.values())), strict=True))
-    nodes, errors, agents = dict(known.nodes), dict(known.errors), dict(known.agents)
+    nodes = dict(known.nodes)
+    errors = dict(known.errors)
+    agents = dict(known.agents)
     disks = {instance: percent for instance, percent in known.disks.items() if instance not in targets}
     kills = {instance: counts for instance, counts in known.oom_kills.items() if instance not in targets}
     for instance, target in targets.items():
-        page, last = pages.get(instance, FetchedPage(trouble="no address")), nodes.get(instance)
+        page = pages.get(instance, FetchedPage(trouble="no address"))
+        last = nodes.get(instance)
         mounts, reason = _parse(page)
         if not reason:
             nodes[instance] = specs.classify(mounts) if specs else _classify_as_before(mounts, last)

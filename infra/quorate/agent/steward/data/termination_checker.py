@@ -25,7 +25,8 @@ class TerminationChecker:
     """The termination check for one pass."""
 
     def __init__(self, view: ClusterView, draft: Draft) -> None:
-        self._view, self._draft = view, draft
+        self._view = view
+        self._draft = draft
         self._known = view.snapshot.inventories
 
     def check(
@@ -73,7 +74,8 @@ class TerminationChecker:
         keep_copies: int = 1,
     ) -> Assessment:
         """Like `check`, but accept an inventory of any age. Use it to rank candidates, never to terminate."""
-        name, host = self.name(instance), self._view.assignment_of.get(instance)
+        name = self.name(instance)
+        host = self._view.assignment_of.get(instance)
         data, replicated = self.holdings(instance)
         unknown = self._why_unknown(instance)
         note = "according to incomplete information" if unknown else self._note(instance)
@@ -115,7 +117,8 @@ class TerminationChecker:
     def holdings(self, instance: str) -> tuple[tuple[LocalMount, ...], tuple[LocalMount, ...]]:
         """Return the instance's data and its replicas, after applying its pool's patterns."""
         inventory = self._known.nodes.get(instance) or NodeInventory()
-        data, replicated = list(inventory.data), list(inventory.replicated)
+        data = list(inventory.data)
+        replicated = list(inventory.replicated)
         host = self._view.assignment_of.get(instance)
         if data and host is not None:
             pool = self._view.plan.volumes_of(host.pool)
@@ -135,7 +138,8 @@ class TerminationChecker:
         )
 
     def _why_unknown(self, instance: str) -> str:
-        inventory, error = self._known.nodes.get(instance), self._known.errors.get(instance, "")
+        inventory = self._known.nodes.get(instance)
+        error = self._known.errors.get(instance, "")
         host = self._view.assignment_of.get(instance)
         # Neither quorum repair nor a replacement under way waits for a manager that runs no tasks.
         idle = host is not None and host.slot and not self._view.plan.managers_schedulable
@@ -155,7 +159,8 @@ class TerminationChecker:
         for other in sorted({*leaving, *self._terminating} - {instance} - self._queued_behind(instance)):
             if self._has_replica(other, service):
                 return f"{other}, which also holds a replica of {service}, is leaving"
-        replicas, own = self._known.replicas[service], {node.id for node in self._nodes(instance)}
+        replicas = self._known.replicas[service]
+        own = {node.id for node in self._nodes(instance)}
         # Swarm wants no global task on a node that is down, so the counts below would hide that member.
         for other in self._unresponsive if replicas.is_global and self._responds(instance) else ():
             if self._has_replica(other, service):

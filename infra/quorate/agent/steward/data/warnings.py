@@ -22,14 +22,17 @@ MAX_MOUNTS = 20  # mounts that get an individual warning
 
 def warn_about_data(view: ClusterView, draft: Draft) -> None:
     """Warn about mounts whose data exists on only one disk or was left behind, and incomplete inventories."""
-    known, checker = view.snapshot.inventories, TerminationChecker(view, draft)
+    known = view.snapshot.inventories
+    checker = TerminationChecker(view, draft)
     for subject, message in known.problems.items():
         draft.warn("inventory-unknown", subject, message)
     for service, message in known.invalid_labels.items():
         draft.warn("invalid-label", service, f"service {service}: {message}")
     holders: dict[str, list[str]] = defaultdict(list)
     failing: dict[str, list[str]] = defaultdict(list)
-    exposed, pinnable, of_task = set(), set(), dict[str, bool]()
+    exposed = set()
+    pinnable = set()
+    of_task = dict[str, bool]()
     single = {
         name for name, replicas in known.replicas.items() if replicas.desired == 1 and not replicas.is_global
     }

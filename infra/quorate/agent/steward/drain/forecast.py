@@ -29,7 +29,9 @@ MAX_NODES = 5  # rejection reasons listed per message
 
 def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft: Draft) -> DrainForecast:
     """Forecast a drain of the nodes, without deciding whether it is allowed."""
-    workload, now, ids = view.snapshot.workload, view.snapshot.occupancy, frozenset(node.id for node in nodes)
+    workload = view.snapshot.workload
+    now = view.snapshot.occupancy
+    ids = frozenset(node.id for node in nodes)
     assert now is not None
     pinned = {service.name for service in workload.services if pin_of(service.spec)}
     return DrainForecast(
@@ -59,13 +61,16 @@ def forecast_services(
         (service for service in workload.services if service.id in tasks_by_service),
         key=lambda service: service.name,
     ):
-        fate, reason = Leaving.BLOCKED, "it is skipped after an error: see `status`"
+        fate = Leaving.BLOCKED
+        reason = "it is skipped after an error: see `status`"
         with draft.isolated(f"service {service.name}") if draft else nullcontext():
             zones = sorted({zone_of[node] for node in tasks_by_service[service.id] if node in zone_of})
             fate, reason = _fate(service, outcomes.get(service.name), zones)
             if fate is Leaving.MOVES and (shortage := _address_shortage(now, service.id, nodes)):
-                fate, reason = Leaving.NOWHERE, shortage
-        tasks, consent = len(tasks_by_service[service.id]), service.labels.get(LABEL_MAINTENANCE)
+                fate = Leaving.NOWHERE
+                reason = shortage
+        tasks = len(tasks_by_service[service.id])
+        consent = service.labels.get(LABEL_MAINTENANCE)
         forecasts.append(ServiceForecast(service.name, tasks, fate, reason, consent == MAINTENANCE_INTERRUPT))
     return tuple(forecasts)
 
@@ -122,7 +127,8 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
     if pin := pin_of(service.spec):
         return Leaving.PINNED, f"it is pinned to its data on {pin.value}"
     if outcome is not None and not outcome.fits:
-        fate, reason = Leaving.NOWHERE, _refusals(outcome)
+        fate = Leaving.NOWHERE
+        reason = _refusals(outcome)
     if fate is not Leaving.MOVES:
         return fate, reason + _whereabouts(zonal_volumes(service.template), zones)
     if service.update in HALTED and not service.touched:

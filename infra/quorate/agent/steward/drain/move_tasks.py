@@ -229,7 +229,8 @@ class Moves:
 
     def _move(self, service: SwarmService, nodes: Iterable[Node]) -> int:
         """Move the service off the nodes if it is due, and return the number of attempts so far."""
-        tasks, moves = self._tasks[service.id], self._draft.before.moves.get(service.id, 0)
+        tasks = self._tasks[service.id]
+        moves = self._draft.before.moves.get(service.id, 0)
         leaving = {node.id for node in nodes if self._is_due(service, node)}
         node_ids = {task.node for task in tasks if task.occupies} & leaving
         if not node_ids:
@@ -279,7 +280,8 @@ class Moves:
 
     def _abort_if_stuck(self, service: SwarmService) -> list[str]:
         """Discard a cancelled move's replacements if none starts in time. Return the IDs to track."""
-        tasks, now = self._tasks[service.id], self._draft.now
+        tasks = self._tasks[service.id]
+        now = self._draft.now
         stuck = self._replacements(service)
         if is_aborted(service):
             timed = [service.id]

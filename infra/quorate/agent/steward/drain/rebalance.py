@@ -99,7 +99,8 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 continue
             waits = _reason_to_wait(snapshot.workload, service)
             if waits:
-                step.texts[service.name], step.done = f"waiting: {waits}", False
+                step.texts[service.name] = f"waiting: {waits}"
+                step.done = False
                 continue
             left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
             if left == 0:

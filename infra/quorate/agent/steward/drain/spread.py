@@ -57,7 +57,8 @@ class SpreadWatch:
         return replace(snapshot, spreading=chosen)
 
     def _choose(self, demand: Demand, now: float) -> frozenset[str]:
-        crowded, rebalancer = _in_too_few_zones(demand), Rebalancer(demand.occupancy)
+        crowded = _in_too_few_zones(demand)
+        rebalancer = Rebalancer(demand.occupancy)
         # An extra replica can make a service look spread until Swarm has removed it.
         widened = {service.id for service in demand.services if service.own_count is not None}
         unsettled = {s.id for s in demand.services if demand.running.get(s.id) != s.replicas}

@@ -41,7 +41,8 @@ class TaskWatch:
         self._tasks, self._is_pending = _leaving(snapshot, done), lambda task: task.occupies
         if not self._tasks and snapshot.requests and (progress := snapshot.requests.progress):
             tasks = (task for task in snapshot.workload.tasks if task.service in progress.counts)
-            self._tasks, self._is_pending = list(filter(_is_starting, tasks)), _is_starting
+            self._tasks = list(filter(_is_starting, tasks))
+            self._is_pending = _is_starting
 
     def has_finished(self) -> bool:
         """Return True once, when the last task has stopped or started. A failed read ends the watch."""

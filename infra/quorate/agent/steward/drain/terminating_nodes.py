@@ -231,7 +231,8 @@ def _drain_seconds(view: ClusterView) -> float:
 
 def _drain_deadline(view: ClusterView, assignment: Assignment, node: Node, draft: Draft) -> float:
     """Return the Unix time at which the node's remaining tasks are stopped."""
-    utc, after = view.snapshot.utc, draft.after
+    utc = view.snapshot.utc
+    after = draft.after
     if assignment.id not in after.interrupted_since:
         return utc + _began(assignment, draft) + _drain_seconds(view) - draft.now
     until = utc + after.interrupted_since[assignment.id] + SPOT_DRAIN_SECONDS - draft.now

@@ -20,7 +20,8 @@ class DrillWatch:
     def hold(self, label: str | None, now: float, utc: float) -> DrillHold | None:
         """Return the hold that the label requires. `now` is monotonic time, and `utc` is Unix time."""
         if label != self._label:
-            self._label, self._seen_at = label, now
+            self._label = label
+            self._seen_at = now
         left = self._seen_at + MAX_HOLD_SECONDS - now
         if label is None or left <= 0:
             return None

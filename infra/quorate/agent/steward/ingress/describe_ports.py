@@ -42,7 +42,8 @@ def forecast_leaving(targets: TargetsView, nodes: Sequence[Node]) -> tuple[str, 
     if not inside:
         return ()
     listeners = list(dict.fromkeys(listener for node in inside for listener in targets.concerned(node)))
-    names, delay = ", ".join(node.hostname_or_id for node in inside), targets.view.plan.deregistration_seconds
+    names = ", ".join(node.hostname_or_id for node in inside)
+    delay = targets.view.plan.deregistration_seconds
     return (
         (
             f"{names} would leave the load balancer first, and keep serving for the {delay} s "

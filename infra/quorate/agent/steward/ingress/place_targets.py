@@ -88,7 +88,8 @@ def _change_of_label(
 
 def _follow_label(targets: TargetsView, host: Assignment, node: Node, draft: Draft) -> list[RegisterTarget]:
     """Deregister the node where it must not be a target, and return the registrations that it lacks."""
-    planned, missing = targets.planned(node), []
+    planned = targets.planned(node)
+    missing = []
     for listener in targets.listeners:
         if targets.states(listener) is None:
             continue

@@ -29,7 +29,8 @@ class RecentTargets:
 
     def target_states(self, target_group: str) -> Mapping[str, str]:
         """Return target states by instance ID. Raises what `Aws.target_states` raises."""
-        now, changed = self.clock(), self.aws.changed_target_groups
+        now = self.clock()
+        changed = self.aws.changed_target_groups
         self._responses = {
             key: entry
             for key, entry in self._responses.items()
@@ -62,7 +63,8 @@ def read_ingress(
     wanted = requests is not None and requests.check is not None and requests.check.kind == PORTS
     if plan is None or not (plan.listeners or wanted):
         return IngressState()
-    targets, deleted = {}, set()
+    targets = {}
+    deleted = set()
     for listener in plan.listeners:
         try:
             targets[listener.target_group] = aws.target_states(listener.target_group)

@@ -112,7 +112,8 @@ class TargetsView:
 
     def reason_to_serve_on(self, node: Node) -> str | None:
         """Return why a departing node may still receive connections, or None."""
-        since, delay = left_at(node), self.view.plan.deregistration_seconds
+        since = left_at(node)
+        delay = self.view.plan.deregistration_seconds
         concerned = self.concerned(node)
         if since is None or not concerned:
             return None
@@ -188,7 +189,8 @@ class TargetsView:
         """
         found: dict[str, str] = {}
         for listener in self.listeners:
-            states, named = self.states(listener), _named([listener])
+            states = self.states(listener)
+            named = _named([listener])
             assigned = self.view.assignment_of
             healthy = {
                 instance

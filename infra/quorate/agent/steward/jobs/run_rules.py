@@ -110,7 +110,8 @@ def _with_own_tasks_stopped(job: Job, record: JobRecord, now: float, step: JobSt
     service = job.service
     tasks = [task for task in job.tasks if task.iteration == service.iteration]
     # Every update starts an iteration. Its tasks can be much younger, because Swarm restarts those that fail.
-    began, timeout = service.updated, timeout_of(service)
+    began = service.updated
+    timeout = timeout_of(service)
     if not any(map(is_unfinished, tasks)) or not (limit := exceeded_limit(began, tasks, timeout, now)):
         return record
     step.stop.append((service, template_spec(service)))
@@ -120,7 +121,8 @@ def _with_own_tasks_stopped(job: Job, record: JobRecord, now: float, step: JobSt
 
 def _current_record(job: Job, schedule: JobSchedule) -> JobRecord:
     """Account for a new job or schedule, and for a run whose leader failed before it stored the record."""
-    service, record = job.service, job.record or JobRecord(job.service.name)
+    service = job.service
+    record = job.record or JobRecord(job.service.name)
     if record.schedule != schedule.text:
         handled = max(record.handled, service.updated)
         record = replace(record, schedule=schedule.text, handled=handled, missed=0.0)
@@ -168,7 +170,9 @@ def job_warnings(job: Job, now: float) -> Iterator[ReportedWarning]:
     """Describe what is wrong with a scheduled job. Each warning raises the alarm."""
     if job.record is None:
         return
-    name, active, missed = job.service.name, job.active, job.record.missed
+    name = job.service.name
+    active = job.active
+    missed = job.record.missed
     if (ended := job.ended) and ended[-1].phase is RunPhase.FAILED:
         last = ended[-1]
         advice = "Fix the cause, then run" if last.stop_cause else f"Run `quorate cluster logs {name}`, then"

@@ -63,7 +63,8 @@ class JobScheduler:
         """Poll and write if a service has changed or a timer has expired. Raises as `Engine` does."""
         if not self.events.wait(0.0) and self.next_step > 0:
             return
-        self._poll_at, self.failed_jobs = self.clock() + BUSY_SECONDS, None
+        self._poll_at = self.clock() + BUSY_SECONDS
+        self.failed_jobs = None
         labels = (LABEL_JOB_SCHEDULE, LABEL_JOB_NAME)
         # A cluster without jobs is spared the list of all services.
         if self._has_jobs or any(self.engine.services(label=label) for label in labels):
@@ -79,13 +80,16 @@ class JobScheduler:
 
     def _reconcile(self, services: Sequence[SwarmService]) -> float:
         """Apply every job's next step, and return the seconds until the next poll."""
-        jobs, now = self._read_jobs(services), self.wall_clock()
+        jobs = self._read_jobs(services)
+        now = self.wall_clock()
         warnings = list(schedule_warnings(services))
         self._has_jobs = bool(jobs or self._removed_since or warnings)
         poll_at = now + (BUSY_SECONDS if self._removed_since else QUIET_SECONDS)
-        failing, self._failing_since = self._failing_since, {}
+        failing = self._failing_since
+        self._failing_since = {}
         for job in jobs:
-            name, step = job.service.name, next_step(job, now)
+            name = job.service.name
+            step = next_step(job, now)
             try:
                 self._apply(job, step, services)
                 warnings += job_warnings(replace(job, record=step.record), now)
@@ -126,7 +130,8 @@ class JobScheduler:
             if schedule_of(service) or (service.name in names and not why_not_runnable(service))
         }
         records = self.store.load()
-        now, removed = self.clock(), {*records, *names} - {"", *jobs}
+        now = self.clock()
+        removed = {*records, *names} - {"", *jobs}
         self._removed_since = {name: self._removed_since.get(name, now) for name in removed}
         expired = {name for name, since in self._removed_since.items() if now - since >= _LEFTOVER_SECONDS}
         for name in records:
@@ -148,7 +153,8 @@ class JobScheduler:
         ]
 
     def _apply(self, job: Job, step: JobStep, services: Sequence[SwarmService]) -> None:
-        service, engine = at_current_home(job.service, services), self.store.engine
+        service = at_current_home(job.service, services)
+        engine = self.store.engine
         for overdue, stopped in step.stop:
             apply.stop_run(engine, overdue, stopped)
         for run in step.remove:

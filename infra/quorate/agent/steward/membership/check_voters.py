@@ -121,7 +121,9 @@ class VoterCheck:
 
     def _ask(self, node: Node, leader: Node, proof: Proof | None) -> Thread:
         """Start a probe in a thread, so that an unresponsive voter cannot block the poll."""
-        voter, now, address = self._voters[node.id], self.clock(), f"{node.address}:{MANAGER_PORT}"
+        voter = self._voters[node.id]
+        now = self.clock()
+        address = f"{node.address}:{MANAGER_PORT}"
         # The voter's version covers its promotion, and the proof is renewed with every report.
         written: list[Node | Proof] = [node, leader, proof] if proof else [node, leader]
         target = max(written, key=lambda candidate: candidate.version)
@@ -140,7 +142,8 @@ class VoterCheck:
                     address, self.root, target.id, "Config" if isinstance(target, Proof) else "Node"
                 )
                 if version is None or version < target.version:
-                    voter.confirmed, voter.missing = False, target
+                    voter.confirmed = False
+                    voter.missing = target
                     fail(f"it has not applied the Raft log up to index {target.version}")
                     return
                 voter.missing = None
@@ -148,7 +151,8 @@ class VoterCheck:
             except Unknown as error:
                 fail(str(error))
             else:
-                voter.confirmed, voter.failures = True, None
+                voter.confirmed = True
+                voter.failures = None
 
         voter.asked_at, voter.question = now, Thread(target=probe, daemon=True)
         voter.question.start()

@@ -84,7 +84,8 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     prepared = prepare_demotions(view, first, draft)
     for node in free:
         draft.poll_within(1.0)
-        about, verdict = f"{node.instance}", verdict_on_demotion(view, node, zone_rule=False)
+        about = f"{node.instance}"
+        verdict = verdict_on_demotion(view, node, zone_rule=False)
         draft.one_too_many |= verdict.allowed
         if not verdict.allowed:
             # Its vote is needed until another member recovers or joins.

@@ -33,7 +33,8 @@ class _Replacement:
     """One pass over the unresponsive instances."""
 
     def __init__(self, view: ClusterView, draft: Draft) -> None:
-        self._view, self._draft = view, draft
+        self._view = view
+        self._draft = draft
         self._silent = {
             host.id: (host, problem)
             for host in view.assignments
@@ -53,7 +54,8 @@ class _Replacement:
         self._pauses: set[str] = set()
 
     def decide(self) -> None:
-        draft, drill = self._draft, self._view.snapshot.drill
+        draft = self._draft
+        drill = self._view.snapshot.drill
         for host, problem in self._silent.values():
             if drill:
                 draft.waits(host.id, f"{host.id} is running, but {problem}: {drill.description}", Code.DRILL)
@@ -65,8 +67,11 @@ class _Replacement:
 
     def _consider(self, host: Assignment, problem: str) -> None:
         """Leave the instance alone until its timeout, during a zone outage, and if it needs an operator."""
-        view, draft, checker = self._view, self._draft, self._checker
-        mark, timeout = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE), draft.timers.unresponsive
+        view = self._view
+        draft = self._draft
+        checker = self._checker
+        mark = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE)
+        timeout = draft.timers.unresponsive
         needs_check = not exemption(view, mark)
         spared = (
             _termination_refusal(checker, host, self._marked) if needs_check else None
@@ -93,7 +98,9 @@ class _Replacement:
     def _replace_if_safe(
         self, host: Assignment, mark: MarkUnhealthy, text: str, *, needs_check: bool
     ) -> None:
-        view, draft, first = self._view, self._draft, host.id not in self._marked
+        view = self._view
+        draft = self._draft
+        first = host.id not in self._marked
         if not self._may_replace or (first and _role(host) in self._busy_roles):
             # One manager and one worker at a time.
             draft.waits(host.id, f"{text}: waiting until no other instance is being replaced", Code.QUEUED)

@@ -32,7 +32,9 @@ class ReplacementBrake:
     def __init__(
         self, view: ClusterView, draft: Draft, unresponsive: Collection[str], marked: Collection[str]
     ) -> None:
-        self._view, self._draft, self._marked = view, draft, marked
+        self._view = view
+        self._draft = draft
+        self._marked = marked
         workers = [host for host in view.assignments if isinstance(host.planned, PlannedPool)]
         self._pools: dict[str | None, list[Assignment]] = defaultdict(list)
         for host in workers:
@@ -93,7 +95,8 @@ class ReplacementBrake:
 
     def _follow(self, pool: PlannedPool) -> AwaitedSuccessor | None:
         """Return the successor that this pool is still waiting for."""
-        group, joined = self._view.groups.get(pool.group), self._joined_in(pool.name)
+        group = self._view.groups.get(pool.group)
+        joined = self._joined_in(pool.name)
         if group is None or (group.zones and self._zones.isdisjoint(group.zones)):
             return None
         before = self._draft.before.awaited_successors

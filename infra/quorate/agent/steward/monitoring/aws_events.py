@@ -78,7 +78,8 @@ class AwsEvents:
         if group.launches_nothing is not None:
             message = f"the Launch process is suspended ({group.launches_nothing})"
         else:
-            code, message = ReasonCode.LAUNCH_FAILED, self.aws.launch_failure(group.name, shortage.since)
+            code = ReasonCode.LAUNCH_FAILED
+            message = self.aws.launch_failure(group.name, shortage.since)
         if message and message != shortage.recorded:
             shortage.recorded = message
             self.journal.event(EventKind.REPLACEMENT, "launch", group.name, code, message)

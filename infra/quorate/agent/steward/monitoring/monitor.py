@@ -46,7 +46,9 @@ class Monitor:
     _passed_at: float = 0.0
 
     def leads(self, latest: LeaderPass) -> None:
-        self._passed_at, self._latest, self._leaderless_since = self.clock(), latest, None
+        self._passed_at = self.clock()
+        self._latest = latest
+        self._leaderless_since = None
 
     def follows(self, *, has_leader: bool) -> None:
         self._latest = None
@@ -72,7 +74,9 @@ class Monitor:
         return max(1.0, began + interval - self.clock())
 
     def _publish(self) -> float:
-        latest, since, now = self._latest, self._leaderless_since, self.clock()
+        latest = self._latest
+        since = self._leaderless_since
+        now = self.clock()
         age = now - self._passed_at
         if latest and latest.plan.monitoring and age < STALE_SECONDS and self._leads(latest.snapshot.node_id):
             if age <= CURRENT_SECONDS:

@@ -42,7 +42,8 @@ class Publisher:
         self._enabled = True
         if self.clock() - self._probed_at >= READ_SECONDS:
             # If the read raises, the previous values must not be published again.
-            self._probed_at, self._probed = self.clock(), {}
+            self._probed_at = self.clock()
+            self._probed = {}
             self._probed = self._probes.read(latest)
         self._publish(health_metrics(latest) | self._probed)
 

@@ -75,7 +75,8 @@ def _first_place(
 ) -> str | None:
     if pin is not None and pin.label == LABEL_INSTANCE:
         return pin.value  # chosen by `deploy`
-    nodes, known = view.snapshot.nodes, view.snapshot.inventories
+    nodes = view.snapshot.nodes
+    known = view.snapshot.inventories
     if service.replicas != 1 or not (known.restored or known.nodes):
         return None
     copies = [
@@ -134,10 +135,13 @@ def _with_consent(view: ClusterView, home: Home) -> Home:
 
 def _has_consent(view: ClusterView, home: Home) -> bool:
     """Return whether an operator is about to terminate the home's instance, and accepts losing its data."""
-    requests, consent = view.snapshot.requests, None
+    requests = view.snapshot.requests
+    consent = None
     if requests is None:
         return False
-    check, request, response = requests.check, requests.open, requests.progress
+    check = requests.check
+    request = requests.open
+    response = requests.progress
     # Unlike the other checks, this one is never a dry run.
     if check is not None and check.kind == TERMINATE and home.place in check.nodes:
         consent = check.delete_volumes

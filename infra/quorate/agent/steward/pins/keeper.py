@@ -80,7 +80,8 @@ class PinKeeper:
         if not snapshot.plan.pin_volumes:
             self._forget_homes()
             return
-        now, seen = self.clock(), _triggers(snapshot)
+        now = self.clock()
+        seen = _triggers(snapshot)
         if self.events.wait(0.0) or seen != self._seen:
             self._changed_at = now
         elif now < self._poll_at:
@@ -97,7 +98,9 @@ class PinKeeper:
 
     def _forget_homes(self) -> None:
         """Delete the homes when the key is turned off: they would be stale if it were turned on again."""
-        self._seen, self._poll_at, self.warnings = None, math.inf, []
+        self._seen = None
+        self._poll_at = math.inf
+        self.warnings = []
         if self._state is not None:
             for service in self._store.load():
                 apply.update_home(self._store, service, None)
@@ -221,7 +224,8 @@ def _triggers(snapshot: Snapshot) -> object:
         for group in (snapshot.groups or {}).values()
         for instance in group.instances
     }
-    known, requests = snapshot.inventories, snapshot.requests
+    known = snapshot.inventories
+    requests = snapshot.requests
     wanted = requests and (
         requests.check,
         requests.open,

@@ -18,12 +18,16 @@ from quorate.swarm.state.reruns import finished_slots
 def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWarning]:
     """Name each pinned service that is stopped because of its pin, with the command that starts it."""
     for name, service in state.services.items():
-        pin, tasks = pin_of(service.spec), state.tasks.get(name, ())
+        pin = pin_of(service.spec)
+        tasks = state.tasks.get(name, ())
         if pin is None or not service.replicas or finished_slots(service, tasks):
             continue
-        instance, nodes = pin.value, view.nodes_labelled.get(pin.value, [])
-        stopped, unpin = f"{name} is stopped: it is pinned to {instance}", f"`quorate cluster unpin {name}`"
-        member, running = view.assignment_of.get(instance), any(task.stays and task.node for task in tasks)
+        instance = pin.value
+        nodes = view.nodes_labelled.get(pin.value, [])
+        stopped = f"{name} is stopped: it is pinned to {instance}"
+        unpin = f"`quorate cluster unpin {name}`"
+        member = view.assignment_of.get(instance)
+        running = any(task.stays and task.node for task in tasks)
         if is_gone(view, instance):
             message = f"{stopped}, which is gone with its data. To start it with empty volumes, run {unpin}"
             yield ReportedWarning("pin-instance-gone", name, message)

@@ -24,7 +24,8 @@ def rollback_undoes_pin(service: SwarmService) -> bool:
 
     The steward would then restore the pin, and so on without end. Writing the same spec again prevents this.
     """
-    former, pin = service.former_spec, pin_of(service.spec)
+    former = service.former_spec
+    pin = pin_of(service.spec)
     return (
         (service.spec.get("UpdateConfig") or {}).get("FailureAction") == "rollback"
         and pin_of(former) != pin

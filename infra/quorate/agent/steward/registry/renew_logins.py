@@ -120,7 +120,8 @@ class LoginRenewal:
         # A job is never renewed, and its history grows with every run.
         renewable = [service.id for service in due if not service.is_job]
         tasks = self.engine.tasks(services=renewable) if renewable else []
-        steps, notes = [], []
+        steps = []
+        notes = []
         for service in due:
             given = self._given.get(service.id)
             own = [task for task in tasks if task.service == service.id]

@@ -37,7 +37,9 @@ class LeaderEvents:
             self._record("lead", "steward-started", "the steward started on the leader")
         elif leads and not self._led:
             self._record("lead", "elected", "the previous leader stepped down or became unreachable")
-        self._led, self._missing_since, self._outage = leads, None, False
+        self._led = leads
+        self._missing_since = None
+        self._outage = False
 
     def _record_outage(self) -> None:
         self._outage, self._engine_failed = True, not self.engine_responds()

@@ -142,7 +142,9 @@ class Reporter:
         # If the read fails, it is not repeated at once and its old findings are not reported as current.
         self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
         self.services_below_count, self._fragile = None, FragileServices()
-        self.crash_looping_services, self._services, self._loads = None, None, {}
+        self.crash_looping_services = None
+        self._services = None
+        self._loads = {}
         demand = snapshot.demand or self.leadership.engine.demand()
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         states = self._watch.states(self.leadership.engine, demand, snapshot.utc)
@@ -158,7 +160,8 @@ def compose(
     snapshot: Snapshot, decision: Decision, troubles: Sequence[str], fragile: FragileServices
 ) -> Report:
     """Build the report for one snapshot. The caller fills in the epoch."""
-    plan, nodes = snapshot.plan, snapshot.nodes
+    plan = snapshot.plan
+    nodes = snapshot.nodes
     assert plan is not None
     workers: dict[str, list[Node]] = defaultdict(list)
     for node in nodes:
@@ -248,7 +251,8 @@ def find_fragile(now: Occupancy, utc: float) -> FragileServices:
     tasks: dict[str, list[str]] = defaultdict(list)
     for task in now.tasks:
         tasks[task.service].append(zone_of.get(task.node, ""))
-    one_replica, one_zone = [], []
+    one_replica = []
+    one_zone = []
     for service in sorted(now.services, key=lambda service: service.name):
         zones = tasks[service.id]
         if service.replicas == 1:

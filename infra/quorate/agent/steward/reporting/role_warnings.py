@@ -26,7 +26,8 @@ def role_warnings(demand: Demand, plan: Plan | None) -> Iterator[ReportedWarning
     for task in demand.occupancy.tasks:
         hosts[task.service].add(task.node)
     for service, role in requests:
-        name, subject = service.name, f"service {service.name}"
+        name = service.name
+        subject = f"service {service.name}"
         if role not in roles:
             yield ReportedWarning("role-unknown", name, rules.unknown_role_error(subject, role, roles))
         elif not rules.has_role_variables(service, role):

@@ -14,7 +14,8 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 def summarize_services(demand: Demand, states: Mapping[str, ServiceState]) -> ReportedServices:
     """`states` has every service that `demand` does not show to be healthy, by ID."""
-    phases, failed_jobs = Counter[Phase](), []
+    phases = Counter[Phase]()
+    failed_jobs = []
     for service in (service for service in demand.services if not service.run_of):
         state = states.get(service.id)
         phase = state.phase if state else Phase.RUNNING if demand.running.get(service.id) else Phase.IDLE

@@ -56,7 +56,8 @@ def desired_count(service: SwarmService, demand: Demand) -> int:
 def _below_count(
     service: SwarmService, demand: Demand, state: ServiceState | None, reason: str
 ) -> Iterator[ReportedWarning]:
-    ready, desired = demand.running.get(service.id, 0), desired_count(service, demand)
+    ready = demand.running.get(service.id, 0)
+    desired = desired_count(service, demand)
     if state:
         ready = state.ready
         if service.is_global:

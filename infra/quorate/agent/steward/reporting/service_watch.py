@@ -65,7 +65,8 @@ class ServiceWatch:
         if service.id not in self._last:
             return
         version, before = self._last[service.id]
-        listed, present = {task.id for task in tasks}, {slot_name(service, task) for task in tasks}
+        listed = {task.id for task in tasks}
+        present = {slot_name(service, task) for task in tasks}
         for slot in (slot for slot in before.slots if slot.name in present):
             yield from (task for task in slot.failures[-MAX_FAILURES:] if task.id not in listed)
             # Unless the service or the node has changed, Swarm replaces a task only after it has ended.

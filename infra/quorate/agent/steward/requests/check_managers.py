@@ -131,7 +131,8 @@ def _resolve(view: ClusterView, request: Request, name: str) -> Assignment:
 
 
 def _engine_refusals(view: ClusterView, request: Request) -> Iterator[Refused]:
-    image, agents = f"it has engine {request.engine:.60}", view.snapshot.inventories.agents
+    image = f"it has engine {request.engine:.60}"
+    agents = view.snapshot.inventories.agents
     # `replace` can roll back a faulty minor release.
     newer = [n for n in view.members if is_older(request.engine, n.engine, major=request.kind == REPLACE)]
     if newer:

@@ -41,7 +41,8 @@ def missing_inventories(snapshot: Snapshot) -> set[str]:
 
 def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
     """Answer a scale-in, roll or terminate check; return None while inventories are being fetched."""
-    checker, snapshot = TerminationChecker(view, draft), view.snapshot
+    checker = TerminationChecker(view, draft)
+    snapshot = view.snapshot
     by_instance = {
         instance: checker.check(instance, delete_volumes=check.delete_volumes) for instance in check.nodes
     }
@@ -54,11 +55,10 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
         code, refused = summarize([*termination_refusals(unavoidable, (), check.delete_volumes), shortage])
         return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
-    assessments, nodes = (
-        [by_instance[instance] for instance in chosen],
-        [node for node in chosen.values() if node],
-    )
-    forecast, refusals = DrainForecast(check.id), list[Refused]()
+    assessments = [by_instance[instance] for instance in chosen]
+    nodes = [node for node in chosen.values() if node]
+    forecast = DrainForecast(check.id)
+    refusals = list[Refused]()
     if check.kind == ROLL:
         forecast, refusals = forecast_roll(view, check, nodes, draft)
         refusals += _zone_balancing_refusals(view, check, draft)

@@ -46,7 +46,8 @@ def choose_instances(
             "they are not in the same pool",
             "Specify workers from one pool",
         )
-    now, workload = snapshot.occupancy, snapshot.workload
+    now = snapshot.occupancy
+    workload = snapshot.workload
     assert now is not None
     price = {
         service.id: INTERRUPTION if fate_on_drain(service)[0] is Leaving.INTERRUPTED else 1
@@ -60,7 +61,8 @@ def choose_instances(
     by_node = {node.id: ranks[f"{instance}"] for instance, node in nodes.items()}
     choice = choose_nodes(now, ids, costs, count, keep_zones=not request.accept_exposure, ranks=by_node)
     if choice.shortage is not None:
-        services, zone = ", ".join(choice.shortage.services), choice.shortage.zone
+        services = ", ".join(choice.shortage.services)
+        zone = choice.shortage.zone
         limit = (
             f"only {len(chosen) + len(choice.nodes)} of the requested "
             f"{counted(request.count, 'node')} can be removed"

@@ -24,7 +24,8 @@ def forecast_roll(
     view: ClusterView, check: Request, nodes: Sequence[Node], draft: Draft
 ) -> tuple[DrainForecast, list[Refused]]:
     """Forecast the replacement of the nodes in this order, and return every reason to refuse it."""
-    workload, ids = view.snapshot.workload, frozenset(node.id for node in nodes)
+    workload = view.snapshot.workload
+    ids = frozenset(node.id for node in nodes)
     services = {
         entry.service: entry
         for entry in forecast_services(workload, _with_successors(view, nodes), ids, draft)
@@ -62,10 +63,8 @@ def forecast_roll(
     if paused := ", ".join(
         service.name for service in workload.services if service.name in blocked and service.update in HALTED
     ):
-        reason, next_step = (
-            "a failed update is paused, so their tasks cannot move",
-            "Deploy a working version, or run `quorate cluster docker -- service rollback NAME`",
-        )
+        reason = "a failed update is paused, so their tasks cannot move"
+        next_step = "Deploy a working version, or run `quorate cluster docker -- service rollback NAME`"
         refusals.append(RequestRefused(ReasonCode.UPDATE_PAUSED, "services", paused, reason, next_step))
     notes = [
         f"{node.hostname_or_id} has labels that its replacement will not get: {', '.join(lost)}. "
@@ -83,7 +82,8 @@ def forecast_roll(
 
 
 def _with_successors(view: ClusterView, nodes: Sequence[Node]) -> Occupancy:
-    now, ids = view.snapshot.occupancy, {node.id for node in nodes}
+    now = view.snapshot.occupancy
+    ids = {node.id for node in nodes}
     assert now is not None
     return replace(now, nodes=(*now.nodes, *(_successor(view, node) for node in now.nodes if node.id in ids)))
 

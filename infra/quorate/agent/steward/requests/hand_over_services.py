@@ -65,7 +65,8 @@ def check_handover(
 
 def check_global_services(view: ClusterView, old: Node, new: Sequence[Node]) -> tuple[list[str], list[str]]:
     """Describe the old node's global services that failed on the new nodes, and those still starting."""
-    workload, now = view.snapshot.workload, view.snapshot.utc
+    workload = view.snapshot.workload
+    now = view.snapshot.utc
     required = global_health(workload, [old], now, successors={node.id for node in new}).required
     health = global_health(workload, new, now)
     return (
@@ -82,7 +83,8 @@ def _after_drain(
     for service in (service for service in view.snapshot.workload.services if service.id in counts):
         # Swarm stops the old node's tasks only shortly after the drain.
         tasks = [task for task in moves.tasks_of(service) if not (task.occupies and task.node == old.id)]
-        wanted, served = min(counts[service.id], service.replicas or 0), served_slots(service, tasks)
+        wanted = min(counts[service.id], service.replicas or 0)
+        served = served_slots(service, tasks)
         if request.force:
             served += service_state(service, tasks).count(Phase.UNSCHEDULABLE)
         if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):

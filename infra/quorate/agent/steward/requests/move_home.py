@@ -52,7 +52,8 @@ def check_home_change(view: ClusterView, request: Request, draft: Draft) -> Home
     if (state := view.snapshot.pins) is None:
         raise Refused("pins", "unknown", "the steward has not read them", "See `status`, and try again")
     (name,) = request.services
-    home, live = state.homes.get(name), state.services.get(name)
+    home = state.homes.get(name)
+    live = state.services.get(name)
     if home is None and live is None:
         known = ", ".join(sorted(state.homes)) or "none"
         raise Refused("service", f"{name!r:.80}", "no such service has local data", f"Pinned: {known}")
@@ -69,7 +70,8 @@ def _check_pin(
 ) -> HomeChange | None:
     (name,), (node,), known = request.services, resolve_nodes(view, request), view.snapshot.inventories
     require_schedulable(view, [node])
-    instance, host = node.instance, node.hostname_or_id
+    instance = node.instance
+    host = node.hostname_or_id
     if instance is None or is_gone(view, instance):
         raise Refused("node", host, "it is not a running instance of this cluster", "Choose another node")
     if home and not home.released and home.place == instance:
@@ -88,7 +90,8 @@ def _check_pin(
         if not any(is_mount(found, mount_name) for found in mount_names)
     )
     if missing and not request.force:
-        reason, next_step = f"it has no copy of {missing}", "Copy the data there first, or pass --force"
+        reason = f"it has no copy of {missing}"
+        next_step = "Copy the data there first, or pass --force"
         raise RequestRefused(ReasonCode.HOLDS_DATA, "node", host, reason, next_step)
     kept = f". Nothing is copied from {home.place}, or deleted" if home else ""
     if service and not may_run_on(service, node):
@@ -117,10 +120,13 @@ def _check_unpin(view: ClusterView, name: str, home: Home | None, service: Swarm
 
 def awaited_step(view: ClusterView, request: Request, instance: str) -> tuple[bool, str]:
     """Return whether an accepted request is complete, and a description of the service's state."""
-    state, (name,) = view.snapshot.pins, request.services
+    state = view.snapshot.pins
+    (name,) = request.services
     if state is None:
         return False, "the pins are unknown"
-    home, service, tasks = state.homes.get(name), state.services.get(name), state.tasks.get(name, ())
+    home = state.homes.get(name)
+    service = state.services.get(name)
+    tasks = state.tasks.get(name, ())
     pinned_to = home.place if home and not home.released else None
     returned = request.kind != PIN and is_usable(view, instance)
     if (pinned_to == instance) != (request.kind == PIN) and not returned:

@@ -178,7 +178,8 @@ class ManagerRoll:
         return None if assessment.allowed else self._wait(response, old.id, assessment.reason)
 
     def _await_successor(self, response: StewardAnswer) -> StewardAnswer:
-        view, roll = self.view, response.roll
+        view = self.view
+        roll = response.roll
         staying = [host.id for host in view.assignments if host.slot == roll.slot and host.stays]
         roll = replace(roll, launched=tuple(dict.fromkeys((*roll.launched, *staying))))
         response = replace(response, roll=roll)
@@ -226,7 +227,9 @@ class ManagerRoll:
 
     def _test_successor(self, response: StewardAnswer, instance: str) -> StewardAnswer:
         """Approve a successor after the bake time, or reject it. See `membership/probation.py`."""
-        view, roll, now = self.view, response.roll, self.view.snapshot.utc
+        view = self.view
+        roll = response.roll
+        now = self.view.snapshot.utc
         node = max(view.nodes_labelled[instance], key=lambda node: node.ready)
         failed, waiting = self._successor_problems(roll.slot, node)
         if LABEL_REJECTED in node.labels:

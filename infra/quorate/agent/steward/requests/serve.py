@@ -210,7 +210,8 @@ def _has_expired(request: Request, utc: float) -> bool:
 def _begin_drain(
     view: ClusterView, request: Request, nodes: Sequence[Node], moves: Moves, draft: Draft
 ) -> StewardAnswer | None:
-    workload, now = view.snapshot.workload, view.snapshot.occupancy
+    workload = view.snapshot.workload
+    now = view.snapshot.occupancy
     if now is None or (refusals := check_old_roll(view, request, draft)) is None:
         return None
     ids = tuple(dict.fromkeys(node.id for node in nodes))
@@ -225,7 +226,9 @@ def _begin_drain(
     )
     if code:
         return replace(response, state=REFUSED, code=code, reason=reason)
-    fates, stops, counts = {entry.service: entry.fate for entry in services}, [], {}
+    fates = {entry.service: entry.fate for entry in services}
+    stops = []
+    counts = {}
     for service in (service for service in workload.services if service.name in fates):
         with draft.isolated(f"service {service.name}"):
             if fates[service.name] == Leaving.NOWHERE:
@@ -296,7 +299,8 @@ def _refusal(view: ClusterView, response: StewardAnswer, moves: Moves, draft: Dr
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
     for service in (service for service in view.snapshot.workload.services if service.id in response.counts):
         with draft.isolated(f"service {service.name}"):
-            tasks, wanted = moves.tasks_of(service), min(response.counts[service.id], service.replicas or 0)
+            tasks = moves.tasks_of(service)
+            wanted = min(response.counts[service.id], service.replicas or 0)
             if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
                 return refusal
     return ""
@@ -327,11 +331,14 @@ def _note_end(
 ) -> StewardAnswer:
     """Record the reason if the request was cancelled, failed or timed out."""
     if request.cancel:
-        code, reason = ReasonCode.CANCELLED, "cancelled"
+        code = ReasonCode.CANCELLED
+        reason = "cancelled"
     elif failure:
-        code, reason = ReasonCode.TASK_FAILED, failure
+        code = ReasonCode.TASK_FAILED
+        reason = failure
     elif view.snapshot.utc >= response.until:
-        code, reason = ReasonCode.TIMED_OUT, f"timed out after {request.seconds:.0f} s"
+        code = ReasonCode.TIMED_OUT
+        reason = f"timed out after {request.seconds:.0f} s"
     else:
         return response
     return replace(response, code=code, reason=reason, rollback_until=view.snapshot.utc + ROLLBACK_SECONDS)

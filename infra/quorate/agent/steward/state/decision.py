@@ -116,12 +116,16 @@ class Draft:
     @contextmanager
     def isolated(self, subject: str) -> Iterator[Attempt]:
         """Contain any exception in the block: discard what the block decided and warn about `subject`."""
-        attempt, actions, notes, memory = Attempt(), len(self.actions), len(self.notes), self.after
+        attempt = Attempt()
+        actions = len(self.actions)
+        notes = len(self.notes)
+        memory = self.after
         try:
             yield attempt
         except Exception as error:  # noqa: BLE001 - no rule may stop membership repair
             del self.actions[actions:], self.notes[notes:]
-            self.after, attempt.failed = memory, True
+            self.after = memory
+            attempt.failed = True
             self.warnings.append(skipped(subject, error))
 
     def poll_within(self, seconds: float) -> None:
@@ -151,7 +155,8 @@ class Draft:
 
     def keep_unwritten_memory(self) -> None:
         """Carry over the memory of rules that were skipped in this pass."""
-        blank, after = vars(self._blank), vars(self.after)
+        blank = vars(self._blank)
+        after = vars(self.after)
         kept = {name: value for name, value in vars(self.before).items() if after[name] is blank[name]}
         self.after = replace(self.after, **kept)
 

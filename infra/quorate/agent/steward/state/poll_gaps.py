@@ -31,7 +31,9 @@ def bridge_failed_poll(draft: Draft) -> None:
 
 def bridge_failed_zones(snapshot: Snapshot, draft: Draft) -> None:
     """Keep the timers that depend on EC2 if it has only just stopped responding for a zone."""
-    recent, before, after = _recently_polled(draft), draft.before, draft.after
+    recent = _recently_polled(draft)
+    before = draft.before
+    after = draft.after
     if recent.keys() - snapshot.zones.keys():
         responsive = {
             node.instance for node in snapshot.nodes if node.ready and node.reachable == node.member

@@ -53,7 +53,8 @@ def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
     zones += sorted({member for member in held if member is not None and member not in zones})
     if zone is None or zone not in zones or None in held:
         return None
-    members, reachable = Counter(held), Counter(view.zone_of(node) for node in raft if node.reachable)
+    members = Counter(held)
+    reachable = Counter(view.zone_of(node) for node in raft if node.reachable)
     return ZoneView(
         members=tuple(members[member] for member in zones),
         reachable=tuple(reachable[member] for member in zones),

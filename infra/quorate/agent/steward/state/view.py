@@ -225,7 +225,8 @@ class ClusterView:
 
     def _given_up_by_group(self, node: Node) -> bool:
         """Return whether Auto Scaling confirms the termination of an instance that EC2 does not list."""
-        slot, pool = node.labels.get(LABEL_SLOT), node.labels.get(LABEL_POOL)
+        slot = node.labels.get(LABEL_SLOT)
+        pool = node.labels.get(LABEL_POOL)
         if slot is None and pool is None:
             # The group is unknown, so it cannot confirm the termination.
             return False
@@ -268,7 +269,8 @@ def labelled_assignments(nodes: tuple[Node, ...]) -> set[tuple[str | None, str |
     """Return the (slot, pool) pairs in node labels, including those removed from the plan."""
     found: set[tuple[str | None, str | None]] = set()
     for node in nodes:
-        slot, pool = node.labels.get(LABEL_SLOT), node.labels.get(LABEL_POOL)
+        slot = node.labels.get(LABEL_SLOT)
+        pool = node.labels.get(LABEL_POOL)
         if node.labels.get(LABEL_ROLE) and (slot or pool):
             found.add((slot, None) if slot else (None, pool))
     return found

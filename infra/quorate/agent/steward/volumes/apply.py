@@ -34,7 +34,8 @@ from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.ebs import state_tags
 from quorate.swarm.state.snapshot import Snapshot
 
-FIRST_RETRY_SECONDS, MAX_RETRY_SECONDS = 0.25, 30.0
+FIRST_RETRY_SECONDS = 0.25
+MAX_RETRY_SECONDS = 30.0
 REPEAT_SECONDS = 30.0  # until a write that succeeded is repeated, if the rules still see no effect
 NO_GRANTS = Grants(0)
 
@@ -95,7 +96,8 @@ class VolumeApplier:
             instances = {node.instance for node in snapshot.nodes if node.instance} | wanted.keys()
             self._grants = dict(self.table.read_grants(sorted(instances)))
         for instance in sorted(wanted.keys() | self._grants.keys()):
-            grants, known = wanted.get(instance, Grants(revision)), self._grants.get(instance, NO_GRANTS)
+            grants = wanted.get(instance, Grants(revision))
+            known = self._grants.get(instance, NO_GRANTS)
             if known is None or replace(known, revision=revision) != grants:
                 self._prove(snapshot)
                 self._grants[instance] = None

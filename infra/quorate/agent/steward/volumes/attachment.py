@@ -66,7 +66,8 @@ def is_holder_full(view: VolumeView, volume: DurableVolume) -> bool:
 
 
 def _when_free(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
-    ebs, wanted = view.ebs.get(volume.volume_id), claimants(view, volume)
+    ebs = view.ebs.get(volume.volume_id)
+    wanted = claimants(view, volume)
     if ebs and ebs.attachment:
         # A deposed leader's call arrived late, or the registry was rebuilt. An instance outside the cluster
         # keeps the volume: an operator attached it there.
@@ -119,7 +120,8 @@ def _when_in_use(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) ->
 
 
 def _when_releasing(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
-    wanted, state = claimants(view, volume), attachment_state(view, volume)
+    wanted = claimants(view, volume)
+    state = attachment_state(view, volume)
     if volume.holder in wanted and state == "attached" and _grant(view, draft, volume):
         return
     if (response := view.response(volume)) and response.done:

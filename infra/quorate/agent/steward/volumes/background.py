@@ -50,7 +50,8 @@ class BackgroundMover:
 
     @cached_property
     def _mover(self) -> Mover:
-        engine, ebs = Engine(self.docker), Ebs(self.user_data.region, self.metadata.endpoint)
+        engine = Engine(self.docker)
+        ebs = Ebs(self.user_data.region, self.metadata.endpoint)
         table = VolumeTable(ebs, self.user_data.table, self.metadata.instance_arn)
         applier = VolumeApplier(engine, ebs, table, self.journal, self.epoch)
         observer = VolumeObserver(engine, ebs, table)

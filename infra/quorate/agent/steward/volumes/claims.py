@@ -44,7 +44,8 @@ def find_claims(
     hosts = {node.id: node for node in nodes if not node.down}
     claims: dict[str, list[Claim]] = {}
     for task in sorted(tasks, key=lambda task: (task.created, task.id)):
-        node, service = hosts.get(task.node), names.get(task.service)
+        node = hosts.get(task.node)
+        service = names.get(task.service)
         if not (node and service and task.alive and task.wanted in _CLAIMING):
             continue
         if node.instance and (zone := node.labels.get(LABEL_ZONE)):

@@ -24,7 +24,8 @@ from quorate.contract.reports import ReportedWarning
 from quorate.contract.volume_options import VolumeOptions
 from quorate.swarm.state.ebs import EbsVolume
 
-MIN_POLL_SECONDS, MAX_POLL_SECONDS = 0.1, 5.0
+MIN_POLL_SECONDS = 0.1
+MAX_POLL_SECONDS = 5.0
 POLL_SHARE = 0.05  # polling prolongs a wait by at most this share
 
 
@@ -170,7 +171,9 @@ class VolumeDraft:
     @contextmanager
     def isolated(self, subject: str) -> Iterator[None]:
         """Contain any exception in the block: discard what it decided, and warn about `subject`."""
-        registry, actions, events = self.registry, len(self.actions), len(self.events)
+        registry = self.registry
+        actions = len(self.actions)
+        events = len(self.events)
         try:
             yield
         except Exception as error:  # noqa: BLE001 - one volume must not stop the others

@@ -40,7 +40,8 @@ class Listing(Generic[_T]):
     """A read that is repeated in the background, one call at a time. Use it from one thread."""
 
     def __init__(self, start: Start, clock: Callable[[], float]) -> None:
-        self._start, self._clock = start, clock
+        self._start = start
+        self._clock = clock
         self._query: Hashable = None
         self._number = 0
         """Counts the queries, because a response to an earlier, equal query can be out of date."""
@@ -81,11 +82,13 @@ class Listing(Generic[_T]):
 
     def _collect(self) -> None:
         if response := self._arrived:
-            self._arrived, self._running = None, False
+            self._arrived = None
+            self._running = False
             self._latest = response if response.number == self._number else self._latest
 
     def _job(self, read: Callable[[], _T]) -> Callable[[], None]:
-        number, began = self._number, self._clock()
+        number = self._number
+        began = self._clock()
 
         def run() -> None:
             try:

@@ -95,14 +95,16 @@ class Mover:
 
     def _load(self, snapshot: Snapshot) -> VolumeRegistry:
         """Return the registry. The main loop reads it too, which reveals any other writer at no cost."""
-        known, polled = self._registry, snapshot.volumes
+        known = self._registry
+        polled = snapshot.volumes
         if known and snapshot.now > self._synced_at and (polled and polled.revision) != known.revision:
             self.resync()
         if self._registry is None:
             now = self.observer.clock()
             current = polled if snapshot.now > self._synced_at else None
             self._registry = current or self.observer.table.read_registry() or NO_REGISTRY
-            self._synced_at, self._owned = now, False
+            self._synced_at = now
+            self._owned = False
         return self._registry
 
     def _store(self, snapshot: Snapshot, draft: VolumeDraft) -> VolumeRegistry:
@@ -121,7 +123,8 @@ class Mover:
             self.applier.store(snapshot, registry, before.revision)
         finally:
             self._synced_at = self.observer.clock()
-        self._registry, self._owned = registry, True
+        self._registry = registry
+        self._owned = True
         for event in draft.events:
             self.journal.info(event.message, code=event.reason or None)
             self.journal.event(EventKind.VOLUME, event.action, event.name, event.reason, event.message)

@@ -111,7 +111,8 @@ class VolumeObserver:
         if self._is_due("services", 1.0 if operating else SERVICES_SECONDS) or self.services_changed:
             self.services_changed = True  # until the read succeeds
             self._services = tuple(self.engine.services())
-            self._read_at["services"], self.services_changed = self.clock(), False
+            self._read_at["services"] = self.clock()
+            self.services_changed = False
         requests = (snapshot.volume_request, registry.operation and registry.operation.request)
         names = {request.name for request in requests if request and operating}
         # During an update, tasks can still have the mounts of the previous spec.
@@ -151,7 +152,8 @@ class VolumeObserver:
 
     def _read_mounts(self, registry: VolumeRegistry, awaited: Mapping[str, float]) -> Mapping[str, Mounts]:
         """A failed read keeps the old responses: each counts only for its own generation."""
-        source, holders = "the nodes' mounts", {volume.holder for volume in registry.volumes} - {""}
+        source = "the nodes' mounts"
+        holders = {volume.holder for volume in registry.volumes} - {""}
         # A new container can fail to mount a volume that its node already has.
         starting = any(task.alive and task.state != "running" for task in self._tasks)
         seconds = min(awaited.values(), default=MAX_TAGS_SECONDS if starting else ROUTINE_SECONDS)
@@ -164,7 +166,8 @@ class VolumeObserver:
 
     def _read_tags(self, view: VolumeView, *, restored: bool) -> None:
         """Read by tag for each new name and each step of an operation, and then less and less often."""
-        registry, listing = view.registry, "the tagged volumes"
+        registry = view.registry
+        listing = "the tagged volumes"
         unknown = sorted(name for name in view.claims if registry.active(name) is None)
         search = (unknown, view.request, registry.operation) if unknown or view.operating else None
         is_new = search != self._search[0]

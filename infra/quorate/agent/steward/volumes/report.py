@@ -77,8 +77,10 @@ def _has_trouble(volume: ReportedVolume) -> bool:
 
 
 def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVolume) -> ReportedVolume:
-    ebs, usage = view.ebs.get(volume.volume_id), _usage(view.response(volume))
-    last, overdue = None, False
+    ebs = view.ebs.get(volume.volume_id)
+    usage = _usage(view.response(volume))
+    last = None
+    overdue = False
     if view.history is not None:
         snapshot = view.last_snapshots.get(volume.volume_id)
         interval = SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
@@ -112,7 +114,8 @@ def _usage(response: MountStatus | None) -> dict[str, int]:
 
 
 def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[ReportedWarning]:
-    name, response = volume.name, view.response(volume)
+    name = volume.name
+    response = view.response(volume)
     resource, percent = max(_usage(response).items(), key=lambda entry: entry[1], default=("", 0))
     if percent > VOLUME_FULL_PERCENT:
         message = (
@@ -134,7 +137,8 @@ def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[R
             f"service deployed, and run `sudo e2fsck -f {device}` in `quorate cluster shell {volume.holder}`"
         )
     else:
-        state, remedy = "had file system errors when it was last used", "Start its service to check it"
+        state = "had file system errors when it was last used"
+        remedy = "Start its service to check it"
     yield ReportedWarning(
         "volume-damaged", name, f"volume {name} {state}, and its snapshots are paused. {remedy}"
     )

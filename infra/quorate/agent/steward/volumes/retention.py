@@ -63,7 +63,8 @@ def _take_snapshot(view: VolumeView, draft: VolumeDraft, volume: DurableVolume, 
 
 
 def _is_expiring(view: VolumeView, volume: DurableVolume) -> bool:
-    last, schedule = view.last_snapshots.get(volume.volume_id), volume.options.snapshots
+    last = view.last_snapshots.get(volume.volume_id)
+    schedule = volume.options.snapshots
     days = view.config.retention_days
     if last is None or TAG_REQUEST in last.tags or schedule == NO_SNAPSHOTS or not days:
         return False

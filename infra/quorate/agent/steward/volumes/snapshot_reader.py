@@ -23,7 +23,9 @@ class SnapshotReader:
     """
 
     def __init__(self, connect: Callable[[], Ebs], start: Start, clock: Callable[[], float]) -> None:
-        self._search_ebs, self._history_ebs, self._policy_ebs = connect(), connect(), connect()
+        self._search_ebs = connect()
+        self._history_ebs = connect()
+        self._policy_ebs = connect()
         self._search = Listing[_Found](start, clock)
         self._history = Listing[list[EbsSnapshot]](start, clock)
         self._policies = Listing[dict[str, str]](start, clock)
@@ -50,7 +52,8 @@ class SnapshotReader:
             for name, at in (self._claimed_at | dict.fromkeys(view.claims, view.now)).items()
             if view.registry.active(name) is None and view.now - at < _CLAIM_GAP_SECONDS
         }
-        unknown, operation = sorted(self._claimed_at), view.registry.operation
+        unknown = sorted(self._claimed_at)
+        operation = view.registry.operation
         running = operation.request if operation and not operation.finished else None
         requests = [request for request in (view.request, running) if request and view.operating]
         if not unknown and not requests:
@@ -60,7 +63,8 @@ class SnapshotReader:
         every_name = any(not request.name for request in requests)
 
         def read() -> _Found:
-            ebs, cluster = self._search_ebs, view.cluster
+            ebs = self._search_ebs
+            cluster = view.cluster
             # In this order, data that is adopted between the two calls appears in at least one.
             elsewhere = ebs.other_owners(cluster, unknown) if restored and unknown else {}
             snapshots = ebs.snapshots(cluster) if every_name else ebs.snapshots_of(cluster, sorted(names))
@@ -74,7 +78,8 @@ class SnapshotReader:
             self._history.clear()
             return None
         # An operation may have taken or adopted snapshots.
-        ended, self._was_operating = self._was_operating and not view.operating, view.operating
+        ended = self._was_operating and not view.operating
+        self._was_operating = view.operating
         read = partial(self._history_ebs.snapshots, view.cluster)
         return self._history.poll(view.cluster, 0.0 if ended else HISTORY_SECONDS, read)
 

@@ -64,7 +64,8 @@ def explain_missing_zones(view: VolumeView, draft: VolumeDraft) -> None:
 def _loss(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> str:
     if volume.failure:
         return f"it cannot be created: {volume.failure}"
-    ebs, remedy = view.ebs.get(volume.volume_id), f"Run `quorate cluster volume restore {volume.name}`"
+    ebs = view.ebs.get(volume.volume_id)
+    remedy = f"Run `quorate cluster volume restore {volume.name}`"
     if volume.ready and ebs and ebs.state == "error":
         return f"EC2 reports that {ebs.id} has failed. {remedy}"
     if volume.ready and is_missing(view, draft, volume):
@@ -92,10 +93,13 @@ def _with_ec2(view: VolumeView, volume: DurableVolume, reason: str) -> str:
 
 
 def _progress(view: VolumeView, volume: DurableVolume) -> str:
-    holder, ebs, error = volume.holder, view.ebs.get(volume.volume_id), ""
+    holder = volume.holder
+    ebs = view.ebs.get(volume.volume_id)
+    error = ""
     match volume.phase:
         case Phase.ATTACH:
-            text, error = f"attaching it to {holder}", view.failure(attach_action(volume))
+            text = f"attaching it to {holder}"
+            error = view.failure(attach_action(volume))
         case Phase.PREPARE:
             text = f"{holder} is creating its file system"
         case Phase.RELEASE if view.node_of(holder) is None:
@@ -106,10 +110,12 @@ def _progress(view: VolumeView, volume: DurableVolume) -> str:
                 f"{volume.name} --force`"
             )
         case Phase.DETACH:
-            text, error = f"detaching it from {holder}", view.failure(detach_action(volume))
+            text = f"detaching it from {holder}"
+            error = view.failure(detach_action(volume))
         case _ if ebs and ebs.attachment:
             outside = "" if view.in_cluster(ebs.attachment.instance) else ", outside the cluster. Detach it"
             text = f"it is attached to {ebs.attachment.instance}{outside}"
         case _:
-            text, error = "creating it", view.failure(CreateVolume(volume.key, volume))
+            text = "creating it"
+            error = view.failure(CreateVolume(volume.key, volume))
     return f"{text}: {error}" if error else text

@@ -44,7 +44,8 @@ _PROCEDURES = {
 
 def advance_operation(view: VolumeView, draft: VolumeDraft) -> None:
     """Advance the unfinished operation by at most one step, or else start a new request."""
-    last, request = draft.registry.operation, view.request
+    last = draft.registry.operation
+    request = view.request
     if last and not last.finished:
         run = Run(view, draft, last)
         if request and request.id == last.request.id:
@@ -117,7 +118,8 @@ def _continue(run: Run) -> None:
 
 def _advance(run: Run, step: Step) -> bool:
     """Return whether the step is complete."""
-    waited, detail = run.lasted(), ""
+    waited = run.lasted()
+    detail = ""
     try:
         if step.advance(run):
             return True

@@ -62,7 +62,8 @@ def _snapshot(run: Run) -> bool:
 
 
 def _plan_detach(run: Run) -> None:
-    request, volumes = run.request, run.draft.registry.named(run.name)
+    request = run.request
+    volumes = run.draft.registry.named(run.name)
     if not volumes:
         raise Abort(f"there is no durable volume {run.name}. Check `quorate cluster volume list`")
     attached = [volume for volume in volumes if volume.holder]
@@ -91,7 +92,8 @@ def _plan_detach(run: Run) -> None:
 
 def _refuse_repeated_force(run: Run, volumes: Iterable[DurableVolume]) -> None:
     """A repetition would cut the power of the task that the first run has given the volume to."""
-    forced_at, claims = max(v.operator_forced_at for v in volumes), run.view.claims.get(run.name)
+    forced_at = max(v.operator_forced_at for v in volumes)
+    claims = run.view.claims.get(run.name)
     if claims and run.view.utc - forced_at < REPETITION_SECONDS:
         raise Abort(
             f"{run.name} was detached by force at {format_timestamp(forced_at)}, and {claims[0].service} has "
@@ -104,7 +106,8 @@ def _detach(run: Run) -> bool:
 
 
 def _plan_delete(run: Run) -> None:
-    request, draft = run.request, run.draft
+    request = run.request
+    draft = run.draft
     register_tagged(draft, [ebs for ebs in run.tagged if ebs.name == run.name])
     volumes = draft.registry.named(run.name)
     has_snapshots = any(snapshot.name == run.name for snapshot in run.snapshots)

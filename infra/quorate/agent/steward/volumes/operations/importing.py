@@ -120,7 +120,8 @@ def _holders(run: Run) -> set[str]:
 
 
 def _choose_source(run: Run, services: Sequence[SwarmService]) -> Node:
-    view, wanted = run.view, run.request.node
+    view = run.view
+    wanted = run.request.node
     # An inventory can be older than a task.
     used = {task.node for service in services for task in tasks_of(run, service) if task.alive}
     holders = _holders(run) | {node.instance for node in view.nodes if node.instance and node.id in used}

@@ -37,8 +37,10 @@ OLD_WRITER_SECONDS = 30.0  # until a responsive node that keeps the retired volu
 
 
 def _plan_restore(run: Run) -> None:
-    request, registry = run.request, run.draft.registry
-    replaced, origin = registry.active(run.name), request.origin or run.name
+    request = run.request
+    registry = run.draft.registry
+    replaced = registry.active(run.name)
+    origin = request.origin or run.name
     snapshot = _choose_snapshot(run, origin)
     if replaced and origin != run.name:
         if replaced.snapshot != snapshot.id or request.zone not in {"", replaced.zone}:
@@ -84,7 +86,8 @@ def _plan_restore(run: Run) -> None:
 
 def _choose_snapshot(run: Run, origin: str) -> EbsSnapshot:
     """Return the requested snapshot, or else the latest one of the data that is in use."""
-    wanted, current = run.request.snapshot, run.draft.registry.active(origin)
+    wanted = run.request.snapshot
+    current = run.draft.registry.active(origin)
     found = [s for s in run.snapshots if s.name == origin and s.completed and wanted in {"", s.id}]
     if not found:
         raise Abort(
@@ -102,7 +105,8 @@ def _choose_snapshot(run: Run, origin: str) -> EbsSnapshot:
 
 
 def _plan_move(run: Run) -> None:
-    volume, zone = run.active, run.request.zone
+    volume = run.active
+    zone = run.request.zone
     if zone == volume.zone:
         return
     require_room(run, zone)

@@ -30,7 +30,8 @@ def stopped_spec(service: SwarmService, replicas: int, name: str) -> Raw:
 
 def started_spec(draft: VolumeDraft, service: SwarmService, replicas: int, name: str) -> Raw:
     """Return the spec that runs `replicas` tasks in the zone where the volume is now."""
-    spec, volume = _without_label(counted_spec(service, replicas)), draft.registry.active(name)
+    spec = _without_label(counted_spec(service, replicas))
+    volume = draft.registry.active(name)
     names = volume_names(replace(service, spec=spec), durable_mounts(service.template))
     return with_volume_zone(spec, volume.zone) if volume and name in names else spec
 
