@@ -109,7 +109,8 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
             f"no {OVERLAY_FILE} was found in this directory or above it. In the application's repository, "
             "run `quorate init .`, with --cluster NAME if the cluster already exists"
         )
-    overlays, settings = [root / OVERLAY_FILE], _settings(root / OVERLAY_FILE, _KEYS)
+    overlays = [root / OVERLAY_FILE]
+    settings = _settings(root / OVERLAY_FILE, _KEYS)
     rules = int(settings.pop("rules", 1))
     # Under the first rules, reading a .yml file could move a running environment to another cluster.
     for suffix in ("yaml", "yml") if rules > 1 else ("yaml",):

@@ -59,7 +59,8 @@ def former_shared_volumes(engine: StackEngine, application: Application) -> set[
 
 def remember_owner(engine: StackEngine, application: Application) -> None:
     """Record the volumes that a stack has used, before it is removed. Safe to repeat."""
-    stack, volumes = application.stack, _used_volumes(engine, application)
+    stack = application.stack
+    volumes = _used_volumes(engine, application)
     data = json.dumps(
         {"stack": stack, "project": application.owner, "volumes": volumes}, sort_keys=True
     ).encode()
@@ -76,7 +77,8 @@ def forget_owner(engine: StackEngine, application: Application) -> None:
 
 def inherited_volumes(draft: Draft) -> Iterator[Finding]:
     """Report the volumes that another project has left under this stack's name."""
-    stack, owner = draft.application.stack, draft.application.owner
+    stack = draft.application.stack
+    owner = draft.application.owner
     for record in () if draft.running else draft.ask(lambda engine: engine.configs(_LABEL_OWNER_OF, stack)):
         found = json.loads(record.data)
         if found["project"] == owner:
@@ -100,7 +102,8 @@ def _may_exist(name: str, place: str, facts: VolumeFacts) -> bool:
 
 
 def _foreign(application: Application, specs: Iterable[Raw]) -> Iterator[Finding]:
-    stack, rename = application.stack, f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}"
+    stack = application.stack
+    rename = f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}"
     owners = {(spec.get("Labels") or {}).get(LABEL_PROJECT, "") for spec in specs}
     if others := owners - {"", application.owner}:
         cause = f"stack {stack} belongs to project {min(others):.100}, and this is {application.owner}"

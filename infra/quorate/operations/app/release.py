@@ -96,7 +96,8 @@ class ReleaseCommand(ReleaseSession):
     def roll_back(self, number: int | None) -> None:
         """Restore a revision, or else the good release before the running one."""
         with nullcontext() if self.check else self.locked():
-            before, history = self.look() if self.check else self.wait_until_idle(), self.history()
+            before = self.look() if self.check else self.wait_until_idle()
+            history = self.history()
             require_owner(self.application, before.specs.values())
             target = self._find_target(number, before, history)
             self.state.target = target.number

@@ -27,9 +27,11 @@ def restore(
     session: ReleaseSession, serving: Revision | None, verdict: RouteVerdict, *, content: str, roll_back: bool
 ) -> None:
     """Set the session's outcome. `content` identifies the failed release."""
-    state, unfinished = session.state, session.state.outcome
+    state = session.state
+    unfinished = session.state.outcome
     try:
-        ending, reason = Ending.NOT_RESTORED, "there is no earlier good release"
+        ending = Ending.NOT_RESTORED
+        reason = "there is no earlier good release"
         if serving:
             ending, reason = _restore(session, serving, verdict, content=content, roll_back=roll_back)
         # The tasks of an update that is left unfinished keep their routes.
@@ -42,14 +44,16 @@ def restore(
         state.outcome = unfinished
         raise Unknown(f"the release has failed, and its rollback may be incomplete: {error}") from error
     except QuorateError as error:
-        ending, reason = Ending.NOT_RESTORED, f"the rollback has failed too: {error}"
+        ending = Ending.NOT_RESTORED
+        reason = f"the rollback has failed too: {error}"
     state.outcome = replace(state.outcome, ending=ending, reason=reason)
 
 
 def _restore(
     session: ReleaseSession, serving: Revision, verdict: RouteVerdict, *, content: str, roll_back: bool
 ) -> tuple[Ending, str]:
-    state, present = session.state, session.look()
+    state = session.state
+    present = session.look()
     changed = to_restore(serving, present)
     # A few rejected tasks are enough to displace the last one that ran from Swarm's history.
     tasks = {**state.deployment.seen_tasks, **{task.id: task for task in present.tasks}}
@@ -77,7 +81,8 @@ def _restore(
 
 def _tied_to(guarded: Set[str], session: ReleaseSession, serving: Revision, present: StackState) -> set[str]:
     """Add the services that would open a guarded one's data, and the new backends that it may call."""
-    specs, exempt = present.specs, own_servers(serving.specs, session.pull_access.is_built)
+    specs = present.specs
+    exempt = own_servers(serving.specs, session.pull_access.is_built)
     volumes = {volume for name in guarded for volume in written_data(specs.get(name))}
     sharing = {name for name, spec in serving.specs.items() if volumes & written_data(spec)} - exempt
     restored = without_one_shots(serving, present)[0].specs

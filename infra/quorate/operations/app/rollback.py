@@ -32,10 +32,12 @@ def is_running(revision: Revision, state: StackState) -> bool:
 
 def without_one_shots(target: Revision, state: StackState) -> tuple[Revision, frozenset[str]]:
     """Return a revision without the services that it would run again, and those to leave alone."""
-    live, finished = {service.name: service for service in state.services}, finished_services(state)
+    live = {service.name: service for service in state.services}
+    finished = finished_services(state)
     one_shots = set(target.finished)
     for name, spec in target.specs.items():
-        service, tasks = SwarmService(name, 0, spec), state.tasks_of(live[name]) if name in live else []
+        service = SwarmService(name, 0, spec)
+        tasks = state.tasks_of(live[name]) if name in live else []
         # Older revisions do not say which of their services have finished.
         container = container_of(as_released(spec))
         own = [t.state for t in tasks if container_of(as_released({"TaskTemplate": t.template})) == container]
@@ -115,7 +117,8 @@ def downgrades(
             releases.append(
                 {name: spec for name, spec in revision.specs.items() if name not in revision.migrations}
             )
-    restored, found = without_one_shots(target, state)[0].specs, set()
+    restored = without_one_shots(target, state)[0].specs
+    found = set()
     for name in restored.keys() - target.migrations - set(exempt):
         image = _image(restored[name])
         for volume in written_data(restored[name]):

@@ -112,7 +112,8 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
     A service that has no such task gets its spec from the last good release. `responds` says whether all
     routes answer below 500.
     """
-    good, specs = history.last_good, state.specs
+    good = history.last_good
+    specs = state.specs
     found = {
         service.name: _serving_spec(service, specs[service.name], state, history, now)
         for service in state.services

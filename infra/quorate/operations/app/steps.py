@@ -53,7 +53,8 @@ def run_steps(draft: Draft, resolved: Resolved, images: Mapping[str, str] | None
         check_outbound,
         choose_update_order,
     )
-    findings, sources = [finding for step in steps for finding in step(draft)], Sources(draft.application)
+    findings = [finding for step in steps for finding in step(draft)]
+    sources = Sources(draft.application)
     return [finding if finding.file else located(sources, draft.application, finding) for finding in findings]
 
 
@@ -81,7 +82,8 @@ def stack_files(draft: Draft) -> ComposeFiles:
 
 def for_user(application: Application, findings: Iterable[Finding]) -> list[Finding]:
     """Adapt the pipeline's findings, which refer to the generated file, to the user's files."""
-    sources, adapted = Sources(application), []
+    sources = Sources(application)
+    adapted = []
     for finding in findings:
         # `assign_storage` reports local data unless the user has chosen it.
         if finding.code != "local-data":

@@ -98,9 +98,12 @@ class _Assignment:
     sources: Sources
 
     def assign(self, volume: Volume) -> Iterator[Finding]:
-        key, path, plan = volume.key, ("volumes", volume.key), self.draft.table.plan()
+        key = volume.key
+        path = ("volumes", volume.key)
+        plan = self.draft.table.plan()
         name = volume.definition.get("name", self.draft.application.service(key))
-        recorded, (existing, options) = self.sources.storage(key), self.existing(name, volume)
+        recorded = self.sources.storage(key)
+        existing, options = self.existing(name, volume)
         default = volume.default_storage(durable=bool(plan and plan.durable_volumes), efs=False)
         kind = existing or recorded or default
         record = f"set `x-quorate: {{storage: {kind}}}` on the volume in {OVERLAY_FILE}"
@@ -128,7 +131,9 @@ class _Assignment:
     def unmanaged_data(self) -> Iterator[Finding]:
         for name, service in self.draft.services.items():
             for mount in (mount for mount in service.get("volumes", ()) if mount["type"] == "volume"):
-                key, target, path = mount.get("source"), mount["target"], ("services", name, "volumes")
+                key = mount.get("source")
+                target = mount["target"]
+                path = ("services", name, "volumes")
                 definition = self.draft.document["volumes"].get(key, {})
                 remedy = f"In {OVERLAY_FILE}, mount a new named volume there, or use `x-quorate.drop_mounts`"
                 if not key and is_data(target, service):
@@ -160,14 +165,13 @@ class _Assignment:
 
     def foreign_data(self) -> Iterator[Finding]:
         """A fixed name or an NFS path can lead a staging copy or another project to production's data."""
-        application, live = self.draft.application, self.draft.live
+        application = self.draft.application
+        live = self.draft.live
         mounts = (mount for service in self.draft.services.values() for mount in service.get("volumes", ()))
         written = {m.get("source") for m in mounts if m["type"] == "volume" and not m.get("read_only")}
         for key, definition in self.draft.document["volumes"].items():
-            name, options = (
-                definition.get("name", application.service(key)),
-                definition.get("driver_opts", {}),
-            )
+            name = definition.get("name", application.service(key))
+            options = definition.get("driver_opts", {})
             is_remote = options.get("type", "").startswith(("nfs", "cifs"))
             stacks = {
                 (spec.get("Labels") or {}).get(LABEL_STACK, service)
@@ -207,7 +211,8 @@ class _Assignment:
 
     def _files_on_efs(self, name: str, volume: Volume, kind: str) -> Iterator[Finding]:
         """Report a volume that no service mounts yet, and that may take the place of one on EFS."""
-        draft, key = self.draft, volume.key
+        draft = self.draft
+        key = volume.key
         if not draft.table.read_item(FILE_SYSTEM_ITEM, str):
             return
         former = draft.ask(partial(former_shared_volumes, application=draft.application))

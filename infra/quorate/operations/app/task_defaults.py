@@ -39,7 +39,8 @@ from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import by_path
 
 WATCH_SECONDS = 30.0
-_ROUTED_STOP_SECONDS, _WORKER_STOP_SECONDS = 60, 30
+_ROUTED_STOP_SECONDS = 60
+_WORKER_STOP_SECONDS = 30
 _LABEL_OWN = f"{LABEL_APP_PREFIX}settings"
 _CONTAINER_KEYS = ("Healthcheck", "Hostname", "StopGracePeriod")
 _SECOND = 10**9
@@ -57,9 +58,11 @@ class TaskDefaults:
     def add(
         self, specs: Mapping[str, Raw], current: Mapping[str, Raw], networks: Mapping[str, Raw]
     ) -> tuple[Mapping[str, Raw], Sequence[Finding]]:
-        result, findings = dict(specs), list[Finding]()
+        result = dict(specs)
+        findings = list[Finding]()
         for name in sorted(self._long_running):
-            spec, live = specs[name], current.get(name)
+            spec = specs[name]
+            live = current.get(name)
             kept = live and _with_present_defaults(spec, live)
             if live and kept and not replaces_tasks(kept, live, networks):
                 result[name] = kept
@@ -115,7 +118,9 @@ class TaskDefaults:
         return is_server and not written_data(spec)
 
     def _with_readiness(self, spec: Raw, findings: list[Finding]) -> Raw:
-        name, key, image = spec["Name"], self._key(spec["Name"]), self._image(spec["Name"])
+        name = spec["Name"]
+        key = self._key(spec["Name"])
+        image = self._image(spec["Name"])
         check = container_of(spec).get("Healthcheck") or {}
         if self._outdated:
             nodes = f"the node image of {', '.join(self._outdated):.200} predates the readiness probe"
@@ -158,7 +163,8 @@ class TaskDefaults:
     @cached_property
     def _long_running(self) -> set[str]:
         """Jobs and migrations get no defaults, because a changed spec would run them again."""
-        services, application = self.draft.services, self.draft.application
+        services = self.draft.services
+        application = self.draft.application
         edges = (edge for service in services.values() for edge in (service.get("depends_on") or {}).items())
         awaited = {key for key, edge in edges if edge.get("condition") == Condition.COMPLETED}
         return {
@@ -173,7 +179,8 @@ def may_run_once(draft: Draft) -> set[str]:
     """Name the services of which the files do not say whether they are workers or run once."""
     names = set()
     for key in draft.services.keys() - called_services(draft):
-        service, written = draft.services[key], draft.model["services"].get(key)
+        service = draft.services[key]
+        written = draft.model["services"].get(key)
         deploy = service["deploy"]
         if written is None or any(map(written.get, ("restart", "ports", "expose"))):
             continue

@@ -68,9 +68,11 @@ def needed_services(specs: Mapping[str, Raw]) -> set[str]:
 
 def interruptions(prepared: Prepared, before: StackState, needed: Collection[str]) -> Iterator[Finding]:
     """Name each running service that stops before its successor is ready, and say why."""
-    specs, present = prepared.specs.services, before.specs
+    specs = prepared.specs.services
+    present = before.specs
     for service in filter(before.serving_tasks, before.services):
-        name, reason = service.name, ""
+        name = service.name
+        reason = ""
         if name in prepared.replaced and name not in prepared.preview.migrations:
             reason = _why_stop_first(specs[name], is_needed=name in needed)
         elif name in needed and service.id in prepared.removed:

@@ -76,7 +76,8 @@ def bake(
     In the lab, `offline` says whether the builder is the lab's own. `meanwhile` is called whenever the
     build has printed a line, and stops the build by raising. Raises Failed.
     """
-    file, log = draft.folder / "bake.json", draft.folder / "build.log"
+    file = draft.folder / "bake.json"
+    log = draft.folder / "build.log"
     named = {_target_name(name): target for name, target in targets.items()}
     file.write_text(json.dumps({"target": _map_text(named, _as_template)}))
     mask = SecretMask(value for target in targets.values() for value in _private_values(target))
@@ -117,7 +118,8 @@ def _private_values(target: Model) -> Iterator[bytes]:
 
 def _secret(draft: Draft, reference: Model) -> str:
     name = reference["source"]
-    source, file = draft.model["secrets"][name], draft.folder / f"build-secret-{_target_name(name)}"
+    source = draft.model["secrets"][name]
+    file = draft.folder / f"build-secret-{_target_name(name)}"
     if "file" in source:
         file = Path(unescaped(source["file"]))
     elif source.get("environment") in draft.variables:

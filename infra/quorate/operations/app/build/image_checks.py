@@ -30,7 +30,8 @@ _REMOVE_MOUNT = "remove the mount with `volumes: !override [...]`"
 def missing_files(draft: Draft, name: str, build: Model, read: ReadFiles) -> Iterator[Finding]:
     sources = Sources(draft.application)
     for mount in _dropped_binds(draft, sources, name):
-        source, target = Path(unescaped(mount["source"])), unescaped(mount["target"])
+        source = Path(unescaped(mount["source"]))
+        target = unescaped(mount["target"])
         needed = list(needed_files(draft.model["services"][name], mount, build))
         present = {source / file.path.relative_to(target) for file in (read(target) if needed else ())}
         # A parent is present only if it is a link.
@@ -58,7 +59,8 @@ def unstored_data(draft: Draft, name: str) -> Iterator[Finding]:
 
 def local_dotenvs(draft: Draft, build: Model) -> list[Path]:
     """Return this machine's `.env` files that can reach a build."""
-    context, is_ignored = Path(unescaped(build.get("context", ""))), ignore_rule(build)
+    context = Path(unescaped(build.get("context", "")))
+    is_ignored = ignore_rule(build)
     has_other_inputs = build.get("additional_contexts") or (build.get("secrets") and not draft.dotenv)
     return [
         file
@@ -87,11 +89,14 @@ def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
 
 def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Finding]]:
     """Return the value of LABEL_HIDDEN, and the findings. Docker fills a volume only from the first image."""
-    sources, findings, digests = Sources(draft.application), [], {}
+    sources = Sources(draft.application)
+    findings = []
+    digests = {}
     before = dict(entry.partition(":")[::2] for entry in recorded_hidden(draft, name).split())
     mounts = draft.services[name].get("volumes", ())
     for mount in (mount for mount in mounts if mount["type"] == "volume" and mount.get("source")):
-        volume, target = mount["source"], unescaped(mount["target"])
+        volume = mount["source"]
+        target = unescaped(mount["target"])
         files = sorted(
             (str(file.path), _content_digest(file))
             for file in read(target)
@@ -117,7 +122,8 @@ def recorded_hidden(draft: Draft, name: str) -> str:
 
 
 def _dropped_binds(draft: Draft, sources: Sources, name: str) -> Iterator[Model]:
-    dropped, repository = sources.dropped_mounts(name), repository_of(draft.application.root)
+    dropped = sources.dropped_mounts(name)
+    repository = repository_of(draft.application.root)
     for mount in draft.model["services"][name].get("volumes", ()):
         is_own = mount["type"] == "bind" and Path(unescaped(mount["source"])).is_relative_to(repository)
         if is_own and unescaped(mount["target"]).rstrip("/") in dropped:
@@ -129,12 +135,11 @@ def _dotenv_finding(draft: Draft, name: str, file: Path, path: PurePosixPath) ->
     cause = f"the image of {name} contains this machine's {local} at {path}"
     remedy = "Add it to .dockerignore, and pass its variables with `env_file` or `environment`"
     if draft.dotenv:
-        code, cause = (
-            "image-overrides-variables",
-            f"{cause}, so the application may read those values instead of the stored ones",
-        )
+        code = "image-overrides-variables"
+        cause = f"{cause}, so the application may read those values instead of the stored ones"
     else:
-        code, cause = "image-has-dotenv", f"{cause}, which anyone who can pull it can read"
+        code = "image-has-dotenv"
+        cause = f"{cause}, which anyone who can pull it can read"
     return Sources(draft.application).finding(code, ("services", name, "build"), cause, remedy)
 
 

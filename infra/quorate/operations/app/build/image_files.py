@@ -33,7 +33,8 @@ class ImageFiles:
     def under(self, path: str) -> Iterator[ImageFile]:
         """Yield the files at or below a path, if it exists. Raises Failed."""
         source = ["export", self.container] if path == "/" else ["cp", "-L", f"{self.container}:{path}", "-"]
-        pipe, is_complete = subprocess.PIPE, False
+        pipe = subprocess.PIPE
+        is_complete = False
         with subprocess.Popen(["docker", *source], stdout=pipe, stderr=pipe, env=self.environment) as process:
             try:
                 with suppress(tarfile.TarError), tarfile.open(fileobj=process.stdout, mode="r|") as archive:

@@ -57,9 +57,13 @@ class ImageBuild:
     """Call `build`, `check` and `push` in a `with` block, whose end removes the local images."""
 
     def __init__(self, draft: Draft, say: Callable[[str, str], None]) -> None:
-        self._draft, self._report = draft, partial(say, draft.application.stack)
-        self._ecr, self._tag, self._sources = Repositories(draft), new_tag(), image_sources(draft)
-        self._result, self._cleanup = BuiltImages(), ExitStack()
+        self._draft = draft
+        self._report = partial(say, draft.application.stack)
+        self._ecr = Repositories(draft)
+        self._tag = new_tag()
+        self._sources = image_sources(draft)
+        self._result = BuiltImages()
+        self._cleanup = ExitStack()
         self._addresses: dict[str, str] = {}
         self._opened: dict[str, ImageFiles] = {}
         self._pusher = build_environment(draft.folder, self._ecr.login())
@@ -103,7 +107,8 @@ class ImageBuild:
     def _bake(
         self, platform: str, caches: Mapping[str, str], meanwhile: Callable[[], None] = lambda: None
     ) -> None:
-        draft, names = self._draft, sorted(set(self._sources.values()))
+        draft = self._draft
+        names = sorted(set(self._sources.values()))
         targets = {name: bake_target(draft, name, self._sources) for name in names}
         self._addresses = {name: self._ecr.ensure(name) for name in names}
         for name, target in targets.items():
@@ -125,14 +130,16 @@ class ImageBuild:
         )
 
     def check(self) -> list[Finding]:
-        draft, findings = self._draft, self._result.findings
+        draft = self._draft
+        findings = self._result.findings
         if not self._is_loaded:
             cause = "the files in the images were not checked, because this machine has no Docker Engine"
             findings.append(Finding("check-skipped", draft.application.stack, cause))
             return findings
         for name in sorted(self._sources.keys() & draft.services.keys()):
             source = self._sources[name]
-            build, read = draft.model["services"][source]["build"], partial(self._files, source)
+            build = draft.model["services"][source]["build"]
+            read = partial(self._files, source)
             self._result.hidden[name], hidden = hidden_files(draft, name, read)
             findings += [*missing_files(draft, name, build, read), *hidden]
             if name == source:
@@ -154,7 +161,8 @@ class ImageBuild:
                 raise Failed(f"{error}. {remedy}") from None
         pushed = {name: self._ecr.resolve(address, self._tag) for name, address in self._addresses.items()}
         for name in sorted(self._sources.keys() & self._draft.services.keys()):
-            built, running = pushed[self._sources[name]], self._running.get(name)
+            built = pushed[self._sources[name]]
+            running = self._running.get(name)
             image = running if running and _same_content(self._ecr, running, built) else built
             self._draft.services[name]["image"] = self._result[name] = image
         return self._result
@@ -187,5 +195,6 @@ def _same_content(ecr: Repositories, running: str, built: str) -> bool:
     """Equal images from different builders have different digests, because their cache records differ."""
     if running == built:
         return True
-    old, new = ecr.configuration(running), ecr.configuration(built)
+    old = ecr.configuration(running)
+    new = ecr.configuration(built)
     return old is not None and new is not None and all(old.get(key) == new.get(key) for key in _CONTENT)

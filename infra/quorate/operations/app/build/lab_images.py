@@ -47,7 +47,9 @@ def copy_to_lab(draft: Draft, *, is_copied: bool) -> Iterator[Finding]:
     """Serve each image that is not built from the lab's mirror. `is_copied` means that only names change."""
     if not _uses_own_docker():
         return
-    plan, built, names = draft.table.plan(), image_sources(draft), dict[str, str]()
+    plan = draft.table.plan()
+    built = image_sources(draft)
+    names = dict[str, str]()
     in_lab = (_LAB_REGISTRY, f"{plan.ecr_registry if plan else ''}/")
     for name, service in draft.services.items():
         if name not in built and (image := service.get("image")) and not image.startswith(in_lab):

@@ -64,7 +64,9 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
     Only a build shows whether the source has changed, so the checks must assume that it has.
     """
     sources = {name: source for name, source in image_sources(draft).items() if name in draft.services}
-    stack, cluster, names = draft.application.stack, draft.table.cluster, ", ".join(sorted(sources))
+    stack = draft.application.stack
+    cluster = draft.table.cluster
+    names = ", ".join(sorted(sources))
     checked = images if isinstance(images, BuiltImages) else BuiltImages()
     for name, source in sources.items():
         draft.services[name]["image"] = (
@@ -91,7 +93,8 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
 
 
 def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
-    build, service = draft.model["services"][name]["build"], draft.application.service(name)
+    build = draft.model["services"][name]["build"]
+    service = draft.application.service(name)
     for key in unsupported_keys(build):
         yield Finding("ignored-setting", service, f"{name} is built without build.{key}", "Remove the key")
     context = Path(unescaped(build.get("context", "")))

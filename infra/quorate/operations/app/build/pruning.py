@@ -35,7 +35,8 @@ def new_tag() -> str:
 
 def prune_images(draft: Draft, say: Callable[[str, str], None]) -> None:
     """Delete the stack's unused images. A failure is only reported, because the release has succeeded."""
-    stack, references = draft.application.stack, ""
+    stack = draft.application.stack
+    references = ""
     try:
         ecr = Repositories(draft)
         for name in ecr.names() if ecr.registry else ():

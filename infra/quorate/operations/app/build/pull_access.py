@@ -63,7 +63,9 @@ class PullAccess(RegistryAccess):
     def _request(self) -> Callable[[], str]:
         """Return a function that uses only the tunnel, and so can run in any thread."""
         tunnel = self.leader.ask(lambda _: self.leader.connection)
-        registry, region, simulated = self._registry, self.table.session.region_name, is_simulated(self.table)
+        registry = self._registry
+        region = self.table.session.region_name
+        simulated = is_simulated(self.table)
 
         def request() -> str:
             assert isinstance(tunnel, EngineTunnel)

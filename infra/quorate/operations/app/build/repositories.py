@@ -30,7 +30,8 @@ class Repositories:
     def __init__(self, draft: Draft) -> None:
         plan = draft.table.plan()
         self.registry = plan.ecr_registry if plan else ""
-        self._cluster, self._stack = draft.table.cluster, draft.application.stack
+        self._cluster = draft.table.cluster
+        self._stack = draft.application.stack
         self._ecr: Any = draft.table.session.client("ecr", config=CALLS)
 
     def login(self) -> RegistryLogin:
@@ -39,7 +40,8 @@ class Repositories:
 
     def ensure(self, service: str) -> str:
         """Create a service's repository if it is missing, and return its address."""
-        name, errors = repository_path(self._cluster, self._stack, service), self._ecr.exceptions
+        name = repository_path(self._cluster, self._stack, service)
+        errors = self._ecr.exceptions
         tags = [
             {"Key": TAG_CLUSTER, "Value": self._cluster},
             {"Key": f"{TAG_PREFIX}stack", "Value": self._stack},

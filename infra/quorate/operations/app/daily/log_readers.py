@@ -40,7 +40,8 @@ def log_readers(
         api = opened.enter_context(closing(EngineApi(host)))
         api.send_ahead(*((path, filter_query(**filters)) for path, filters in reads.items()))
         info, listed, tasks, nodes = (api.get(path, **filters) for path, filters in reads.items())
-        services, readers = [*map(read_service, listed)], list[ServiceLogs]()
+        services = [*map(read_service, listed)]
+        readers = list[ServiceLogs]()
         for service in select_services(application, services, names):
             if follow and readers and len(readers) % _FOLLOWERS_PER_LOGIN == 0:
                 host = opened.enter_context(leader_engine(table)).docker_host

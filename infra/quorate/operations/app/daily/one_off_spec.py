@@ -51,9 +51,12 @@ def plan_one_off(
         service = client_of(service, services)
     service = at_current_home(service, services)
     run = run_spec(service, 10**7 + secrets.randbelow(9 * 10**7))
-    mounts, notes, constraints = [], [], constraints_of(run)
+    mounts = []
+    notes = []
+    constraints = constraints_of(run)
     for written, mount in zip(mounts_of(service.spec), mounts_of(run), strict=True):
-        source, place = mount.get("Source", ""), volume_place(mount)
+        source = mount.get("Source", "")
+        place = volume_place(mount)
         is_local = place is VolumePlace.NODE or local_mount(mount, "") is not None
         if mount["Target"] == PROBE_TARGET or (not volumes and (place or is_local)):
             continue

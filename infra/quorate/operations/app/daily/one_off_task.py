@@ -97,7 +97,8 @@ class OneOffTask:
     def _start(self) -> ServiceTask:
         """Return the task once it runs, or cannot."""
         self.leader.ask(self._create)
-        task, shown = None, ""
+        task = None
+        shown = ""
         for elapsed in eager_polls(1.0, START_SECONDS):
             tasks = self.leader.ask(self._tasks)
             if tasks is None or (not tasks and elapsed > REQUEST_SECONDS):

@@ -46,7 +46,9 @@ def read_usage(
         pages = pool.map(partial(_fetch, shell, METRICS_PATH), asked)
         histories = pool.map(partial(_fetch, shell, f"{HISTORY_PATH}?{query}"), asked)
         responses = list(zip(asked, pages, histories, strict=True))
-    samples, kills, errors = dict[tuple[str, str, str], float](), Counter[str](), {}
+    samples = dict[tuple[str, str, str], float]()
+    kills = Counter[str]()
+    errors = {}
     for node, page, history in responses:
         if trouble := page.trouble or history.trouble:
             errors[node.hostname_or_id] = trouble
@@ -65,7 +67,8 @@ def read_usage(
 
     usage = {}
     for service in tasks:
-        cpu, memory = total(SERIES_CPU, service), total(SERIES_MEMORY, service)
+        cpu = total(SERIES_CPU, service)
+        memory = total(SERIES_MEMORY, service)
         count = None if errors and not kills[service] else kills[service]
         usage[service] = ServiceUsage(cpu, None if memory is None else int(memory), count)
     return usage, errors

@@ -34,7 +34,8 @@ class DatabaseLogs(ServiceLogs):
         super().__init__(table, service, warn)
         self._identifier = identifier
         self._markers: dict[str, str] = {}
-        self._newest, self._error = "", ""
+        self._newest = ""
+        self._error = ""
 
     def read_into(self, store: LineStore, since: float | None, tail: int | None) -> None:
         start = time.time() - since if since else 0
@@ -77,7 +78,8 @@ class DatabaseLogs(ServiceLogs):
 
     def _read(self, name: str, written: float) -> Iterator[LogLine]:
         """Yield the unread lines of a file. A statement's further lines get the time of its first."""
-        at, is_pending = written, True
+        at = written
+        is_pending = True
         while is_pending:
             with translate_aws_errors("rds DownloadDBLogFilePortion"):
                 portion = self._rds.download_db_log_file_portion(

@@ -38,7 +38,8 @@ def replace_service(draft: Draft, name: str, instance: ManagedDatabase, identity
     original = draft.services[name]
     networks = dict(original.get("networks") or {"default": None})
     if all(draft.document["networks"].get(key, {}).get("internal") for key in networks):
-        draft.document["networks"][f"{name}-egress"], networks[f"{name}-egress"] = {}, None
+        draft.document["networks"][f"{name}-egress"] = {}
+        networks[f"{name}-egress"] = None
     draft.services[name + SETUP_SUFFIX] = _setup(draft, name, instance, identity) | {
         "networks": dict.fromkeys(networks)
     }
@@ -88,7 +89,8 @@ def _relay_image(draft: Draft, name: str) -> str:
 
 
 def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) -> Model:
-    original, secret = draft.services[name], f"{name}-master"
+    original = draft.services[name]
+    secret = f"{name}-master"
     draft.document["secrets"][secret] = {
         "labels": {LABEL_SOURCE: f"secretsmanager:{instance.secret}#password"}
     }

@@ -38,7 +38,8 @@ _PASSWORD_VARIABLE = re.compile(r"""POSTGRES_PASSWORD["']?[:=] *["']?\$\{?(\w+)"
 
 def use_databases(draft: Draft) -> list[Finding]:
     """Raises Unknown if a service names a database and the cluster's list cannot be read."""
-    sources, service = Sources(draft.application), draft.application.service
+    sources = Sources(draft.application)
+    service = draft.application.service
     named = {name: database for name in draft.services if (database := sources.database(name))}
     cluster = read_databases(draft.table) if named else ManagedDatabases()
     if problems := [problem for name in named for problem in _problems(draft, sources, name, named, cluster)]:
@@ -62,8 +63,10 @@ def use_databases(draft: Draft) -> list[Finding]:
 def _problems(
     draft: Draft, sources: Sources, name: str, named: Mapping[str, str], cluster: ManagedDatabases
 ) -> Iterator[Finding]:
-    path, database = ("services", name, "x-quorate"), named[name]
-    version, instance = postgres.major_version(draft.services[name]), cluster.named(database)
+    path = ("services", name, "x-quorate")
+    database = named[name]
+    version = postgres.major_version(draft.services[name])
+    instance = cluster.named(database)
     reasons = list(postgres.obstacles(name, draft.model["services"]))
     if not reasons and instance and version != instance.version:
         reasons.append(f"its image is PostgreSQL {version}, and the instance has version {instance.version}")
@@ -141,7 +144,8 @@ def _restored(draft: Draft) -> list[ManagedDatabase]:
 
 
 def _warnings(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
-    original, dropped = draft.model["services"][name], sources.dropped_mounts(name)
+    original = draft.model["services"][name]
+    dropped = sources.dropped_mounts(name)
     mounts = [mount for mount in original.get("volumes", ()) if mount["target"] not in dropped]
     for setting, remedy in postgres.ignored_settings({**original, "volumes": mounts}):
         yield sources.finding(

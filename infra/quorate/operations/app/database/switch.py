@@ -48,10 +48,8 @@ def record_identities(engine: StackEngine, stack: str, specs: Mapping[str, Raw])
     """Call this before the stack's services are removed."""
     if not (present := identities(specs)):
         return
-    name, labels = (
-        f"quorate-databases-{hashlib.sha256(stack.encode()).hexdigest()[:16]}",
-        {**present, _LABEL_RECORD: stack},
-    )
+    name = f"quorate-databases-{hashlib.sha256(stack.encode()).hexdigest()[:16]}"
+    labels = {**present, _LABEL_RECORD: stack}
     if existing := _records(engine, stack).get(name):
         # An interrupted removal has recorded services that are gone by now.
         labels = {**existing["Spec"]["Labels"], **labels}
@@ -82,7 +80,8 @@ def _records(engine: StackEngine, stack: str) -> dict[str, Raw]:
 
 def _stop(engine: StackEngine, stack: str, names: Collection[str]) -> bool:
     """Return whether the services have no task left on a node that responds."""
-    state, ready = engine.stack(stack), {node.id for node in engine.nodes() if node.ready}
+    state = engine.stack(stack)
+    ready = {node.id for node in engine.nodes() if node.ready}
     services = [service for service in state.services if service.name in names]
     for service in services:
         if service.replicas is None:

@@ -131,11 +131,13 @@ def decide(
             raise UsageError(
                 f"--public needs a domain, and cluster {target.cluster} has none. Give it one with --domain"
             )
-        public, decided[route[0]].port = sorted({*public, route[0]}), route[1]
+        public = sorted({*public, route[0]})
+        decided[route[0]].port = route[1]
     elif ports and target.routes and not public:
         chosen = _sole_server(services, ports) or choose_public(ports)
         if chosen:
-            public, decided[chosen].port = [chosen], ports[chosen]
+            public = [chosen]
+            decided[chosen].port = ports[chosen]
     storage = {
         v.key: _storage(
             v, replace(target, efs=False) if v.key in database_volumes else target, services, public
@@ -253,7 +255,8 @@ def _replace_data_directories(root: Path, model: Model, decided: Mapping[str, Se
     binds = [(name, m) for name, s in model["services"].items() for m in s["volumes"] if m["type"] == "bind"]
     keys: dict[str, str] = {}
     for name, mount in binds:
-        source, target = mount["source"], mount["target"]
+        source = mount["source"]
+        target = mount["target"]
         holds_data = source in data or (_DATA_PATH.search(target) and not CONFIGURATION_PATH.search(target))
         is_file = os.path.isfile(unescaped(source))  # noqa: PTH113 - it never raises
         # Other paths, such as /var/lib/docker, belong to the host rather than to the project.
@@ -293,7 +296,8 @@ def _keeps_sqlite(service: Model, mount: Model) -> bool:
     """Without such a mount, each container would write to its own copy, and every release would delete it."""
     if mount["type"] != "bind" or mount.get("read_only"):
         return False
-    source, target = Path(unescaped(mount["source"])), PurePosixPath(mount["target"])
+    source = Path(unescaped(mount["source"]))
+    target = PurePosixPath(mount["target"])
     inner = [m["target"] for m in service["volumes"] if not target.is_relative_to(m["target"])]
     paths = (target / file.relative_to(source) for file in sqlite_files(source))
     return any(not any(map(path.is_relative_to, inner)) for path in paths)

@@ -115,7 +115,8 @@ def _expand_wildcards(origins: list[str], context: Path) -> Iterator[str]:
 def _final_stage(build: Model) -> _Stage:
     context = Path(unescaped(build.get("context", "")))
     text = dockerfile_text(build).replace("\r", "\n")
-    stages, stage = dict[str, _Stage](), _Stage()
+    stages = dict[str, _Stage]()
+    stage = _Stage()
     global_arguments = stage.variables
     text = re.sub(r"\\[ \t]*\n\s*", " ", _HEREDOC.sub("", re.sub(r"(?m)^[ \t]*#.*\n", "", text)))
     for line in text.replace("\0", "").splitlines():

@@ -91,12 +91,14 @@ def _checked(root: Path, name: str, origin: str) -> str:
 
 
 def _suggested(root: Path, public: tuple[str, int] | None, choose: ChooseFiles) -> Selection:
-    production, others = production_files(root), compose_files_in(root)
+    production = production_files(root)
+    others = compose_files_in(root)
     if default := find_compose_file(root):
         choices = [choice for name in production for choice in ([name], [default.name, name])]
         if chosen := choose([*choices, [default.name]]) if choices else [default.name]:
             return Selection(root, chosen)
-        base, other = default.name, shlex.quote(production[0])
+        base = default.name
+        other = shlex.quote(production[0])
         warning = (
             f"init has read {base}, and not {' or '.join(production)}. To deploy that instead, run init with "
             f"`-f {other}`, or with `-f {base} -f {other}` if it only overrides settings"

@@ -70,12 +70,11 @@ def needed_files(service: Model, mount: Model, build: Model) -> Iterator[Path]:
     source = Path(unescaped(mount["source"]))
     if os.path.isfile(source) and source.name != ".env":  # noqa: PTH113
         yield source
-    data, is_covered = data_directories(service, mount).values(), _inner_mounts(service, mount)
+    data = data_directories(service, mount).values()
+    is_covered = _inner_mounts(service, mount)
     # A mount of the whole context has much that .dockerignore omits on purpose.
-    is_context, is_ignored = (
-        Path(unescaped(build.get("context", ""))).is_relative_to(source),
-        ignore_rule(build),
-    )
+    is_context = Path(unescaped(build.get("context", ""))).is_relative_to(source)
+    is_ignored = ignore_rule(build)
 
     def is_needed(path: Path) -> bool:
         if _NOT_NEEDED.fullmatch(path.name) or any(map(path.is_relative_to, data)) or is_covered(path):

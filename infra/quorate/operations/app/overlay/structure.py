@@ -20,7 +20,8 @@ _ENV_FILE = re.compile(r"env file (.+?) not found")
 
 def read_structure(selection: Selection, stack: str = "app") -> Model:
     """Return Compose's model, with stand-ins for missing variables and env files. Raises UsageError."""
-    root, placeholders = selection.root, dict[str, str]()
+    root = selection.root
+    placeholders = dict[str, str]()
     added = {root / name: text for name, text in selection.generated.items()}
     while True:
         try:

@@ -127,7 +127,8 @@ def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:
     ids = {config.name: config.id for config in configs}
     for file, text in wanted.files.items():
         if (name := wanted.config_name(file)) not in ids:
-            data, own = base64.b64encode(text.encode()).decode(), {**labels, LABEL_DIGEST: wanted.name}
+            data = base64.b64encode(text.encode()).decode()
+            own = {**labels, LABEL_DIGEST: wanted.name}
             ids[name] = engine.create_object("config", {"Name": name, "Labels": own, "Data": data})
     spec = wanted.spec(ids)
     engine.write_service(

@@ -14,7 +14,8 @@ from quorate.operations.deploy.findings import Finding
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK
 
-DEFAULT_TIMEOUT_SECONDS, MAX_TIMEOUT_SECONDS = 60, 3600
+DEFAULT_TIMEOUT_SECONDS = 60
+MAX_TIMEOUT_SECONDS = 3600
 _MAX_HOSTS = 20
 _MAX_PATH = 200
 _LAST_PORT = 65535
@@ -108,7 +109,8 @@ def routes_of(specs: Mapping[str, Raw]) -> list[Route]:
         labels = spec.get("Labels") or {}
         if re.fullmatch(r"[a-zA-Z0-9_-]{1,63}", name) and not job_of_run(spec):
             with suppress(KeyError, ValueError):
-                port, stack = parse_port(labels[LABEL_PORT]), labels.get(LABEL_STACK, name)
+                port = parse_port(labels[LABEL_PORT])
+                stack = labels.get(LABEL_STACK, name)
                 for host, path in map(split_address, parse_hosts(labels[LABEL_HOST])):
                     routes.append(Route(host, name, port, stack, path, timeout_of(labels)))
     return routes

@@ -85,7 +85,8 @@ def _avoid_virtual_ips(draft: Draft) -> None:
 
 
 def _validate(draft: Draft, name: str) -> None:
-    labels, service = draft.labels(name), draft.services[name]
+    labels = draft.labels(name)
+    service = draft.services[name]
     if LABEL_PORT not in labels:
         raise ValueError(f"{LABEL_HOST} requires {LABEL_PORT}, the container's HTTP port")
     parse_port(labels[LABEL_PORT])
@@ -126,7 +127,8 @@ def _drop_inherited_hosts(draft: Draft, names: Sequence[str]) -> dict[str, list[
 def _assign_hosts(
     draft: Draft, name: str, domains: Sequence[str] | None, defaults: Sequence[tuple[str, str]]
 ) -> Iterator[Finding]:
-    app, labels = draft.application, draft.labels(name)
+    app = draft.application
+    labels = draft.labels(name)
     subject = app.service(name)
     covered = f"the certificate covers {', '.join(domains)}" if domains else "the certificate is not in ACM"
     if LABEL_HOST not in labels:

@@ -24,7 +24,9 @@ from quorate.operations.programs import output_of
 from quorate.swarm.docker.image_copy import ImageCopier
 from quorate.swarm.state.registry_login import read_login
 
-_NAME, _VERSION, _VARIABLE = "haproxy", "3.0", "QUORATE_INGRESS_IMAGE"
+_NAME = "haproxy"
+_VERSION = "3.0"
+_VARIABLE = "QUORATE_INGRESS_IMAGE"
 _SOURCE = f"{_NAME}:{_VERSION}"
 _ARCHITECTURES = ("amd64", "arm64")
 _MANIFEST = "application/vnd.docker.distribution.manifest.v2+json"
@@ -86,7 +88,8 @@ def _monthly_copy(
 ) -> str:
     """The tag is written last, so an interrupted copy starts again. The same source gives the same digest."""
     repository = repository_path(plan.cluster, INGRESS_STACK, _NAME)
-    address, tag = f"{plan.ecr_registry}/{repository}", time.strftime(f"{_VERSION}-%Y-%m", time.gmtime())
+    address = f"{plan.ecr_registry}/{repository}"
+    tag = time.strftime(f"{_VERSION}-%Y-%m", time.gmtime())
     try:
         for image in ecr.batch_get_image(repositoryName=repository, imageIds=[{"imageTag": tag}])["images"]:
             return f"{address}@{image['imageId']['imageDigest']}"

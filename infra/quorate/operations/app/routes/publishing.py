@@ -83,7 +83,8 @@ def set_routes(
     serving = routes if serving is None else serving
     ingress = Ingress(leader, report)
     with leader.snapshot(*stack_listings(INGRESS_STACK), *_ROUTE_LISTS):
-        state, (records, services) = ingress.state(), leader.ask(_read)
+        state = ingress.state()
+        records, services = leader.ask(_read)
     labelled = {route for service in services for route in _labelled(service) if route.stack == stack}
     has_record = any(_stack_of(record) == stack for record in records)
     if not (routes or serving or labelled or has_record):
@@ -153,10 +154,8 @@ def _record(engine: StackEngine, stack: str, routes: Collection[Route], serving:
     _expire_claims(engine)
     for finding in taken_hosts(routes, _routes(engine)):
         raise Failed(finding.message)
-    name, document = (
-        f"quorate-routes.{secrets.token_hex(8)}",
-        {"seconds": _NEVER, **claim_fields(routes, serving)},
-    )
+    name = f"quorate-routes.{secrets.token_hex(8)}"
+    document = {"seconds": _NEVER, **claim_fields(routes, serving)}
     engine.create_config(name, dict([_CLAIMS, (LABEL_STACK, stack)]), json.dumps(document).encode())
     delete_route_record(engine, stack, keep=name)
 

@@ -25,13 +25,15 @@ from quorate.swarm.state.services import Raw
 
 PROBE_LABEL = "quorate.port-probe"
 """The engine label of the node images that contain the probe."""
-PROBE_SOURCE, PROBE_TARGET = "/usr/bin/busybox", "/.quorate/busybox"
+PROBE_SOURCE = "/usr/bin/busybox"
+PROBE_TARGET = "/.quorate/busybox"
 _READY_MARK = "/dev/shm/.quorate-ready"  # noqa: S108 - in the container, where any user may write it
 _SECOND = 10**9
 _TIMING = {"Interval": 2 * _SECOND, "Timeout": 30 * _SECOND, "Retries": 45}
 """For a service without a check of its own."""
 _DOCKER_INTERVAL = 30 * _SECOND
-_START_INTERVAL, _MIN_START_PERIOD = _SECOND // 4, 10 * _SECOND
+_START_INTERVAL = _SECOND // 4
+_MIN_START_PERIOD = 10 * _SECOND
 
 
 def probed_address(route: Route) -> str:
@@ -51,7 +53,8 @@ def own_check(check: Raw, image: Raw | None) -> list[str]:
 
 def with_probe(spec: Raw, image: Raw | None) -> Raw:
     """Wrap a service's health check in the probe. `image` is its image's configuration, if that is known."""
-    check, routes = container_of(spec).get("Healthcheck") or {}, routes_of({spec["Name"]: spec})
+    check = container_of(spec).get("Healthcheck") or {}
+    routes = routes_of({spec["Name"]: spec})
     own = own_check(check, image)
     router = f"tasks.{ROUTER}" if routes else ""
     addresses = " ".join(map(probed_address, routes)) or "localhost/"

@@ -15,7 +15,8 @@ from quorate.operations.app.routes.verification import RouteCheck, verify_routes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.state.services import Raw, SwarmService
 
-_BEFORE_SECONDS, _AT_ONCE_SECONDS = 10, 2
+_BEFORE_SECONDS = 10
+_AT_ONCE_SECONDS = 2
 _STATUS_CHANGE = "status-change"
 
 

@@ -76,7 +76,8 @@ def verify_routes(
     """Request `/` of each host until it responds with a status below 500, for a limited time."""
     live = {name: read_service(raw) for name, raw in leader.ask(lambda e: e.objects("service")).items()}
     routes = sorted(r for r in routes_of({name: s.spec for name, s in live.items()}) if r.stack == stack)
-    checks, balancer = [], cache(partial(_balancer, table))
+    checks = []
+    balancer = cache(partial(_balancer, table))
     for route in routes:
         if ROUTER not in live:
             checks.append(_unverified(route, "the router is not installed"))
@@ -101,7 +102,8 @@ def _verify(
     *,
     balancer: Callable[[], str],
 ) -> RouteCheck:
-    failure, limit = None, max(_RETRY_SECONDS, warm_up_seconds)
+    failure = None
+    limit = max(_RETRY_SECONDS, warm_up_seconds)
     for attempt, elapsed in enumerate(eager_polls(3.0)):
         leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
         check = _request(route, router_id)
@@ -113,7 +115,8 @@ def _verify(
         if check.state == "ok":
             return check
         if check.state == "failed" and failure is None:
-            failure, limit = check, elapsed + _RETRY_SECONDS
+            failure = check
+            limit = elapsed + _RETRY_SECONDS
         if elapsed >= limit:
             break
         if attempt == 0:

@@ -65,7 +65,8 @@ def _translate_files(draft: Draft, sources: Sources) -> Iterator[Finding]:
         for name, definition in draft.document[section].items():
             if draft.dotenv and definition.get("file") in map(escaped, draft.application.dotenv_files):
                 definition["file"] = private_file(draft, f"{section}/{name}", draft.dotenv.read_bytes())
-            variable, content = definition.pop("environment", ""), unescaped(definition.pop("content", ""))
+            variable = definition.pop("environment", "")
+            content = unescaped(definition.pop("content", ""))
             file = unescaped(definition.get("file", ""))
             if section == "secrets" and LABEL_SOURCE in definition.get("labels", {}):
                 definition.pop("file", None)  # The value from AWS replaces the laptop's.
@@ -83,7 +84,8 @@ def _translate_files(draft: Draft, sources: Sources) -> Iterator[Finding]:
 def _remove_unsupported(
     sources: Sources, value: Any, pattern: str, path: tuple[str, ...]
 ) -> Iterator[Finding]:
-    supported, has_names = SUPPORTED_KEYS.get(pattern, "").split(), f"{pattern}.*" in SUPPORTED_KEYS
+    supported = SUPPORTED_KEYS.get(pattern, "").split()
+    has_names = f"{pattern}.*" in SUPPORTED_KEYS
     for mapping in value if isinstance(value, list) else [value]:
         for key in list(mapping) if isinstance(mapping, dict) and (supported or has_names) else ():
             inner = f"{pattern}.{'*' if has_names else key}".lstrip(".")

@@ -21,7 +21,8 @@ _BEFORE_ADDRESS = r"(?<!-u)(?<!--user)(?<!:)[\s\0](?=[\w.-]+:\d)"
 
 
 def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool) -> Iterator[Finding]:
-    service, check = draft.model["services"][name], draft.services[name].get("healthcheck", {})
+    service = draft.model["services"][name]
+    check = draft.services[name].get("healthcheck", {})
     names = {name, service.get("container_name", name), service.get("hostname", name)}
     # /etc/hosts has these names, but a routed service can lose its host name.
     names -= {re.split("[=:]", entry)[0] for entry in service.get("extra_hosts", ())}

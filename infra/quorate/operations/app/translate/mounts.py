@@ -27,12 +27,16 @@ _REMEDY = (
 
 
 def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
-    service, root = draft.services[name], draft.application.root
-    mounts, service["volumes"] = service.get("volumes", []), []
-    dropped, repository = sources.dropped_mounts(name), repository_of(root)
+    service = draft.services[name]
+    root = draft.application.root
+    mounts = service.get("volumes", [])
+    service["volumes"] = []
+    dropped = sources.dropped_mounts(name)
+    repository = repository_of(root)
     # A mount inside another one hides that one's files, so the innermost are translated first.
     for mount in sorted(mounts, key=lambda mount: mount["target"], reverse=True):
-        source, target = Path(unescaped(mount.get("source", ""))), unescaped(mount["target"])
+        source = Path(unescaped(mount.get("source", "")))
+        target = unescaped(mount["target"])
         if target.rstrip("/") in dropped:
             continue
         if mount["type"] == "bind" and source.is_relative_to(repository):
@@ -69,16 +73,19 @@ def private_file(draft: Draft, key: str, content: bytes) -> str:
 
 
 def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None:
-    service, source = draft.services[name], Path(unescaped(mount["source"]))
+    service = draft.services[name]
+    source = Path(unescaped(mount["source"]))
     if draft.dotenv and source in draft.application.dotenv_files:
-        source, repository = draft.dotenv, draft.dotenv.parent
+        source = draft.dotenv
+        repository = draft.dotenv.parent
     taken = [
         unescaped(entry["target"])
         for key in ("volumes", "configs", "secrets")
         for entry in service.get(key, ())
         if "target" in entry
     ]
-    read_only, is_web_root = bool(mount.get("read_only")), bool(WEB_ROOT.search(mount["target"]))
+    read_only = bool(mount.get("read_only"))
+    is_web_root = bool(WEB_ROOT.search(mount["target"]))
     # A web server would publish the file, and stored variables must not mix with this machine's.
     if is_web_root or (draft.dotenv and source / ".env" in draft.application.dotenv_files):
         taken.append(f"{unescaped(mount['target'])}/.env")

@@ -67,7 +67,8 @@ def read_usage(
             # Only the paths of an included or extended file are relative to that file.
             base = Path(file) if file and Path(file) not in application.files else application.files[0]
             _read_env_files(usage, application, written, values, base.parent)
-            build, environment = written.get("build"), _assignments(written.get("environment"))
+            build = written.get("build")
+            environment = _assignments(written.get("environment"))
             arguments = _assignments(build.get("args")) if isinstance(build, dict) else {}
             usage.names |= {key for key, value in (*environment.items(), *arguments.items()) if value is None}
             usage.names |= references(json.dumps(written))
@@ -81,7 +82,8 @@ def read_usage(
                 json.dumps([(other.get(section) or {}).get(key) for other in templates])
             )
         if any(Path(unescaped(path)) in application.dotenv_files for path in paths):
-            usage.reads_dotenv, usage.overridden = True, set()
+            usage.reads_dotenv = True
+            usage.overridden = set()
         if service.get("profiles") and application.profiles is None:
             usage.names.add("COMPOSE_PROFILES")
     return usages
@@ -147,7 +149,8 @@ def _read_env_files(
             written = (entry["path"] if isinstance(entry, dict) else entry).removeprefix(f"{directory}/")
             file = Path(os.path.normpath(directory / compose_value(written, values)))
             if file in application.dotenv_files:
-                usage.reads_dotenv, usage.overridden = True, set()
+                usage.reads_dotenv = True
+                usage.overridden = set()
             elif file.is_file():
                 usage.env_files.append(file)
                 for statement in statements(read_env_text(str(file))):

@@ -73,7 +73,9 @@ class Resolved:
 
 def resolve(application: Application, stored: StoredVariables, folder: Path) -> Resolved:
     """`folder` is a private temporary directory. Raises UsageError if Compose refuses the files."""
-    root, files, view = application.root, application.files, folder / "view"
+    root = application.root
+    files = application.files
+    view = folder / "view"
     if stored.in_use:
         # The shell is left out as well, so that every machine deploys the same values.
         shell = {name: value for name, value in os.environ.items() if name in _MACHINE}
@@ -91,9 +93,11 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
     except UsageError as error:
         message = SecretMask(secret_values(values))(str(error).replace(str(view), ""))
         raise UsageError(_with_remedy(application, message, values | shell)) from None
-    model, written = View(view).with_real_paths(output.model), written_models(application)
+    model = View(view).with_real_paths(output.model)
+    written = written_models(application)
     known = {**values, **shell, "PWD": str(application.root)}
-    templates, usage = written, read_usage(application, model, written, known)
+    templates = written
+    usage = read_usage(application, model, written, known)
     if re.search(r"\$|env_file", json.dumps(written)) or any(found.names for found in usage.values()):
         # Compose 2.26 cannot parse some files without their values, such as one with `${A:-./a}:/a:ro`.
         with suppress(UsageError, Unknown):

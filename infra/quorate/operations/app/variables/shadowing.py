@@ -14,7 +14,9 @@ from quorate.operations.deploy.findings import Finding
 
 
 def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
-    application, stored, sources = draft.application, resolved.stored, Sources(draft.application)
+    application = draft.application
+    stored = resolved.stored
+    sources = Sources(draft.application)
     dotenvs = set(map(os.path.realpath, application.dotenv_files))
 
     def finding(service: str, names: Iterable[str], file: Path, remedy: str) -> Finding:

@@ -38,7 +38,8 @@ def released_secrets(specs: Mapping[str, Raw]) -> list[bytes]:
     """Return the values to mask in deployed services, whose variables may have changed since."""
     values = []
     for spec in specs.values():
-        container, labels = container_of(spec), spec.get("Labels") or {}
+        container = container_of(spec)
+        labels = spec.get("Labels") or {}
         marked = {*labels.get(_LABEL_MASKED, "").split(), *released_names([spec])}
         environment = (entry.partition("=")[::2] for entry in container.get("Env") or ())
         values += secret_values(
@@ -90,7 +91,8 @@ def _record_names(draft: Draft, service: str, values: Mapping[str, str]) -> None
 
 
 def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: Usage) -> None:
-    service, in_files = draft.services[name], local_values(usage.env_files)
+    service = draft.services[name]
+    in_files = local_values(usage.env_files)
     command = unescaped(" ".join([*(service.get("entrypoint") or ()), *(service.get("command") or ())]))
     secrets = [value for key, value in values.items() if value and is_secret(key, value)]
     marks = [f"{start}-{start + len(value)}" for value in secrets if (start := command.find(value)) >= 0]
@@ -103,7 +105,9 @@ def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: U
 
 
 def _notes(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
-    application, stored, taken = draft.application, resolved.stored, resolved.used(resolved.values)
+    application = draft.application
+    stored = resolved.stored
+    taken = resolved.used(resolved.values)
     stack = application.stack
     if taken and not stored.in_use:
         cause = f"using variables from {DOTENV} and the shell: {_listed(taken)}"
@@ -143,8 +147,11 @@ def _joined_lines(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
 
 
 def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
-    application, stack, stored = draft.application, draft.application.stack, resolved.stored
-    sources, released = Sources(application), released_names(draft.running.values())
+    application = draft.application
+    stack = draft.application.stack
+    stored = resolved.stored
+    sources = Sources(application)
+    released = released_names(draft.running.values())
     local = local_values(application.dotenv_files).keys()
     set_or_unset = (
         f"Store it with `quorate variables set NAME{env}`, or release without it after "
