@@ -40,7 +40,8 @@ class DeployLock:
     def take(self, engine: StackEngine) -> str | None:
         """Acquire the lock and return None, or return its current holder."""
         # The lock is usually free, so the first attempt does not look for it.
-        is_first, self._has_tried = not self._has_tried, True
+        is_first = not self._has_tried
+        self._has_tried = True
         found = None if is_first else self._find(engine)
         if found and found.data != self._nonce:
             # Restart the timer on a new connection: the holder could not renew without a leader either.

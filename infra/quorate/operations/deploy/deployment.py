@@ -58,12 +58,20 @@ class Deployment:
         mask: Callable[[str], str],
         is_verified: bool,
     ) -> None:
-        self._leader, self._request, self._source, self._prepared = leader, request, source, prepared
-        self._before, self._history, self._outcome = before, history, outcome
-        self._polls, self._is_verified = polls, is_verified
+        self._leader = leader
+        self._request = request
+        self._source = source
+        self._prepared = prepared
+        self._before = before
+        self._history = history
+        self._outcome = outcome
+        self._polls = polls
+        self._is_verified = is_verified
         self._stage = Stage.FAILED
         self._inspected: set[str] | None = None
-        ask, say, volumes = request.ask, request.say, volume_reader(request, prepared.specs.services)
+        ask = request.ask
+        say = request.say
+        volumes = volume_reader(request, prepared.specs.services)
         self._rollout = Rollout(
             ask,
             say,
@@ -89,7 +97,8 @@ class Deployment:
             self._stage = Stage.INTERRUPTED
         self._conclude()
         if error is None:
-            source, specs = self._source, self._prepared.specs
+            source = self._source
+            specs = self._prepared.specs
             versioned = isinstance(source, ComposeFiles) and has_versions(source, specs)
             if self._stage is Stage.CONVERGED and self._request.prune and versioned:
                 self._request.ask(partial(self._prune_versions, specs=specs))
@@ -110,7 +119,8 @@ class Deployment:
 
     def follow(self, meanwhile: Callable[[], None] | None = None) -> None:
         """Wait until no service is converging. Call `meanwhile` if only the period of stability remains."""
-        rollout, was_inspected = self._rollout, False
+        rollout = self._rollout
+        was_inspected = False
         for _ in self._polls():
             if not rollout.poll():
                 return
@@ -153,7 +163,8 @@ class Deployment:
 
     def _recorder(self) -> Callable[..., None]:
         """Return a function that records the stack as it is now, given whether it has `converged`."""
-        rollout, prepared = self._rollout, self._prepared
+        rollout = self._rollout
+        prepared = self._prepared
         written = set(prepared.order) - set(rollout.waiting)
         # A spec that Swarm has already rolled back does not match the file.
         rolled_back = {
@@ -171,7 +182,10 @@ class Deployment:
 
     def _conclude(self) -> None:
         """Complete the outcome, withdraw the migrations that have not started, and log the end."""
-        outcome, history, rollout, stage = self._outcome, self._history, self._rollout, self._stage
+        outcome = self._outcome
+        history = self._history
+        rollout = self._rollout
+        stage = self._stage
         outcome.services, outcome.not_updated = rollout.services, rollout.waiting
         outcome.seen_tasks = rollout.seen_tasks
         outcome.revision, outcome.former = history.revision or None, history.former

@@ -128,7 +128,8 @@ def _is_release(
         return False
     if not revisions:
         return last is None  # Another tool has deployed it.
-    latest, specs = revisions[-1], state.specs
+    latest = revisions[-1]
+    specs = state.specs
     if not latest.converged:
         # It has converged since its deployment ended, unless Swarm has rolled back a part of it.
         rolled_back = any(service.update.startswith("rollback") for service in state.services)

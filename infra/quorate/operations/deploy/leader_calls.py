@@ -106,7 +106,9 @@ class LeaderCalls:
 
     def close(self) -> None:
         """A login that is still under way ends when it completes, or with this process."""
-        early, self._early, self._engine = self._early, None, None
+        early = self._early
+        self._early = None
+        self._engine = None
         if early:
             early.add_done_callback(_log_out)
         self._open.close()

@@ -62,10 +62,12 @@ def require_converged(
     first = min(short, key=lambda progress: (progress.state != "failed", progress.service not in migrations))
     result = "has failed" if first.state == "failed" else f"did not converge in {timeout:g} s"
     others = ", ".join(progress.service for progress in short if progress is not first)
-    subject, advice = first.service, where_to_look(first.service, first.service in migrations)
+    subject = first.service
+    advice = where_to_look(first.service, first.service in migrations)
     if first.service in migrations:
         fix = "Fix it and deploy again" if first.state == "failed" else "It continues; deploy again to finish"
-        subject, advice = f"migration {subject}", f"{fix}. {advice}"
+        subject = f"migration {subject}"
+        advice = f"{fix}. {advice}"
     raise Failed(
         f"{subject} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
         f"{held}{advice}"

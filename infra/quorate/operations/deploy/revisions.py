@@ -155,8 +155,10 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
     found = []
     for config in engine.configs(LABEL_REVISION_OF, stack):
         try:
-            number, content = int(config.name.rpartition(".")[2]), _decode(config.data)
-            specs, fingerprints = content["specs"], content["fingerprints"]
+            number = int(config.name.rpartition(".")[2])
+            content = _decode(config.data)
+            specs = content["specs"]
+            fingerprints = content["fingerprints"]
             migrations = frozenset(content.get("migrations", ()))
             origin = Origin(str(content.get("deployed_by", "")), str(content.get("commit", "")))
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):

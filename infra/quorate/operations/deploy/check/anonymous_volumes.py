@@ -53,7 +53,8 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
 
 def anonymous_volume(spec: Raw, path: str) -> Finding:
     """Describe a running task's anonymous volume."""
-    name, bypassed = spec["Name"], _bypassed_mount(spec, path)
+    name = spec["Name"]
+    bypassed = _bypassed_mount(spec, path)
     subject = (
         _describe_bypass(name, path, bypassed) if bypassed else f"{name} stores {path} in an anonymous volume"
     )
@@ -84,7 +85,8 @@ def _bypassed_mount(spec: Raw, path: str) -> Raw | None:
     if any(PurePosixPath(mount["Target"]) == anonymous for mount in mounts_of(spec)):
         return None  # The file itself asks for this anonymous volume.
     for mount in mounts_of(spec):
-        place, kind = volume_place(mount), classify_mount(mount, spec)
+        place = volume_place(mount)
+        kind = classify_mount(mount, spec)
         if mount.get("ReadOnly") or not mount.get("Source") or kind is MountClass.DISPOSABLE:
             continue
         target = PurePosixPath(mount["Target"])

@@ -65,7 +65,8 @@ def check_capacity(
         for offer in offers
         for load in islice(offer.coming(after.services), purchase.for_pending[offer.pool])
     ]
-    unplaced, problems = [], []
+    unplaced = []
+    problems = []
     for name, outcome in sorted(short.items()):
         service = services[name]
         if service.replicas:
@@ -191,7 +192,9 @@ def _availability_advice(service: Service, matching: Sequence[NodeInfo]) -> tupl
 
 def _constraint_advice(service: Service, nodes: Sequence[NodeInfo]) -> tuple[str, str]:
     """Advise on every constraint that blocks the service by itself, so that one retry can fix them all."""
-    labels, unmatched, unavailable = [], [], []
+    labels = []
+    unmatched = []
+    unavailable = []
     for constraint in service.constraints:
         matching = [node for node in nodes if satisfies(node, constraint)]
         if matching and not any(node.ready and node.active for node in matching):

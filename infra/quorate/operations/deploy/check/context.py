@@ -102,7 +102,8 @@ class Context:
     @cached_property
     def displaced(self) -> set[str]:
         """The services with a running task on a node that their new constraints exclude."""
-        nodes, before = {node.id: node for node in self.now.nodes}, self.plan.before
+        nodes = {node.id: node for node in self.now.nodes}
+        before = self.plan.before
         return {
             service.name
             for service in before.services
@@ -134,7 +135,9 @@ def gather_context(request: DeployRequest, plan: StackPlan) -> Context:
 
 
 def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) -> Context:
-    wanted, live, now = plan.specs.services, engine.objects("service"), engine.occupancy()
+    wanted = plan.specs.services
+    live = engine.objects("service")
+    now = engine.occupancy()
     pruned = plan.current.keys() - wanted.keys() if request.prune else ()
     removed = {name: live.pop(name)["ID"] for name in pruned if name in live}
     skipped = []

@@ -82,9 +82,11 @@ def check_subpaths(context: Context) -> Iterator[Finding]:
             if not _expanded(context, entries(entries(node).get("volume")).get("subpath")):
                 continue
             if not (mount.get("VolumeOptions") or {}).get("Subpath"):
-                culprit, remedy = "this Docker CLI", "Use Docker CLI 28 or later"
+                culprit = "this Docker CLI"
+                remedy = "Use Docker CLI 28 or later"
             elif parse_api_version(context.answers.api_version) < _SUBPATH_API:
-                culprit, remedy = "the cluster's engine", "Upgrade the nodes to Docker Engine 26 or later"
+                culprit = "the cluster's engine"
+                remedy = "Upgrade the nodes to Docker Engine 26 or later"
             else:
                 continue
             cause = (

@@ -43,7 +43,8 @@ def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> It
         reservations = SwarmService("", 0, spec).resources.get("Reservations") or {}
         for resource in reservations.get("GenericResources") or ():
             wanted = resource.get("DiscreteResourceSpec") or {}
-            kind, count = wanted.get("Kind", ""), wanted.get("Value", 0)
+            kind = wanted.get("Kind", "")
+            count = wanted.get("Value", 0)
             offered = max((node.generic_resources.get(kind, 0) for node in nodes), default=0)
             if wanted and offered < count:
                 limit = f"more than {offered}" if offered else "it"

@@ -55,7 +55,8 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
     found = replace(_preview(context, prune=request.prune), findings=findings)
     if not request.rollback:
         found = _migrate_emptied_databases(found, context)
-    wanted, removed = plan.specs.services, [*context.removed.values(), *plan.recreated]
+    wanted = plan.specs.services
+    removed = [*context.removed.values(), *plan.recreated]
     prepared = Prepared(plan.specs, found, (), removed, plan.replaced, port_holders(wanted, context.live))
     if prepared.blockers:
         return prepared

@@ -92,7 +92,8 @@ def _references(answers: EngineAnswers, specs: StackSpecs, existing: Objects) ->
 
 
 def _network(answers: EngineAnswers, stack: str, spec: Raw, raw: Raw | None) -> Iterator[Finding]:
-    name, driver = spec["Name"], spec["Driver"]
+    name = spec["Name"]
+    driver = spec["Driver"]
     if raw is not None and (raw.get("Labels") or {}).get(LABEL_STACK) != stack:
         cause = f"network {name} already exists outside this stack"
         yield Finding("name-in-use", name, cause, "Rename it, or set `external: true`")
@@ -129,7 +130,9 @@ def _is_cidr(subnet: str) -> bool:
 
 
 def _file(answers: EngineAnswers, kind: str, spec: Raw, raw: Raw | None) -> Iterator[Finding]:
-    name, size, limit = spec["Name"], content_size(spec), size_limit(kind, answers.api_version)
+    name = spec["Name"]
+    size = content_size(spec)
+    limit = size_limit(kind, answers.api_version)
     if not FILE_NAME.fullmatch(name):
         cause = f"invalid {kind} name {name!r:.100}: expected at most 64 letters, digits, -, _ and ."
         yield Finding("invalid-name", name, cause)

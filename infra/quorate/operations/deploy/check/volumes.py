@@ -29,7 +29,8 @@ from quorate.swarm.state.volumes import VolumePlace, local_mount, volume_place
 
 def new_volumes(context: Context) -> Iterator[NewVolume]:
     """List the local and durable volumes that the deployment will create empty."""
-    before, facts = context.plan.before, context.facts
+    before = context.plan.before
+    facts = context.facts
     live = [*before.services, *map(swarm.read_service, context.live.values())]
     known = KnownData(facts.registry, facts.inventories, live, before.tasks)
     seen = {name for service in live if service.replicas != 0 for name in known.other_names(service)}
@@ -60,10 +61,12 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
     for service in (service for service in context.services if service.name in context.plan.current):
         if LABEL_DATABASE in service.labels:
             continue  # A switch to RDS needs its own consent.
-        name, live = service.name, context.plan.current[service.name]
+        name = service.name
+        live = context.plan.current[service.name]
         sources = {PurePosixPath(mount["Target"]): mount.get("Source") for mount in mounts_of(service.spec)}
         for mount in mounts_of(live):
-            old, target = mount.get("Source"), mount["Target"]
+            old = mount.get("Source")
+            target = mount["Target"]
             if old in sources.values() or not _holds_data(mount, live):
                 continue
             remedy = "The data stays where it is. To keep using it, restore the mount"

@@ -40,7 +40,8 @@ def new_anonymous_volumes(request: DeployRequest, before: StackState, state: Sta
     wanted = state.specs
     found = read_anonymous_volumes(request, replace(state, tasks=new), wanted)
     if any(found.paths.values()):
-        nodes, plan = request.ask(StackEngine.occupancy).nodes, request.readers.volume_facts().plan
+        nodes = request.ask(StackEngine.occupancy).nodes
+        plan = request.readers.volume_facts().plan
         for name, paths in found.paths.items():
             yield from (
                 anonymous_volume(wanted[name], path)

@@ -33,7 +33,8 @@ def with_content_names(
     engine: StackEngine, specs: StackSpecs, existing: Objects, *, only_sourced: bool = False
 ) -> StackSpecs:
     """Rename the configs and secrets, or only those from AWS. Their paths in containers do not change."""
-    objects, names = dict(specs.objects), {}
+    objects = dict(specs.objects)
+    names = {}
     for kind in FILE_KINDS:
         versions = {}
         for name, spec in specs.objects[kind].items():

@@ -19,7 +19,8 @@ from quorate.swarm.state.services import ServiceTask, SwarmService
 
 def spec_problems(service: SwarmService) -> Iterator[Finding]:
     """Check what depends only on the spec of a service that has durable volumes."""
-    name, mounts = service.name, durable_mounts(service.template)
+    name = service.name
+    mounts = durable_mounts(service.template)
     for mount in mounts:
         if not VOLUME_NAME.fullmatch(mount.volume_name(name, 1)):
             message = (

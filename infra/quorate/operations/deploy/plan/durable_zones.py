@@ -167,7 +167,8 @@ class _Planner:
         self, unplaced: Sequence[SwarmService], durable: Sequence[SwarmService], removed: Set[str]
     ) -> None:
         """Give each service a zone that fits it: where it runs, or else one with a second node to move to."""
-        zones, zone_of = self.result.zones, {node.id: node.zone for node in self.now.nodes}
+        zones = self.result.zones
+        zone_of = {node.id: node.zone for node in self.now.nodes}
 
         def place(now: Occupancy, service: SwarmService, zone: str) -> tuple[Occupancy, bool]:
             arriving = read_service({"ID": service.name, "Spec": with_volume_zone(service.spec, zone)})

@@ -44,7 +44,8 @@ def plan_followed_pins(
     rollback: bool,
 ) -> FollowedPins:
     """`specs` already have their own pins."""
-    result, services = FollowedPins(), [SwarmService(name, 0, spec) for name, spec in sorted(specs.items())]
+    result = FollowedPins()
+    services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.items())]
     work = [
         s for s in services if runs_to_completion(s, migrations) and local_sources(s.spec) and not s.is_global
     ]

@@ -21,7 +21,9 @@ class ImagePlan:
 
 def plan_images(specs: StackSpecs, current: Mapping[str, Raw]) -> ImagePlan:
     """Keep a service's digest if its tag cannot be looked up. The bare tag would replace all of its tasks."""
-    services, findings, unchecked = dict(specs.services), [], set()
+    services = dict(specs.services)
+    findings = []
+    unchecked = set()
     for name, spec in sorted(specs.services.items()):
         image = container_of(spec).get("Image", "")
         if (error := specs.lookup_errors.get(image)) is None:

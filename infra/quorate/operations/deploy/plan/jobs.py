@@ -59,7 +59,8 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     findings = [Finding("job-duplicated", unscheduled[0], *_DUPLICATES)] if duplicated else []
     if not jobs or not counts_finished_jobs(engine.nodes()):
         return JobPlan(specs, findings=tuple(findings))
-    services, recreated = dict(specs.services), []
+    services = dict(specs.services)
+    recreated = []
     existing = {service.name: service for service in before.services}
     for job in jobs:
         live = existing.get(job.name)

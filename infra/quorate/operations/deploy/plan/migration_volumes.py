@@ -36,7 +36,8 @@ class VolumeCopy:
 
 def database_services(name: str, dependencies: Dependencies) -> set[str]:
     """Return a migration and the services that it depends on, directly or not."""
-    found, unread = {name}, [name]
+    found = {name}
+    unread = [name]
     while unread:
         new = dependencies.get(unread.pop(), {}).keys() - found
         found |= new

@@ -97,9 +97,11 @@ def plan_stack_migrations(
         for name in sorted(former)
     ]
     released = next((found.specs for found in reversed(revisions) if found.converged), before.specs)
-    volumes, due = volume_reader(request, specs.services), {}
+    volumes = volume_reader(request, specs.services)
+    due = {}
     for live in (service for service in before.services if service.name in names):
-        name, found = live.name, volumes(live.name, before)
+        name = live.name
+        found = volumes(live.name, before)
         if (record := volume_record(live)) is None:  # An earlier release has written it.
             record = dict.fromkeys(database_volumes(name, released, request.dependencies, before, None), "")
         due[name] = volume_change(name, record, found, before) or _image_change(request, name, specs, before)
@@ -148,9 +150,11 @@ def plan_migrations(
     due: Mapping[str, str] | None = None,
 ) -> MigrationPlan:
     """Make each migration in `names` run once, unless it has succeeded and `due` has no reason for it."""
-    services, reasons = dict(specs.services), dict[str, str]()
+    services = dict(specs.services)
+    reasons = dict[str, str]()
     problems: list[Finding] = []
-    existing, current = {service.name: service for service in before.services}, before.specs
+    existing = {service.name: service for service in before.services}
+    current = before.specs
     for name in sorted(names):
         wanted = SwarmService(name, 0, _run_once(specs.services[name]))
         services[name] = wanted.spec

@@ -85,7 +85,9 @@ class _Planner:
 
     def pin_to_existing_data(self, service: SwarmService) -> bool:
         """Pin the service or say why not. Return whether it has no data yet and needs a node."""
-        name, result, home = service.name, self.result, self.homes.get(service.name)
+        name = service.name
+        result = self.result
+        home = self.homes.get(service.name)
         live = next((service for service in self.before.services if service.name == name), None)
         tasks, pin = (self.before.tasks_of(live), pin_of(live.spec)) if live else ([], None)
         reason = why_not_pinnable(service) or ("" if self.pinning.supported or home or pin else OLD_LEADER)
@@ -109,7 +111,8 @@ class _Planner:
         return False
 
     def _pin_first_time(self, service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
-        name, result = service.name, self.result
+        name = service.name
+        result = self.result
         if len({task.node for task in tasks if task.stays and task.node}) > 1:
             return False  # Swarm chooses the task to keep, and the steward then pins that one.
         inventories = self.pinning.inventories or {}
@@ -130,7 +133,8 @@ class _Planner:
         self, homeless: Sequence[SwarmService], services: Sequence[SwarmService], now: Occupancy
     ) -> None:
         """Pin services without data where Swarm would place them, or next to one that shares a volume."""
-        pins, instances = self.result.pins, {node.id: node.instance for node in self.nodes}
+        pins = self.result.pins
+        instances = {node.id: node.instance for node in self.nodes}
 
         def place(now: Occupancy, service: SwarmService, pin: Pin | None) -> tuple[Occupancy, str | None]:
             arriving = read_service({"ID": service.name, "Spec": with_pin(service.spec, pin)})
@@ -156,7 +160,8 @@ class _Planner:
                     break
 
     def _pin(self, service: SwarmService, instance: str) -> None:
-        name, result = service.name, self.result
+        name = service.name
+        result = self.result
         result.pins[name] = Pin(LABEL_INSTANCE, instance)
         if starts_first(service.spec) and any(mount.services for mount in data_mounts(service)):
             cause = f"{name} is pinned and updates start-first, so two tasks will use its data at once"
@@ -164,13 +169,16 @@ class _Planner:
             result.findings.append(Finding("pin-start-first", name, cause, remedy))
         nodes = [node for node in self.nodes if node.instance == instance]
         if not nodes:
-            code, state = "pin-instance-gone", "is gone"
+            code = "pin-instance-gone"
+            state = "is gone"
             remedy = f"To start it empty, run `quorate cluster unpin {name}` first"
         elif not any(node.ready and node.availability == "active" for node in nodes):
-            code, state = "pin-node-unavailable", "is drained or down"
+            code = "pin-node-unavailable"
+            state = "is drained or down"
             remedy = "See `quorate cluster status` and `undrain`"
         elif not any(may_run_on(service, node) for node in nodes):
-            code, state = "pin-conflict", "its constraints exclude"
+            code = "pin-conflict"
+            state = "its constraints exclude"
             remedy = f"Change them, or copy the data and run `quorate cluster pin {name} NODE` first"
         else:
             return

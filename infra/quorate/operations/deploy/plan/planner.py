@@ -58,7 +58,8 @@ class StackPlan:
     def replaced(self) -> frozenset[str]:
         """The existing services whose tasks will be replaced."""
         updated = (change.service for change in self.changes if change.action == "update")
-        wanted, networks = self.specs.services, self.existing["network"]
+        wanted = self.specs.services
+        networks = self.existing["network"]
         return frozenset(
             name for name in updated if replaces_tasks(wanted[name], self.current[name], networks)
         )
@@ -77,7 +78,9 @@ class StackPlan:
 
 def plan_stack(request: DeployRequest, given: StackInput, before: StackState) -> StackPlan:
     """Adapt the `given` specs to the stack in the state `before`, and compare them with it."""
-    ask, source, networks = request.ask, given.source, given.existing["network"]
+    ask = request.ask
+    source = given.source
+    networks = given.existing["network"]
     # A rollback neither writes nor prunes the revision's migrations.
     untouched = source.migrations if isinstance(source, Revision) else frozenset[str]()
     skipped = {*untouched, *(request.rules.untouched if request.rules else ())}
@@ -110,7 +113,8 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     specs = replace(specs, services={name: probe(spec) for name, spec in specs.services.items()})
     volumes = _plan_volumes(request, specs, before)
     specs = replace(specs, services=volumes.constrain(specs.services))
-    pins, followed = None, FollowedPins()
+    pins = None
+    followed = FollowedPins()
     if pinning := request.readers.pinning:
         pins = ask(
             partial(plan_pins, pinning=pinning, specs=specs.services, before=before, networks=networks)

@@ -123,7 +123,8 @@ def change_by_file(
     The file is compared with that of the `last` revision, so that changes have their Compose names, and that
     revision's spec is compared with the live one.
     """
-    name, replicas = service.demands.name, service.demands.replicas
+    name = service.demands.name
+    replicas = service.demands.replicas
     if spec is None:
         return ServiceChange(name, "create", (f"image {service.image}",))
     live = by_path(spec)
@@ -152,7 +153,8 @@ def change_by_file(
 
 def change_by_spec(wanted: Raw, spec: Raw | None) -> ServiceChange:
     """Compare a service's spec in a revision with its live spec."""
-    name, new = wanted["Name"], by_path(wanted)
+    name = wanted["Name"]
+    new = by_path(wanted)
     if spec is None:
         return ServiceChange(name, "create", (f"image {new.get(IMAGE)}",))
     live = by_path(spec)
@@ -174,7 +176,8 @@ def file_changes(
     """Compare the specs that were converted from a file with the stack's `current` specs."""
     changes = []
     for name, spec in sorted(wanted.items()):
-        demands, labels = read_service({"ID": name, "Spec": spec}), spec["Labels"]
+        demands = read_service({"ID": name, "Spec": spec})
+        labels = spec["Labels"]
         service = FileService(demands, labels[LABEL_IMAGE], fingerprints.get(name, {}), labels)
         change = change_by_file(service, current.get(name), last, by_path(spec)[IMAGE].partition("@")[2])
         changes.append(_with_reference_changes(change, spec, current.get(name)))

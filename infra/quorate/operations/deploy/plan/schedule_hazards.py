@@ -32,7 +32,8 @@ def times_of(service: SwarmService) -> list[CronTimes]:
 
 def schedule_hazards(service: SwarmService, report: Report | None) -> Iterator[Finding]:
     """`report` is the leader's. Without one, the leader may be of any release."""
-    name, is_current = service.name, bool(report and report.limits_jobs)
+    name = service.name
+    is_current = bool(report and report.limits_jobs)
     for times in times_of(service):
         for step in oversized_steps(times):
             remedy = "List the times, or use a step in the next larger field"
@@ -49,7 +50,9 @@ def schedule_hazards(service: SwarmService, report: Report | None) -> Iterator[F
 
 
 def _unreadable_by_older_leader(service: SwarmService, times: CronTimes) -> Iterator[Finding]:
-    name, written, portable = service.name, " ".join(times.words), portable_spelling(times)
+    name = service.name
+    written = " ".join(times.words)
+    portable = portable_spelling(times)
     remedy = f"Write '{portable}', or {_UPGRADE}"
     if has_new_spelling(times):
         # A job would never run, whereas a service runs without scaling.
@@ -61,7 +64,8 @@ def _unreadable_by_older_leader(service: SwarmService, times: CronTimes) -> Iter
 
 
 def _unused_timeout(service: SwarmService) -> Iterator[Finding]:
-    name, mode = service.name, (service.spec.get("Mode") or {}).get("ReplicatedJob") or {}
+    name = service.name
+    mode = (service.spec.get("Mode") or {}).get("ReplicatedJob") or {}
     if timeout_of(service) and LABEL_JOB_SCHEDULE not in service.labels and mode.get("TotalCompletions") != 0:
         cause = f"{name}: {LABEL_JOB_TIMEOUT} does not limit the run that this deployment starts"
         remedy = "Set `replicas: 0`, and start the job with `quorate cluster run`"

@@ -77,7 +77,8 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
 
 def _label_problems(service: SwarmService) -> Iterator[Finding]:
     """Refuse, because such a job would run now and never again, or be removed as a leftover run."""
-    name, known = service.name, (LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT)
+    name = service.name
+    known = (LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT)
     for error in filter(None, (schedule_error(service), timeout_error(service))):
         yield Finding("invalid-schedule", name, f"{name} has an {error}")
     for key in sorted(service.labels):

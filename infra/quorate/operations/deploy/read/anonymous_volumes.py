@@ -41,7 +41,8 @@ def read_anonymous_volumes(
     request: DeployRequest, state: StackState, names: Iterable[str]
 ) -> AnonymousVolumes:
     """Examine one running task of each named service, with as few SSH sessions as possible."""
-    found, inspect = AnonymousVolumes(), request.readers.inspect_tasks
+    found = AnonymousVolumes()
+    inspect = request.readers.inspect_tasks
     services = {service.name: service for service in state.services if not _is_all_disposable(service)}
     running = {
         name: tasks

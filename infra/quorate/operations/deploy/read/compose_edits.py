@@ -42,7 +42,8 @@ def edited_texts(documents: Sequence[ComposeDocument]) -> list[str] | None:
         version = entries(document.root).get("version")
         if version is not None and _WITHOUT_EXTENSIONS.fullmatch(scalar(version)):
             own.add((version.start_mark.index, version.end_mark.index, '"3.7"'))
-        parts, position = [], 0
+        parts = []
+        position = 0
         for start, end, replacement in sorted(own):
             parts += [document.text[position:start], replacement]
             position = end

@@ -133,7 +133,8 @@ def _serving(recorder: _Recorder) -> Iterator[str]:
                 status, document = recorder.respond(self.command, self.path, login, body)
             except QuorateError as error:
                 recorder.error = error
-                status, document = HTTPStatus.BAD_GATEWAY, {"message": str(error)}
+                status = HTTPStatus.BAD_GATEWAY
+                document = {"message": str(error)}
             content = b"" if self.command == "HEAD" else json.dumps(document).encode()
             self.send_response_only(status)
             self.send_header("Api-Version", recorder.api_version)

@@ -37,10 +37,12 @@ def read_env_files(names: Sequence[str], warn: Callable[[str], None] = lambda _:
 def read_variables(names: Sequence[str], on_difference: OnDifference) -> dict[str, str]:
     """Like `read_env_files`, but report each difference with its file and line."""
     variables: dict[str, str] = {}
-    known, size = ChainMap(os.environ, variables), 0
+    known = ChainMap(os.environ, variables)
+    size = 0
     for name in names:
         for statement in _assignments(name, on_difference):
-            key, place = statement.key, _place(name, statement.line)
+            key = statement.key
+            place = _place(name, statement.line)
             try:
                 value, warnings = _evaluate(statement, known)
             except InvalidValue as invalid:

@@ -32,7 +32,8 @@ class Expander:
 
     def expand(self, text: str) -> str:
         """Raises InvalidValue for a missing required variable or an oversized result."""
-        parts, size = [], 0
+        parts = []
+        size = 0
         for part in self._parts(text, 0):
             parts.append(part)
             size += len(part.encode(errors="replace"))
@@ -43,7 +44,9 @@ class Expander:
     def _parts(self, text: str, depth: int) -> Iterator[str]:
         if depth > MAX_DEPTH:
             raise InvalidValue(f"nests more than {MAX_DEPTH} defaults")
-        position, last_brace, unclosed_until = 0, text.rfind("}"), -1
+        position = 0
+        last_brace = text.rfind("}")
+        unclosed_until = -1
         while found := _DOLLAR.search(text, position):
             yield text[position : found.start()]
             position = found.end()
@@ -67,7 +70,8 @@ class Expander:
                 reference = self._reference(found)
                 can_close = reference["name"] and position > unclosed_until
                 if can_close and (end := _closing_brace(text, reference.end())) is not None:
-                    name, operator = reference["name"], reference["operator"]
+                    name = reference["name"]
+                    operator = reference["operator"]
                     yield from self._braced(name, operator, text[reference.end() : end], depth)
                     position = end + 1
                     continue
@@ -114,12 +118,14 @@ class Expander:
 
 def _closing_brace(text: str, start: int) -> int | None:
     """Return the index of the brace that balances the open one, or else of the last one on the line."""
-    depth, last = 1, None
+    depth = 1
+    last = None
     for brace in _BRACE.finditer(text, start):
         if brace[0] == "{":
             depth += 1
         elif brace[0] == "}":
-            depth, last = depth - 1, brace.start()
+            depth = depth - 1
+            last = brace.start()
         if brace[0] == "\n" or depth == 0:
             break
     return last

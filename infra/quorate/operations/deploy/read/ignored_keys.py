@@ -70,7 +70,8 @@ def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: b
         for service, node in document.section("services").items():
             harmless.setdefault(service, set()).update(_harmless_keys(node, ordered=ordered))
             for key, setting, remedy in _settings(node):
-                subject, place = f"{stack}_{service}", locate([document], "services", service, key)
+                subject = f"{stack}_{service}"
+                place = locate([document], "services", service, key)
                 yield Finding(
                     "ignored-setting", subject, f"{subject}: Swarm ignores {setting}", remedy, *place
                 )

@@ -17,7 +17,8 @@ def read_offers(table: RequestTable, now: Occupancy) -> list[Offer]:
     plan = table.plan()
     if plan is None:
         return []
-    pools, offers = {pool.name: pool for pool in plan.pools}, []
+    pools = {pool.name: pool for pool in plan.pools}
+    offers = []
     for pool in (pool for pool in plan.autoscaled if pool.name in pools):
         members = [node for node in now.nodes if node.labels.get(LABEL_POOL) == pool.name and node.ready]
         hold = table.hold(pool.name)

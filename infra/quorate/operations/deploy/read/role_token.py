@@ -53,7 +53,8 @@ def _is_new_release(spec: Raw, live: Raw | None, lookup_errors: Mapping[str, str
     """Return whether the tasks are replaced anyway. A live service with the file differs by its variable."""
     if live is None or _environment(spec) != _environment(live):
         return True
-    image, running = container_of(spec).get("Image", ""), container_of(live).get("Image", "")
+    image = container_of(spec).get("Image", "")
+    running = container_of(live).get("Image", "")
     # A service keeps its digest if its tag cannot be looked up.
     return image != running and not (image in lookup_errors and image == running.partition("@")[0])
 

@@ -81,7 +81,8 @@ def with_role_variables(specs: StackSpecs) -> StackSpecs:
 
 def _with_role(spec: Raw) -> Raw:
     service = SwarmService("", 0, spec)
-    role, environment = service.labels.get(LABEL_AWS_ROLE, ""), environment_of(service)
+    role = service.labels.get(LABEL_AWS_ROLE, "")
+    environment = environment_of(service)
     if not ROLE_NAME.fullmatch(role):
         return spec
     defined = {entry.partition("=")[0] for entry in environment}

@@ -61,7 +61,8 @@ class MigrationRuns:
 
     def spec_to_run(self, name: str, spec: Raw, state: StackState) -> Raw | None:
         """Return the spec that starts a migration whose dependencies are ready, or None to skip it."""
-        volumes, live = self.volumes(name, state), _find(state, name)
+        volumes = self.volumes(name, state)
+        live = _find(state, name)
         if self.prepared.preview.migrations[name] == "skip" and name not in self._started:
             # The preview cannot know where Swarm places a database that the deployment replaces.
             record = volume_record(live) if live else None
@@ -78,7 +79,8 @@ class MigrationRuns:
         self, progress: ServiceProgress, state: StackState, restart: Callable[[], None]
     ) -> ServiceProgress:
         """Return a migration's progress. A failure is final: the migration can then no longer start."""
-        name, live = progress.service, _find(state, progress.service)
+        name = progress.service
+        live = _find(state, progress.service)
         if name in self._failed:
             return self._failed[name]
         if live and is_withdrawn(live):

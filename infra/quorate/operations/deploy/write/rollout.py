@@ -67,8 +67,13 @@ class Rollout:
         self.state = before
         self.seen_tasks = {task.id: task for task in before.tasks}
         self.services: Sequence[ServiceProgress] = ()
-        self._ask, self._say, self._stack, self._mask = ask, say, stack, mask
-        self._prepared, self._rollback, self._explain = prepared, rollback, explain
+        self._ask = ask
+        self._say = say
+        self._stack = stack
+        self._mask = mask
+        self._prepared = prepared
+        self._rollback = rollback
+        self._explain = explain
         self._migrations = migrations or MigrationRuns(ask, say, stack, prepared)
         names = () if rollback else prepared.preview.migrations
         self._order = RolloutOrder(prepared, dependencies, before, names, rules)
@@ -159,7 +164,8 @@ class Rollout:
 
     def _can_skip_poll(self) -> bool:
         """In a large stack, watch only the changing services. Every result comes from a full poll."""
-        now, converging = time.monotonic(), {p.service for p in self.services if p.state == "converging"}
+        now = time.monotonic()
+        converging = {p.service for p in self.services if p.state == "converging"}
         if (
             len(self.state.services) <= _FEW_SERVICES
             or not converging
@@ -237,10 +243,13 @@ class Rollout:
 
     def _update(self, spec: Raw, live: SwarmService | None) -> None:
         """Write a service, unless it already has this spec and a write would not help."""
-        name, rules, ids = spec["Name"], self._rules, self._ids.get("network", {})
+        name = spec["Name"]
+        rules = self._rules
+        ids = self._ids.get("network", {})
         self._order.waiting.remove(name)
         networks = {network: {"Id": key} for network, key in ids.items()}
-        login, keeps_tasks = self._prepared.specs.logins.get(name, ""), name not in self._prepared.replaced
+        login = self._prepared.specs.logins.get(name, "")
+        keeps_tasks = name not in self._prepared.replaced
         is_same = live is not None and keeps_tasks and has_settings(live, spec, ids)
         if rules:
             is_verified = keeps_tasks and name in rules.verified
@@ -257,7 +266,8 @@ class Rollout:
         if live and risks_adoption(spec, live, self.state, networks):
             if is_same and live.update == "updating":
                 return  # Swarm is still running the update of an interrupted deployment.
-            spec, keeps_tasks = with_new_tasks(spec, live, self.state), False
+            spec = with_new_tasks(spec, live, self.state)
+            keeps_tasks = False
         if live and keeps_tasks and not login and is_unchanged(spec, live, self.state, ids):
             return
         write: _Write = partial(

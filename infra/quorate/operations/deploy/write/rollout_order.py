@@ -49,7 +49,8 @@ class RolloutOrder:
 
     def next_services(self, stack: StackState, services: Sequence[ServiceProgress]) -> list[str]:
         """Return the services that may be written now, in order. `services` are those already written."""
-        progress, moving = {service.service: service for service in services}, moving_services(stack)
+        progress = {service.service: service for service in services}
+        moving = moving_services(stack)
         batch: list[str] = []
         for name in self.waiting:
             holders = self._prepared.port_holders.get(name, ())

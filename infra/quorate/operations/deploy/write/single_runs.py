@@ -71,7 +71,8 @@ class SingleRuns:
         self, progress: ServiceProgress, live: SwarmService, state: StackState, restarted: Callable[[], None]
     ) -> ServiceProgress:
         """Return a service's progress, after stopping it or starting it again if that is due."""
-        name, tasks = live.name, [task for task in state.tasks_of(live) if task.id not in state.outdated]
+        name = live.name
+        tasks = [task for task in state.tasks_of(live) if task.id not in state.outdated]
         is_first_run = is_undecided(live) and name in self.rules.first_runs
         if is_done(live):
             return ServiceProgress(

@@ -61,7 +61,8 @@ class Statement:
 
 def statements(text: str) -> Iterator[Statement]:
     """Yield all but the blank lines and comments, in linear time."""
-    line, position = 1, 0
+    line = 1
+    position = 0
     for found in _STATEMENT.finditer(text):
         line += text.count("\n", position, found.start())
         position = found.start()

@@ -73,7 +73,9 @@ def unread_variable(name: str, subject: str, sources: VariableSources) -> Findin
 
 
 def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Finding]:
-    text, setting, unset = expression.text, expression.setting, list[tuple[str, bool]]()
+    text = expression.text
+    setting = expression.setting
+    unset = list[tuple[str, bool]]()
     try:
         expected = compose_value(text, sources.compose, lambda *variable: unset.append(variable))
     except MissingVariable as missing:

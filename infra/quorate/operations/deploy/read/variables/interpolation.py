@@ -48,7 +48,8 @@ def docker_value(text: str, variables: Mapping[str, str]) -> str:
 
 
 def _joined(parts: Iterable[str]) -> str:
-    kept, size = [], 0
+    kept = []
+    size = 0
     for part in parts:
         kept.append(part)
         if (size := size + len(part)) > MAX_CHARACTERS:
@@ -62,7 +63,9 @@ def _compose_parts(text: str, variables: Mapping[str, str], on_unset: OnUnset, d
     position = 0
     while found := _COMPOSE.search(text, position):
         yield text[position : found.start()]
-        position, name, operator = found.end(), found["bare"] or found["name"], found["operator"]
+        position = found.end()
+        name = found["bare"] or found["name"]
+        operator = found["operator"]
         if found[0] == "$$":
             yield "$"
         elif not name:
@@ -86,7 +89,8 @@ def _compose_parts(text: str, variables: Mapping[str, str], on_unset: OnUnset, d
 
 def _closing_brace(text: str, start: int) -> int:
     """Return the index of the brace that balances the open one, or else of the last one on the line."""
-    depth, end = 1, len(text)
+    depth = 1
+    end = len(text)
     for brace in _COMPOSE_BRACE.finditer(text, start):
         if brace[0] == "\n":
             end = brace.start()

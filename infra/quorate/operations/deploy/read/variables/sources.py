@@ -52,9 +52,11 @@ def read_sources(
 
     Raises UsageError for an `env_file` that the Docker CLI refuses, because its message quotes the line.
     """
-    directory, given = Path(documents[0].name).parent, {**(variables or {}), **os.environ}
+    directory = Path(documents[0].name).parent
+    given = {**(variables or {}), **os.environ}
     docker = {name: value for name, value in given.items() if name not in ENGINE_VARIABLES}
-    dotenv, unread = directory / ".env", dict[str, str]()
+    dotenv = directory / ".env"
+    unread = dict[str, str]()
     with suppress(UsageError):
         if variables is None and os.path.isfile(dotenv):  # noqa: PTH113 - it ignores every error
             for statement, value in compose_assignments(_read(dotenv), ChainMap(given, unread)):
