@@ -39,7 +39,8 @@ def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
 
     An active request with the same goal is reused. Raises Failed if a different one is active.
     """
-    last, response = table.request(), table.answer()
+    last = table.request()
+    response = table.answer()
     if last is not None and not _is_finished(last, response):
         if _goal(last) == _goal(request) and not last.cancel:
             return last, True
@@ -119,7 +120,8 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
             return found
         if elapsed - verified < TABLE_SECONDS:
             continue  # Two clients would keep replacing each other's check before the steward could respond.
-        last, verified = table.check(), elapsed
+        last = table.check()
+        verified = elapsed
         if last is None or last.id != request.id:
             # Another client submitted a check concurrently, and is served first.
             table.post_check(request)

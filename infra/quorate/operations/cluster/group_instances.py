@@ -67,7 +67,8 @@ def cluster_instances(
         ids = {zone: [instance.id for instance in listed] for zone, listed in by_zone.items()}
         reads = {zone: threads.submit(describe_instances, ec2, ids[zone]) for zone in ids}
         ungrouped = threads.submit(describe_instances, ec2, sorted(set(others()).difference(*ids.values())))
-    instances, problems = list[ClusterInstance](), list[str]()
+    instances = list[ClusterInstance]()
+    problems = list[str]()
     for zone, listed in by_zone.items():
         zone_id = zone_ids.result().get(zone, "")
         try:

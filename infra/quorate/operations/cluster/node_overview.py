@@ -202,7 +202,8 @@ class _Sources:
     ) -> NodeRow:
         state = self._state(node, instance)
         node = node or ListedNode("")
-        slot, pool = node.slot or instance.slot, node.pool or instance.pool
+        slot = node.slot or instance.slot
+        pool = node.pool or instance.pool
         # A former manager that is kept for its data remains in its slot's group, as a worker.
         is_manager = node.manager or (slot and state != "retained")
         local = self._local_data(instance.id, pool)

@@ -155,7 +155,8 @@ def run_operation(table: RequestTable, operation: Operation, say: Callable[[str]
 
 def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:
     """Check every roll, and then roll the managers and each pool. An interrupted pool goes first."""
-    request, record = operation.request, table.roll()
+    request = operation.request
+    record = table.roll()
     pools = [
         pool
         for group in group_states(table.cluster, table.session)
@@ -205,7 +206,8 @@ def _describe_outdated(table: RequestTable) -> str:
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
     """Combine the results of checks into one, which is refused if any of them is."""
     refused = [result for result in checks if result["failed"]]
-    first, forecasts = (refused or checks)[0], [result["forecast"] for result in checks]
+    first = (refused or checks)[0]
+    forecasts = [result["forecast"] for result in checks]
     merged = dict(first["forecast"])
     for key in ("services", "changes", "notes", "replicated", "active"):
         merged[key] = [item for forecast in forecasts for item in forecast[key]]
@@ -229,7 +231,8 @@ def _replace_node(table: RequestTable, operation: Operation, report: Callable[[s
     instance, group = find_node(table, request)
     if isinstance(group, SlotGroup):
         return _replace_managers(table, operation, {instance: group}, report)
-    roll, pace = replace(request, kind=ROLL, nodes=()), replace(operation.pace, instances=(instance,))
+    roll = replace(request, kind=ROLL, nodes=())
+    pace = replace(operation.pace, instances=(instance,))
     return _change_pool(table, replace(operation, request=roll, pool=group.pool, pace=pace), report)
 
 
@@ -266,7 +269,8 @@ def _replace_managers(
 
 def _change_pool(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:
     request = operation.request
-    pool, pace = PoolGroup(table.cluster, table.session, operation.pool), operation.pace
+    pool = PoolGroup(table.cluster, table.session, operation.pool)
+    pace = operation.pace
     if not pace.resume:  # A resumed roll has already replaced some of the named nodes.
         require_named(pool, pace.only)
     if request.kind == "scale":

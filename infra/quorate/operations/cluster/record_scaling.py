@@ -28,7 +28,8 @@ class ScalingRecorder:
 
     def record(self, seconds: float) -> None:
         """Record reports. Raises Unknown if the first poll fails; later failures leave a gap."""
-        deadline, problem = Deadline(seconds, self.clock), ""
+        deadline = Deadline(seconds, self.clock)
+        problem = ""
         last = self.read()
         self._begin()
         # The existing report may be stale.
@@ -39,7 +40,8 @@ class ScalingRecorder:
         rounds = Backoff(POLL_SECONDS, POLL_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
         for _ in filter(None, rounds):  # Round 0 was the read above.
             try:
-                report, problem = self.read(), ""
+                report = self.read()
+                problem = ""
             except Unknown as error:
                 if problem != str(error):
                     self.say(f"the recording will have a gap until this error is resolved: {error}")

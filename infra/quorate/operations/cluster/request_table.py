@@ -42,7 +42,8 @@ class _OperatorCalls(ItemCalls):
     _retries_partial_reads = True
 
     def __init__(self, session: Session, cluster: str) -> None:
-        self._client, self._table = session.client("dynamodb", config=CALLS), ClusterNames(cluster).table
+        self._client = session.client("dynamodb", config=CALLS)
+        self._table = ClusterNames(cluster).table
         self._not_found = partial(describe_missing_cluster, session, cluster)
 
     def _call(self, service: str, operation: str, **arguments: Any) -> Any:

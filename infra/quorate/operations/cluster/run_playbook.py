@@ -65,7 +65,8 @@ class PlaybookRun:
         """Process one line of output, and return the text to display, if any."""
         try:
             event = json.loads(line)
-            data, shown = event["event_data"], event["stdout"]
+            data = event["event_data"]
+            shown = event["stdout"]
         except (KeyError, TypeError, ValueError):
             found = re.search(r"ERROR\S* *(.+)", line)
             self.complaint = self.complaint or (found[1] if found else "")

@@ -110,7 +110,8 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
 
 
 def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[ServiceTask]) -> ServiceRow:
-    count, image = configured_count(service), _serving_image(service, tasks)
+    count = configured_count(service)
+    image = _serving_image(service, tasks)
     if is_withdrawn(service):
         cause = "the migration did not complete, and runs again in the next deployment"
         state = replace(state, phase=Phase.FAILED, cause=cause)

@@ -87,7 +87,8 @@ class EngineApi:
 
     @contextmanager
     def _request(self, method: str, target: str, timeout: float | None) -> Iterator[http.client.HTTPResponse]:
-        connection, reusable = self._connection(), False
+        connection = self._connection()
+        reusable = False
         try:
             connection.timeout = timeout
             if connection.sock is not None:
@@ -102,7 +103,8 @@ class EngineApi:
     def _receive(self, timeout: float | None) -> Iterator[http.client.HTTPResponse]:
         """Take the next response of the pipeline. After a failure, the other requests are sent again."""
         assert self._pipeline is not None
-        (connection, pipeline), is_complete = self._pipeline, False
+        connection, pipeline = self._pipeline
+        is_complete = False
         try:
             connection.sock.settimeout(timeout)
             yield (response := pipeline.next_response())
@@ -115,7 +117,8 @@ class EngineApi:
     def discard_sent(self) -> None:
         """Give up the requests that were sent ahead. Do so before other threads read the same paths."""
         if self._pipeline:
-            (connection, pipeline), self._pipeline = self._pipeline, None
+            connection, pipeline = self._pipeline
+            self._pipeline = None
             pipeline.close(finished=not self._sent)
             self._release(connection, reusable=not self._sent)
         self._sent.clear()

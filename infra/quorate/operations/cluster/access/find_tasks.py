@@ -74,7 +74,9 @@ def find_service(api: EngineApi, name: str) -> ServiceTasks:
     """Read the service with this name or ID. Raises ServiceNotFound, or Unknown if the engine fails."""
     api.send_ahead(*service_requests(name))
     service = _named_service(api, name)
-    raws, nodes, runs = api.get("/tasks", service=[name]), api.get("/nodes"), dict[str, str]()
+    raws = api.get("/tasks", service=[name])
+    nodes = api.get("/nodes")
+    runs = dict[str, str]()
     if service.is_job:
         label = [f"{LABEL_JOB_NAME}={service.name}"]
         query = filter_query(label=label)
@@ -108,7 +110,8 @@ def service_tasks(
 
 
 def _read_node(raw: Raw) -> RunningNode:
-    labels, hostname = raw["Spec"].get("Labels") or {}, raw["Description"].get("Hostname") or raw["ID"]
+    labels = raw["Spec"].get("Labels") or {}
+    hostname = raw["Description"].get("Hostname") or raw["ID"]
     instance = labels.get(LABEL_INSTANCE) or raw["Spec"].get("Name", "")
     return RunningNode(instance, hostname, raw["Status"].get("Addr", ""), labels.get(LABEL_SLOT, ""))
 

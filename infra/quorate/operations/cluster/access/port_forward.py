@@ -77,7 +77,8 @@ def _watch(login: TaskLogin) -> Iterator[socket.socket]:
     stopped, signal = socket.socketpair()
 
     def wait() -> None:
-        api, path = EngineApi(login.tunnel.docker_host), f"/containers/{login.container}/wait"
+        api = EngineApi(login.tunnel.docker_host)
+        path = f"/containers/{login.container}/wait"
         with signal, suppress(Unknown), closing(api), api.stream(path, {}, None, "POST") as response:
             response.read()
 

@@ -64,7 +64,8 @@ def context_changes(name: str, cluster: str, region: str) -> list[ContextChange]
         )
     # ssh compares host names in lower case
     host = f"{name.lower()}{HOST_SUFFIX}"
-    address, present = f"ssh://{host}", _address_of(name)
+    address = f"ssh://{host}"
+    present = _address_of(name)
     if present not in (None, address):
         raise Refused(
             f"context {name}",
@@ -73,7 +74,8 @@ def context_changes(name: str, cluster: str, region: str) -> list[ContextChange]
             f"Choose another name with --name, or run: docker context rm {name}",
         )
     changes = []
-    file, wanted = _folder() / f"{name.lower()}.conf", _host_settings(host, cluster, region)
+    file = _folder() / f"{name.lower()}.conf"
+    wanted = _host_settings(host, cluster, region)
     if _read(file) != wanted:
         changes.append(ContextChange(f"{file}: SSH settings for {host}", partial(_write, file, wanted)))
     config = _folder().with_name("config")

@@ -85,7 +85,8 @@ class ZoneCut:
     """Sessions to the nodes of one zone, as a context manager. Methods return one message per failed node."""
 
     def __init__(self, session: Session, nodes: Sequence[RunningNode]) -> None:
-        self._session, self._nodes = session, nodes
+        self._session = session
+        self._nodes = nodes
         self._peers = [node.address for node in nodes]
         self._tunnels: list[tuple[EngineTunnel, ExitStack]] = []
         self._in_doubt = False
@@ -111,7 +112,8 @@ class ZoneCut:
 
     def close(self) -> None:
         """End the sessions. Do this before the cut starts, which would leave them hanging."""
-        tunnels, self._tunnels = self._tunnels, []
+        tunnels = self._tunnels
+        self._tunnels = []
         with ThreadPoolExecutor(len(tunnels) or 1) as pool:
             list(pool.map(ExitStack.close, [stack for _, stack in tunnels]))
 
@@ -137,7 +139,8 @@ class ZoneCut:
         return problems
 
     def _run(self, script: Callable[[RunningNode], str], timeout: float) -> list[str]:
-        in_doubt, self._in_doubt = self._in_doubt, True
+        in_doubt = self._in_doubt
+        self._in_doubt = True
         pool = ThreadPoolExecutor(len(self._tunnels) or 1)
         runs = {
             pool.submit(tunnel.run, "sh", script(tunnel.running_node).encode()): tunnel.node

@@ -50,7 +50,8 @@ def may_share_data(survey: Survey, service: SwarmService) -> bool:
 
 
 def _is_only_copy(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
-    found, pool = marked_class(mount, service.spec), survey.plan.volumes_of(node.labels.get(LABEL_POOL))
+    found = marked_class(mount, service.spec)
+    pool = survey.plan.volumes_of(node.labels.get(LABEL_POOL))
     if found is MountClass.REPLICATED or (found is MountClass.DATA and matches(mount.name, pool.replicated)):
         return all(task.node in survey.cut_nodes for task in survey.tasks_of(service))
     return found is MountClass.DATA and not matches(mount.name, pool.disposable)

@@ -39,7 +39,8 @@ def await_leader(table: RequestTable, drill: Drill) -> None:
 def remove_record(vantage: Vantage, drill: Drill) -> None:
     """Remove the record unless another drill has replaced it."""
     engine = vantage.engine()
-    spec, stored = engine.inspect_swarm()[2], None
+    spec = engine.inspect_swarm()[2]
+    stored = None
     with suppress(Unknown):
         stored = Drill.from_json(spec.drill or "")
     if stored and stored.id == drill.id:

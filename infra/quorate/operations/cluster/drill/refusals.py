@@ -110,7 +110,8 @@ def _other_drill(survey: Survey, own_drill: str) -> Iterator[str]:
 
 
 def _node_problems(survey: Survey) -> Iterator[str]:
-    report, members = survey.report, [node for node in survey.nodes if node.member]
+    report = survey.report
+    members = [node for node in survey.nodes if node.member]
     for node in survey.nodes:
         if not node.ready:
             yield f"node {node.hostname_or_id} is {node.state}"

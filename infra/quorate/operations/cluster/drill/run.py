@@ -122,7 +122,8 @@ class DrillRun:
 
     def _arm(self, cut: ZoneCut, drill: Drill, first_back: Sequence[str]) -> float:
         """Schedule the cut, and return its start on the monotonic clock shortly before then."""
-        now, began = self.vantage.now(), time.monotonic() + LEAD_SECONDS
+        now = self.vantage.now()
+        began = time.monotonic() + LEAD_SECONDS
         start = now + LEAD_SECONDS
         record.write_record(self.vantage, replace(drill, until=start + self.seconds + RECOVERY_SECONDS), now)
         self.end = start + self.seconds
@@ -144,7 +145,8 @@ class DrillRun:
                 record.remove_record(self.vantage, drill)
 
     def _measure(self, measurement: Measurement, began: float) -> None:
-        ids, announced = [service.id for service in measurement.prediction.services], False
+        ids = [service.id for service in measurement.prediction.services]
+        announced = False
         for _ in polls(POLL_SECONDS, self.seconds + RECOVERY_SECONDS):
             # The engine fails while there is no leader.
             with suppress(QuorateError):

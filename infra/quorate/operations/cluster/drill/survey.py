@@ -71,7 +71,8 @@ class Survey:
 
 def read_plan_and_report(table: RequestTable) -> tuple[Plan, Report]:
     """Raises Unknown unless a leader has reported recently."""
-    plan, report = table.plan(), table.report()
+    plan = table.plan()
+    report = table.report()
     if plan is None or report is None or report.age(time.time()) > OLD_SECONDS:
         raise Unknown(f"cluster {table.cluster} has no recent report. Check `quorate cluster status`")
     return plan, report
@@ -98,7 +99,8 @@ def read_survey(table: RequestTable, vantage: Vantage, zone: str) -> Survey:
     """Raises Unknown if AWS or the swarm does not respond."""
     plan, report = read_plan_and_report(table)
     engine = vantage.engine()
-    nodes, services = engine.nodes(), engine.services()
+    nodes = engine.nodes()
+    services = engine.services()
     asked = [node for node in nodes if node.ready and (node.member or node.labels.get(LABEL_ZONE) == zone)]
     return Survey(
         zone=zone,

@@ -84,7 +84,8 @@ class Traffic:
     """
 
     def __init__(self, urls: Sequence[str], via: Sequence[str], seconds: float) -> None:
-        self._urls, self._argv = list(urls), [*via, "python3" if via else sys.executable, "-I", "-"]
+        self._urls = list(urls)
+        self._argv = [*via, "python3" if via else sys.executable, "-I", "-"]
         self._rounds = 1 + math.ceil(seconds / request_sender.INTERVAL_SECONDS)
         self._sender: subprocess.Popen[bytes] | None = None
         self._reader: Thread | None = None

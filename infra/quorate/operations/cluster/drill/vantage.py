@@ -41,7 +41,8 @@ class Vantage(ExitStack):
 
     def __init__(self, session: Session, managers: Sequence[RunningNode]) -> None:
         super().__init__()
-        self._session, self._managers = session, managers
+        self._session = session
+        self._managers = managers
         self._open: EngineTunnel | None = None
         self._engines: dict[float, Engine] = {}
 
@@ -69,7 +70,8 @@ class Vantage(ExitStack):
         if self._open is not None and not self._open.lost:
             return self._open
         self.close()
-        self._open, self._engines = None, {}
+        self._open = None
+        self._engines = {}
         problem = "no manager is running outside the zone. Check `quorate cluster status`"
         for manager in self._managers:
             try:

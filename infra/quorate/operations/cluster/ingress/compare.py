@@ -40,7 +40,8 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
     """Return the problems of each listener. Ports in `ignored` intentionally have no listener."""
     gaps: list[IngressGap] = []
     for listener in swarm.listeners:
-        balancer, targets = aws.balancers.get(listener.balancer), aws.targets.get(listener.target_group)
+        balancer = aws.balancers.get(listener.balancer)
+        targets = aws.targets.get(listener.target_group)
         parts = {
             "listener": _at_balancer(listener, balancer),
             "rule": _in_rules(listener, balancer, targets or (), aws.rules) if balancer else (),

@@ -43,7 +43,8 @@ class FoundRule:
         """Return whether the peer is a network that contains the given one."""
         if "/" not in self.peer:
             return False
-        own, wanted = ip_network(self.peer, strict=False), ip_network(network, strict=False)
+        own = ip_network(self.peer, strict=False)
+        wanted = ip_network(network, strict=False)
         return wanted.network_address in own and wanted.broadcast_address in own
 
 

@@ -29,7 +29,8 @@ def shipped_lines(
 
     Raises Unknown if AWS fails or the search takes over `patience` seconds; it can return many empty pages.
     """
-    group, deadline = table.names.log_group(CONTAINER_LOGS), time.monotonic() + patience
+    group = table.names.log_group(CONTAINER_LOGS)
+    deadline = time.monotonic() + patience
     own = re.compile(rf"{re.escape(service)}(-run-\d+)?")
     with translate_aws_errors(f"logs FilterLogEvents in {group}"):
         logs: Any = table.session.client("logs", config=CALLS)

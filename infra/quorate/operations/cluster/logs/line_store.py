@@ -39,7 +39,8 @@ class LineStore:
 
     def add(self, lines: Iterable[LogLine], *, newest_first: bool = False) -> None:
         """Store the lines, including those before an error. Lines with the same time keep their order."""
-        insert, size = "INSERT INTO lines VALUES (?, ?, ?, ?, ?)", 0
+        insert = "INSERT INTO lines VALUES (?, ?, ?, ?, ?)"
+        size = 0
         rows: list[tuple[int, int, str, str, bytes]] = []
         try:
             for number, line in enumerate(lines):
@@ -49,7 +50,8 @@ class LineStore:
                 if size >= _BATCH_CHARACTERS:
                     with self._locked():
                         self._database.executemany(insert, rows)
-                    rows, size = [], 0
+                    rows = []
+                    size = 0
         finally:
             with self._locked():
                 self._database.executemany(insert, rows)

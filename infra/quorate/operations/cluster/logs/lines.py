@@ -17,7 +17,9 @@ _PREFIX = re.compile(
     rb"\S*?com\.docker\.swarm\.task\.id=(?P<task>\w+)\S* "
 )
 _HEADER_BYTES = 8
-_STDOUT, _STDERR, _ENGINE_ERROR = 1, 2, 3
+_STDOUT = 1
+_STDERR = 2
+_ENGINE_ERROR = 3
 _SPLIT_BYTES = 16 * 1024
 """The engine splits a longer line into messages of this size, which share a timestamp."""
 
@@ -76,7 +78,8 @@ def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
         prefix = _PREFIX.match(message)
         if prefix is None:
             raise IncompleteStream(message.decode(errors="replace").strip()[:300])
-        task, text = prefix["task"].decode(), message[prefix.end() :]
+        task = prefix["task"].decode()
+        text = message[prefix.end() :]
         at_ns = _second_ns(prefix["second"]) + int(prefix["fraction"])
         _, parts = unfinished.pop((task, name), (0, []))
         parts += [text] if name else text.split(prefix[0])  # A terminal's stream repeats it in a split line.

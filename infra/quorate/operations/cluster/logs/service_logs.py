@@ -208,7 +208,8 @@ class ServiceLogs:
     ) -> list[ServiceTask]:
         """Store the lines that the nodes have, and return the tasks that could not be read."""
         lost = [task for task in found.tasks if task.node and not found.on_ready_node(task)]
-        paths, unread = _task_paths(found), list[ServiceTask]()
+        paths = _task_paths(found)
+        unread = list[ServiceTask]()
         self._api.send_ahead(*(first_request(path, tail, since_ns) for path in paths))
         try:
             for path in paths:
@@ -233,7 +234,8 @@ class ServiceLogs:
             since_ns = next(store.last(tail)).at_ns
         if since_ns > self._started_ns:
             return
-        periods, with_runs = store.periods(), self._found is None or self._found.service.is_job
+        periods = store.periods()
+        with_runs = self._found is None or self._found.service.is_job
 
         def missing() -> Iterator[LogLine]:
             for line, name in shipped_lines(
@@ -252,7 +254,8 @@ class ServiceLogs:
     def _warn_of_log_driver(self, found: ServiceTasks, default: str) -> None:
         """Swarm returns no lines, and no error, for a task whose driver cannot be read."""
         driver = found.service.template.get("LogDriver") or {}
-        name, options = driver.get("Name") or default, driver.get("Options") or {}
+        name = driver.get("Name") or default
+        options = driver.get("Options") or {}
         if name == "none":
             self.warn(f"{self.service} keeps no logs, because its logging driver is none. Remove `logging`")
         elif name not in _READABLE_DRIVERS and options.get("cache-disabled", "").lower() in {

@@ -58,7 +58,8 @@ class OutputPoller:
     """
 
     def __init__(self, seen: SeenLines | None = None, since_ns: int = 0) -> None:
-        self._seen, self._since_ns = seen or SeenLines(), since_ns
+        self._seen = seen or SeenLines()
+        self._since_ns = since_ns
         self._complete: set[str] = set()
 
     def poll(self, docker_host: str, tasks: Iterable[ServiceTask]) -> TaskLogs:
@@ -109,7 +110,8 @@ def store_tasks(
     connections: int = _CONNECTIONS,
 ) -> list[ServiceTask]:
     """Like `read_tasks`, but add the lines to `store`, and return the tasks that were not read completely."""
-    unread, silent_nodes = list[ServiceTask](), set[str]()
+    unread = list[ServiceTask]()
+    silent_nodes = set[str]()
 
     def read(task: ServiceTask) -> None:
         if task.node in silent_nodes:
@@ -142,7 +144,9 @@ def store_lines(
     if not tail:
         store.add(stream_lines(api, path, tail, since_ns, silence))
         return
-    lines, messages, requested = Counter[str](), Counter[str](), tail + 1
+    lines = Counter[str]()
+    messages = Counter[str]()
+    requested = tail + 1
 
     def counted(stream: Iterable[LogLine]) -> Iterator[LogLine]:
         for line in stream:

@@ -83,7 +83,8 @@ def explained(table: RequestTable, answer: StewardAnswer, *, advise: bool = True
         causes += [
             f"{instance} reported: {node_report.failure}" for instance, node_report in reports.items()
         ][:1]
-        groups, name = group_states(table.cluster, table.session), table.names.slot_group(answer.roll.slot)
+        groups = group_states(table.cluster, table.session)
+        name = table.names.slot_group(answer.roll.slot)
         causes += [
             f"AWS reported: {group.failure}" for group in groups if group.name == name and group.failure
         ]

@@ -25,9 +25,11 @@ def require_consent(
     if not (instances := list(instances)):
         return ()
     try:
-        stored, problem = table.read_item(INVENTORY_ITEM, decode) or {}, "no inventory is stored"
+        stored = table.read_item(INVENTORY_ITEM, decode) or {}
+        problem = "no inventory is stored"
     except (Unknown, ValueError) as error:
-        stored, problem = {}, f"the stored inventories cannot be read ({error})"
+        stored = {}
+        problem = f"the stored inventories cannot be read ({error})"
     plan = table.plan()
     unknown = problem if plan and plan.managers_schedulable else ""
     assessments = [

@@ -62,7 +62,8 @@ class PoolGroup:
     def __init__(self, cluster: str, session: Session, pool: str) -> None:
         self.pool = pool
         self.name = ClusterNames(cluster).pool_group(pool)
-        self.cluster, self._session = cluster, session
+        self.cluster = cluster
+        self._session = session
         self._changes = RecentChanges()
         self._in_service: dict[str, Mapping[str, Any]] = {}
         self._described_at = 0.0

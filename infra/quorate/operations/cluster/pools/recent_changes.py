@@ -17,7 +17,8 @@ class RecentChanges:
     """
 
     def __init__(self) -> None:
-        self._desired, self._resized_at = 0, float("-inf")
+        self._desired = 0
+        self._resized_at = float("-inf")
         self._terminated_at: dict[str, float] = {}
         self._launched_at: dict[str, float] = {}
         self._listed: set[str] | None = None

@@ -81,7 +81,8 @@ def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, .
 
     Each step picks the oldest instance in the largest zone, which keeps the zones balanced.
     """
-    wanted, instances = pool.next_launch(), _named(pool, only)
+    wanted = pool.next_launch()
+    instances = _named(pool, only)
     behind = [instance for instance in instances if instance.launch != wanted or instance.zone_removed]
     zones = Counter(instance.zone for instance in instances)
     order = []
@@ -107,7 +108,8 @@ def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
 
 def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
     """Return the instances that match the selectors, or all instances if there are no selectors."""
-    instances, selectors = pool.instances(), frozenset(only)
+    instances = pool.instances()
+    selectors = frozenset(only)
     if not selectors:
         return instances
     zone_ids = pool.zone_ids()
@@ -130,7 +132,8 @@ def outdated_by_pool(
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
     """Forecast every drain and termination of a roll, without changing anything."""
-    roll, behind = record_to_resume(table, pool, resume=pace.resume), _due(table, pool, pace)
+    roll = record_to_resume(table, pool, resume=pace.resume)
+    behind = _due(table, pool, pace)
     if roll is None and not behind:
         return DrainForecast("")
     # Only a roll that has excluded other work can assume that an open request is its own drain.
@@ -155,7 +158,8 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
     Raises Failed after restoring the pool's size and closing the roll. After an interruption, or an unknown
     response, the roll stays open for `pace.resume`.
     """
-    plan, record = plan_roll(table, pool, pace, request), record_to_resume(table, pool, resume=pace.resume)
+    plan = plan_roll(table, pool, pace, request)
+    record = record_to_resume(table, pool, resume=pace.resume)
     if record is None:
         _require_allowed(pool, plan)
         renew_warm(pool, request, say)
@@ -256,8 +260,10 @@ class _Roll:
         renew_warm(self.pool, self.request, self.say)
 
     def _replace_nodes(self) -> None:
-        pool, size = self.pool, self.record.count
-        surge, before_asking = self.pace.surge or max(1, math.ceil(size / 4)), frozenset[str]()
+        pool = self.pool
+        size = self.record.count
+        surge = self.pace.surge or max(1, math.ceil(size / 4))
+        before_asking = frozenset[str]()
         while left := self._left():
             _wait_for_window(self.pace, pool, self.say)
             if not self.went:
@@ -312,7 +318,8 @@ class _Roll:
         """Return the schedulable nodes that are up to date. An earlier roll may have failed on one."""
         if self.pace.instances:
             return []
-        old, active = {instance.id for instance in outdated(self.pool)}, reported_nodes(self.table, self.pool)
+        old = {instance.id for instance in outdated(self.pool)}
+        active = reported_nodes(self.table, self.pool)
         return [
             instance.id
             for instance in self.pool.instances()
@@ -328,7 +335,9 @@ class _Roll:
     ) -> list[str]:
         """Bring the pool to this size, and return its new instances once they are healthy."""
         self._heartbeat.require_held()
-        table, pool, seconds = self.table, self.pool, self.request.seconds
+        table = self.table
+        pool = self.pool
+        seconds = self.request.seconds
         done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
         spare = [instance.id for instance in pool.instances()[self.record.count :]]
         # An outdated node that joined just before the roll must be replaced too.
@@ -359,8 +368,11 @@ class _Roll:
 
     def _roll_back(self) -> str:
         """Remove spare nodes or launch missing ones, and describe the state of the pool."""
-        table, pool, size = self.table, self.pool, self.record.count
-        found, states = pool.size(), reported_nodes(table, pool)
+        table = self.table
+        pool = self.pool
+        size = self.record.count
+        found = pool.size()
+        states = reported_nodes(table, pool)
         gone = ", ".join(instance for instance in self.plan.chosen if instance not in found.staying)
         old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} were kept"
         if (record := table.roll()) is None or record.id != self.record.id:
@@ -403,7 +415,8 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
 
 def renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:
     """Replace outdated warm pool instances, so that none of them becomes the canary."""
-    wanted, requested = pool.next_launch(), set[str]()
+    wanted = pool.next_launch()
+    requested = set[str]()
     for _ in polls(POLL_SECONDS, request.seconds):
         if not (behind := [warm.id for warm in pool.warm_instances() if warm.launch != wanted]):
             return
@@ -445,6 +458,7 @@ def _wait_for_window(pace: Pace, pool: PoolGroup, report: Say) -> None:
 def _require_steady(table: RequestTable, pool: PoolGroup, launched: Sequence[str], seconds: float) -> None:
     """Wait for the bake time. Raises NotReady as soon as a new node becomes unschedulable."""
     for _ in polls(POLL_SECONDS, seconds):
-        staying, states = pool.size().staying, reported_nodes(table, pool)
+        staying = pool.size().staying
+        states = reported_nodes(table, pool)
         if lost := [instance for instance in launched if instance not in staying or not states.get(instance)]:
             raise NotReady(f"{', '.join(lost)} became unschedulable shortly after joining")

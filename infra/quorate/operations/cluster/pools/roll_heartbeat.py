@@ -24,7 +24,9 @@ class RollHeartbeat:
     """The heartbeat of one roll. `record` has just been written to the table."""
 
     def __init__(self, table: RequestTable, record: Request) -> None:
-        self._table, self._record, self._ended = table, record, False
+        self._table = table
+        self._record = record
+        self._ended = False
 
     @contextmanager
     def running(self) -> Iterator[None]:

@@ -149,7 +149,8 @@ def scale_out(
     ended: dict[str, str] = {}
     failure = ""
     for elapsed in polls(0, request.seconds):  # `_wait_for_change` sets the pace.
-        found, states = pool.size(), reported_nodes(table, pool)
+        found = pool.size()
+        states = reported_nodes(table, pool)
         if found.desired != size:
             raise Resized(f"another client has resized pool {pool.pool} to {counted(found.desired, 'node')}")
         new = found.staying - old

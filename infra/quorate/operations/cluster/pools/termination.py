@@ -87,7 +87,8 @@ def drain_and_terminate(
     `replaced`, the group launches other instances in their place. `require_held` raises if the caller may no
     longer change the pool.
     """
-    left, cleared = list(going), plan if just_checked else None
+    left = list(going)
+    cleared = plan if just_checked else None
     while left:
         cleared = cleared or _await_clearance(table, pool, left, request, say, plan=plan)
         batch = [instance for instance in left if instance not in cleared.replicated[1:]]

@@ -31,7 +31,9 @@ def check_room_for_volumes(
     """
     if not plan.durable or plan.refused or request.force:
         return plan
-    instances, nodes, largest = pool.instances(), _nodes_by_zone(pool), pool.size().largest
+    instances = pool.instances()
+    nodes = _nodes_by_zone(pool)
+    largest = pool.size().largest
     for zone in sorted({instance.zone for instance in instances}):
         leaving = [each.id for each in instances if each.zone == zone and each.id in plan.chosen]
         if zone not in nodes:
@@ -69,11 +71,13 @@ def make_room_for_volumes(
     """
     if not (stuck := _stuck_services(table, leaving, request, plan)):
         return
-    size, tasks = pool.size().desired, sum(entry.tasks for entry in stuck)
+    size = pool.size().desired
+    tasks = sum(entry.tasks for entry in stuck)
     zones = {instance.zone for instance in pool.instances() if instance.id in leaving}
     useful = {zone: count + tasks for zone, count in _nodes_by_zone(pool).items() if zone in zones}
     while stuck:
-        found, nodes = pool.size(), _nodes_by_zone(pool)
+        found = pool.size()
+        nodes = _nodes_by_zone(pool)
         # The forecast does not say in which of these zones the tasks are.
         reasons = [
             surge_obstacle(zone, nodes, size=size, desired=found.desired, largest=found.largest, useful=limit)

@@ -44,7 +44,8 @@ class AwaitingReports(RecoverFailed):
 
     def __init__(self, code: RecoverCode, message: str, awaited: str, seconds: float) -> None:
         super().__init__(code, message)
-        self.awaited, self.seconds = awaited, seconds
+        self.awaited = awaited
+        self.seconds = seconds
 
 
 @dataclass(frozen=True)
@@ -141,7 +142,8 @@ def _is_resumable(outage: Outage, request: RecoverRequest) -> bool:
 
 
 def _require_lost_quorum(outage: Outage) -> None:
-    report, members = outage.report, outage.members
+    report = outage.report
+    members = outage.members
     if outage.has_leader and outage.has_majority:
         if report.writable is False:
             raise _frozen(outage)
@@ -173,7 +175,8 @@ def _require_lost_quorum(outage: Outage) -> None:
 
 def _frozen(outage: Outage) -> AwaitingReports:
     """Name the voters to terminate so that the leader, whose log is the newest, can be the survivor."""
-    report, members = outage.report, outage.members
+    report = outage.report
+    members = outage.members
     failing = {
         key
         for manager in report.managers

@@ -53,7 +53,9 @@ class Recovery:
         progress: Callable[[str], None],
         delete_volumes: Collection[str] | None = None,
     ) -> None:
-        self._table, self._progress, self._delete_volumes = table, progress, delete_volumes
+        self._table = table
+        self._progress = progress
+        self._delete_volumes = delete_volumes
         self._ec2 = table.session.client("ec2", config=CALLS)
         self._autoscaling = table.session.client("autoscaling", config=CALLS)
         _, partition, _, _, account, *_ = table.caller().split(":")
@@ -117,7 +119,8 @@ class Recovery:
         return outage
 
     def _request(self, plan: RecoveryPlan, outage: Outage) -> RecoverRequest:
-        previous, log = outage.request, outage.survivors[plan.survivor]
+        previous = outage.request
+        log = outage.survivors[plan.survivor]
         if previous and log.phase is not SurvivorPhase.FAILED:
             # The survivor may be acting on an interrupted command's request, so do not replace it.
             same = (previous.survivor, previous.term, previous.index) == (plan.survivor, log.term, log.index)
@@ -143,7 +146,8 @@ class Recovery:
         return report
 
     def _leads(self, request: RecoverRequest) -> bool:
-        served, report = self._served(request), self._table.report()
+        served = self._served(request)
+        report = self._table.report()
         return bool(served and report and served.phase is SurvivorPhase.FORCING and report.at > served.at)
 
     def _is_healthy(self) -> bool:

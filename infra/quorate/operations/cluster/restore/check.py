@@ -122,7 +122,8 @@ def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivor
         images = client.image_tags([*survivors.waiting, *survivors.workers])
     except Unknown as error:
         return (f"cannot check the instances' images: {error}",)
-    needed, warnings = manifest.engine_version, []
+    needed = manifest.engine_version
+    warnings = []
     old_engine = {image_id for image_id, tags in images.items() if is_older(tags.get(TAG_ENGINE, ""), needed)}
     old_agent = {
         image_id for image_id, tags in images.items() if TAG_BUILT in tags and TAG_RESTORE not in tags

@@ -89,7 +89,8 @@ class RestoreClient(RequestTable):
         During a zone outage, the result is marked as incomplete.
         """
         tagged = _unless_zone_outage(partial(self._tagged, region, cluster))
-        found, groups = dict(tagged or {}), self.groups(cluster, region)
+        found = dict(tagged or {})
+        groups = self.groups(cluster, region)
         listed = {instance.id: str(instance.zone_name) for group in groups for instance in group.instances}
         manager = {"Key": f"{TAG_PREFIX}role", "Value": "manager"}
         detached = {

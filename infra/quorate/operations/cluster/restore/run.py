@@ -143,7 +143,8 @@ class RestoreFollower:
         return progress
 
     def _await_swarm(self) -> RestoreProgress:
-        phase, slow = None, Deadline(SLOW_WORKER_SECONDS)
+        phase = None
+        slow = Deadline(SLOW_WORKER_SECONDS)
         for _ in polls(follow.TABLE_SECONDS):
             progress = self.client.progress()
             if progress is None or progress.request != self.request.id:
@@ -168,7 +169,8 @@ class RestoreFollower:
                 finished = progress
                 break
             if progress.phase is not phase:
-                phase, slow = progress.phase, Deadline(SLOW_WORKER_SECONDS)
+                phase = progress.phase
+                slow = Deadline(SLOW_WORKER_SECONDS)
             if progress.message:
                 text += f": {progress.message}; trying again"
             elif progress.waiting_for and phase is Phase.SCHEDULING:
@@ -183,10 +185,8 @@ class RestoreFollower:
             if (report := self._report()) is None or not report.planned:
                 self._still_waiting("managers", "waiting for the leader's next report", CHECK_STATUS)
                 continue
-            reachable, planned = (
-                sum(manager.reachable for manager in report.managers),
-                sum(report.planned.values()),
-            )
+            reachable = sum(manager.reachable for manager in report.managers)
+            planned = sum(report.planned.values())
             text = f"{reachable} of {planned} managers are reachable"
             if report.writable is False:
                 text += ", but the swarm cannot commit a write"

@@ -40,7 +40,8 @@ def check_logs(table: RequestTable, run_name: str, probes: Sequence[Probe], time
     """Find the line that each of these probes has printed."""
     if not probes:
         return skipped("logs", "disabled", "no probed node ships container logs")
-    group, since = table.names.log_group(CONTAINER_LOGS), datetime.now(UTC) - _CLOCK_SKEW
+    group = table.names.log_group(CONTAINER_LOGS)
+    since = datetime.now(UTC) - _CLOCK_SKEW
     query = {
         "logGroupName": group,
         "logStreamNamePrefix": run_name,

@@ -55,7 +55,9 @@ def find_leftovers(leader: ProbeEngine, run: str = "") -> Leftovers:
 
 def remove_leftovers(logins: NodeLogins, plan: Plan, leftovers: Leftovers) -> None:
     """Remove everything, and the records last, so that an error or an interruption can be repaired later."""
-    leader, records, seconds = logins.leader, leftovers.records, SLOW_FACTOR * logins.timeout
+    leader = logins.leader
+    records = leftovers.records
+    seconds = SLOW_FACTOR * logins.timeout
     for service in leftovers.services:
         leader.remove_service(service["ID"])
     wanted = {node for record in records for node in record.nodes}
@@ -85,7 +87,8 @@ def _remove_networks(logins: NodeLogins, leftovers: Leftovers, seconds: float) -
 
 def _clean_node(pending: Future[NodeLogin], plan: Plan, leftovers: Leftovers, seconds: float) -> None:
     login = pending.result()
-    engine, records = login.engine, leftovers.records
+    engine = login.engine
+    records = leftovers.records
 
     def remove_containers() -> None:
         # A task's container is left to Swarm, which then also removes the overlay networks from the node.

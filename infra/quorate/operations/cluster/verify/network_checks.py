@@ -124,7 +124,8 @@ def plan_tests(
 
 
 def _to_probe(source: Probe, target: Probe) -> Iterator[ProbeTest]:
-    node, peer = source.node.name, target.node.name
+    node = source.node.name
+    peer = target.node.name
     for network, check in ((PLAIN, "overlay"), (ENCRYPTED, "encryption")):
         if target is not source and network in target.addresses:
             destination = (target.addresses[network], PORT, target.name)

@@ -87,7 +87,10 @@ class NodeChecks:
         self, table: RequestTable, plan: Plan, options: VerifyOptions, progress: Callable[[str], None]
     ) -> None:
         self.probed: list[NodeLogin] = []
-        self._table, self._plan, self._options, self._progress = table, plan, options, progress
+        self._table = table
+        self._plan = plan
+        self._options = options
+        self._progress = progress
         self._slow_seconds = SLOW_FACTOR * options.timeout
         self._stack = ExitStack()
         self._results: dict[str, CheckResult] = {}
@@ -178,7 +181,8 @@ class NodeChecks:
         self, run: ProbeRun, logins: list[NodeLogin], services: Sequence[Raw], checks: Collection[str]
     ) -> None:
         """Record the run, load the probe image, and start the checks that need no running probe."""
-        plan, seconds = self._plan, self._slow_seconds
+        plan = self._plan
+        seconds = self._slow_seconds
         image = self._options.image or choose_image(services, plan.ecr_registry)
         image = exact_reference(image) if image and "registry" in checks else ""
         lacking = for_each(lambda login: bool(image) and login.engine.inspect("image", image) is None, logins)
@@ -213,7 +217,8 @@ class NodeChecks:
     def _check_registry(self, image: str) -> CheckResult:
         if not image:
             return skipped("registry", "no-image", "no running service has an image to pull. Pass --image")
-        registry, login = self._plan.ecr_registry, ""
+        registry = self._plan.ecr_registry
+        login = ""
         if registry and image.startswith(f"{registry}/"):
             try:
                 endpoint = self.probed[0].aws_endpoint
@@ -231,7 +236,8 @@ class NodeChecks:
 
     def _test(self, run: ProbeRun, checks: Collection[str]) -> list[NodeProblem]:
         """Run all probes' tests at once. Return the problems of the probes themselves."""
-        began, timeout = time.monotonic(), self._options.timeout
+        began = time.monotonic()
+        timeout = self._options.timeout
         logins = {login.node.id: login for login in self.probed}
         batches = []
         for probe in self._probes:
@@ -277,7 +283,8 @@ class NodeChecks:
         return f"removed {counted(len(leftovers.names), 'object')}"
 
     def _remove_run(self, run: ProbeRun) -> str:
-        leftovers, records = find_leftovers(run.leader, run.id), [self._record] if self._record else []
+        leftovers = find_leftovers(run.leader, run.id)
+        records = [self._record] if self._record else []
         if (efs := self._pending.get("efs")) and efs.done() and efs.result().code == NOT_WRITTEN:
             records = [replace(record, file_writer="") for record in records]
         names = {service["Spec"]["Name"] for service in leftovers.services}

@@ -32,7 +32,8 @@ _FILE_PREFIX = ".quorate-verify-"
 _UDP_HEADERS = 28
 _IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE = 10, 3  # ip(7): never fragment, and ignore the learned path MTU
 _SIOCGIFADDR, _SIOCGIFMTU = 0x8915, 0x8921  # netdevice(7)
-_FIRST_ATTEMPT_SECONDS, _PAUSE_SECONDS = 0.5, 0.1
+_FIRST_ATTEMPT_SECONDS = 0.5
+_PAUSE_SECONDS = 0.1
 
 
 class _Mismatch(Exception):
@@ -161,7 +162,8 @@ def _has_role(timeout: float, endpoint: str, region: str, role: str) -> None:
     source = Request(os.environ["AWS_CONTAINER_CREDENTIALS_FULL_URI"], headers=authorization)  # noqa: S310
     with send(source, timeout=timeout) as response:
         credentials = json.load(response)
-    body, now = b"Action=GetCallerIdentity&Version=2011-06-15", time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    body = b"Action=GetCallerIdentity&Version=2011-06-15"
+    now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
     headers = _signed_headers(credentials, endpoint.split("/")[2], region, body, now)
     with send(Request(endpoint, body, headers), timeout=timeout) as response:  # noqa: S310
         found = re.search(r":assumed-role/([^/<]+)/", response.read().decode())
@@ -180,7 +182,8 @@ def _signed_headers(keys: dict[str, str], host: str, region: str, body: bytes, n
         "x-amz-date": now,
         "x-amz-security-token": keys["Token"],
     }
-    names, scope = ";".join(headers), f"{now[:8]}/{region}/sts/aws4_request"
+    names = ";".join(headers)
+    scope = f"{now[:8]}/{region}/sts/aws4_request"
     lines = [f"{name}:{value}" for name, value in headers.items()]
     request = "\n".join(["POST", "/", "", *lines, "", names, sha256(body).hexdigest()])
     signed = f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{sha256(request.encode()).hexdigest()}"
@@ -220,7 +223,8 @@ def _describe(error: BaseException) -> tuple[str, str]:
 
 def _retry(seconds: float, kind: str, *arguments: object) -> tuple[str, str]:
     """Repeat a test until it passes, because Swarm needs time to announce a new task to other nodes."""
-    deadline, timeout = time.monotonic() + seconds, _FIRST_ATTEMPT_SECONDS
+    deadline = time.monotonic() + seconds
+    timeout = _FIRST_ATTEMPT_SECONDS
     while True:
         began = time.monotonic()
         try:
@@ -250,7 +254,8 @@ def _run_tests(seconds: float, tests: list[list[str]]) -> list[tuple[str, str]]:
 
 
 def _use_file(action: str, directory: Path, run: str) -> None:
-    path, content = directory / f"{_FILE_PREFIX}{run}", run.encode() * 8192
+    path = directory / f"{_FILE_PREFIX}{run}"
+    content = run.encode() * 8192
     if action == "write":
         with path.open("xb") as file:
             file.write(content)

@@ -55,7 +55,8 @@ class ProbeEngine(StackEngine):
 
     def pull_image(self, image: str, login: str, seconds: float) -> None:
         """Pull an image that has a tag or digest. Unlike the SDK, this sends no credentials but `login`."""
-        action, deadline = f"pull of {image}", time.monotonic() + seconds
+        action = f"pull of {image}"
+        deadline = time.monotonic() + seconds
 
         def pull(api: Any) -> str:
             url = f"{api.base_url}/v{api.api_version}/images/create"

@@ -25,7 +25,9 @@ from quorate.operations.waiting import polls
 from quorate.swarm.docker.client import read_node
 from quorate.swarm.state.services import Raw
 
-IPVS, ESP, NFS = "ipvs", "esp", "nfs"
+IPVS = "ipvs"
+ESP = "esp"
+NFS = "nfs"
 _CALL_SECONDS = 30.0
 _DESCRIBE_NODE = f"""\
 modules=/lib/modules/$(uname -r)/modules
@@ -95,7 +97,8 @@ def read_swarm_nodes(raws: Iterable[Raw]) -> list[SwarmNode]:
     """Parse the engine's node list, omitting nodes that are still joining."""
     nodes = []
     for raw in raws:
-        node, description = read_node(raw), raw.get("Description", {})
+        node = read_node(raw)
+        description = raw.get("Description", {})
         if node.instance and LABEL_ZONE in node.labels:
             nodes.append(
                 SwarmNode(
@@ -138,7 +141,9 @@ class NodeLogins:
     """
 
     def __init__(self, table: RequestTable, stack: ExitStack, timeout: float) -> None:
-        self.table, self.timeout, self._stack = table, timeout, stack
+        self.table = table
+        self.timeout = timeout
+        self._stack = stack
         self.leader_tunnel = stack.enter_context(leader_engine(table, timeout))
         self.leader = self._engine_of(self.leader_tunnel)
         self.nodes = read_swarm_nodes(self.leader.listed("node"))

@@ -23,7 +23,8 @@ from quorate.operations.cluster.verify.results import NodeProblem
 from quorate.operations.waiting import polls
 from quorate.swarm.state.services import Raw
 
-PLAIN, ENCRYPTED = "plain", "encrypted"
+PLAIN = "plain"
+ENCRYPTED = "encrypted"
 SLOW_FACTOR = 5
 """Starting a task, a pull, a mount and a backup may each take this many times `--timeout`."""
 _QUICK_SECONDS = 5.0
@@ -64,13 +65,17 @@ class ProbeRun:
     """Creates the objects of one run. Thread-safe."""
 
     def __init__(self, leader: ProbeEngine, timeout: float) -> None:
-        self.id, self.leader, self.timeout = secrets.token_hex(4), leader, timeout
+        self.id = secrets.token_hex(4)
+        self.leader = leader
+        self.timeout = timeout
         self.name = f"{LABEL_VERIFY}-{self.id}"
         self.images: dict[str, str] = {}
         """The probe image's ID by node ID."""
         self.probe_services: set[str] = set()
         self._labels = {LABEL_VERIFY: self.id}
-        self._idle, self._creations, self._closed = Condition(), 0, False
+        self._idle = Condition()
+        self._creations = 0
+        self._closed = False
 
     def close(self) -> None:
         """Create nothing more, so that a check that is still running cannot outlast the cleanup."""
@@ -103,7 +108,8 @@ class ProbeRun:
         has_virtual_ip = IPVS in features and ("virtual-ip" in checks or "mesh" in checks)
 
         def start(index: int) -> Probe | NodeProblem:
-            node, name = logins[index].node, f"{self.name}-{index + 1}"
+            node = logins[index].node
+            name = f"{self.name}-{index + 1}"
             port = ports[index] if has_virtual_ip and "mesh" in checks else 0
             role = roles[index % len(roles)] if roles and "service-role" in checks else None
             variables = role_variables(role.name) if role else {}

@@ -31,7 +31,8 @@ _ERRORS = {*ERRORS, *errno.errorcode.values(), "node-down", "no-login", "task-fa
 
 def collect_report(table: RequestTable, verification: Verification) -> dict[str, Any]:
     """Return the report. What AWS does not tell is left out."""
-    types, agents = dict[str, str](), dict[str, str]()
+    types = dict[str, str]()
+    agents = dict[str, str]()
     with suppress(Unknown):
         ec2 = table.session.client("ec2", config=CALLS)
         found = describe_instances(ec2, [login.node.instance for login in verification.logins])
@@ -50,7 +51,8 @@ def build_report(
     verification: Verification, types: Mapping[str, str], agents: Mapping[str, str], leader_agent: str
 ) -> dict[str, Any]:
     """Return the report, given instance types and agent versions by instance ID."""
-    plan, aliases = verification.plan, dict[str, dict[str, str]](node={}, pool={})
+    plan = verification.plan
+    aliases = dict[str, dict[str, str]](node={}, pool={})
 
     def alias(kind: str, name: str) -> str | None:
         return aliases[kind].setdefault(name, f"{kind}-{len(aliases[kind]) + 1}") if name else None

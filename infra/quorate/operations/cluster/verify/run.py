@@ -54,7 +54,8 @@ def verify(
     """Run the selected checks. Raises Unknown only if the cluster's plan cannot be read."""
     plan = _prepare(table)
     disabled = {name: result for name, result in _disabled(table, plan).items() if name in options.checks}
-    checks, timeout = options.checks - disabled.keys(), options.timeout
+    checks = options.checks - disabled.keys()
+    timeout = options.timeout
     independent: dict[str, Callable[[], CheckResult]] = {
         "cluster": check_cluster,
         "ingress": partial(check_ingress, table, options.via, timeout, simulated=is_simulated(table)),

@@ -74,7 +74,8 @@ class VolumeClient:
 
     def interrupted(self, wanted: VolumeRequest) -> VolumeRequest | None:
         """Return the request of an earlier run of this command. Raises Failed if another one is running."""
-        stored, operation = self._stored(), self.registry().operation
+        stored = self._stored()
+        operation = self.registry().operation
         if operation and not operation.finished:
             if _repeats(wanted, operation.request):
                 return operation.request
@@ -127,7 +128,9 @@ class VolumeClient:
         self, request: VolumeRequest, take_part: Callable[[VolumeOperation], None] = lambda _: None
     ) -> VolumeOperation:
         """Return the operation once it has finished in any way."""
-        self._shown, self._own_seconds, progress_at = 0, 0.0, 0.0
+        self._shown = 0
+        self._own_seconds = 0.0
+        progress_at = 0.0
         for elapsed, operation in self._operations():
             if operation is None or operation.request.id != request.id:
                 request = self._await_acceptance(request, operation, elapsed)
@@ -159,7 +162,8 @@ class VolumeClient:
 
     def open_request(self) -> VolumeRequest | None:
         """Return the request that is running or waiting for the leader."""
-        stored, operation = self._stored(), self.registry().operation
+        stored = self._stored()
+        operation = self.registry().operation
         if operation and not operation.finished:
             return operation.request
         return stored if stored and (operation is None or stored.after == operation.request.id) else None
@@ -181,7 +185,8 @@ class VolumeClient:
         for elapsed in polls(POLL_SECONDS):
             waited = elapsed - self._own_seconds
             try:
-                operation, read_at = self.registry().operation, waited
+                operation = self.registry().operation
+                read_at = waited
             except Unknown:
                 if waited - read_at >= OUTAGE_SECONDS:
                     raise

@@ -59,7 +59,8 @@ class Listing:
 
 def list_volumes(client: VolumeClient) -> Listing:
     """Read every source that responds, because the list is needed most during an outage."""
-    table, listing = client.table, Listing()
+    table = client.table
+    listing = Listing()
     volumes = list(_durable_volumes(client, listing)) if client.is_enabled() else []
     known = len(listing.unknown)
     inventories = listing.read("the local volumes", lambda: table.read_item(INVENTORY_ITEM, decode))

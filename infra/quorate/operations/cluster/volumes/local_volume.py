@@ -211,7 +211,8 @@ def stream(client: VolumeClient, request: VolumeRequest) -> None:
         digest = source.run(_as_root(digest_command(directory)), b"").decode().strip()
         with _login(client, request.target) as target:
             client.report(request.name, f"streaming from {source.node} to {target.node}")
-            pack, receive = pack_command(directory), receive_command(request.name, digest)
+            pack = pack_command(directory)
+            receive = receive_command(request.name, digest)
             for _ in polls(2.0, UNUSED_SECONDS):
                 progress = _Progress(partial(client.report, request.name), size)
                 error = _pipe(source.argv(_as_root(pack)), target.argv(_as_root(receive)), progress)

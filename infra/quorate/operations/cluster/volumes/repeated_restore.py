@@ -26,7 +26,8 @@ def without_repetition(
 
     `chosen` is true if the operator has named the snapshot, and `replaces` is the value of --replace.
     """
-    request, registry = preview.request, client.registry()
+    request = preview.request
+    registry = client.registry()
     volume = registry.active(request.name)
     if volume is None or not preview.effects or (replaces and replaces == volume.volume_id):
         return preview
