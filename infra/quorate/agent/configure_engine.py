@@ -127,7 +127,8 @@ def configure(environment: Environment, metadata: Metadata, journal: Journal) ->
 
 
 def _wrap_runtime(environment: Environment, journal: Journal) -> None:
-    settings, wrapper = environment.engine_files / DAEMON_FILE, environment.engine_files / RUNTIME
+    settings = environment.engine_files / DAEMON_FILE
+    wrapper = environment.engine_files / RUNTIME
     daemon = json.loads(settings.read_text())
     if daemon.get("default-runtime") == RUNTIME:
         return  # by an interrupted run
@@ -153,7 +154,8 @@ def _write(path: Path, text: str, *, executable: bool = False) -> None:
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("configure-engine")
+    environment = read_environment()
+    journal = Journal("configure-engine")
     try:
         configure(environment, Metadata(environment.metadata), journal)
     except (QuorateError, OSError) as error:

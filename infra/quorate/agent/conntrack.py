@@ -9,7 +9,8 @@ from quorate.contract.sysctls import CONNTRACK_MAX
 _NETFILTER = Path("/proc/sys/net/netfilter")
 _WARNING_PERCENT = 80
 _MEMORY_PER_ENTRY = 8192  # an entry takes about 300 bytes, so a full table takes 4% of the memory
-_MIN_ENTRIES, _MAX_ENTRIES = 65_536, 2_097_152
+_MIN_ENTRIES = 65_536
+_MAX_ENTRIES = 2_097_152
 
 
 def conntrack_entries(memory_bytes: int) -> int:

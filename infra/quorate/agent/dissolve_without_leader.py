@@ -36,7 +36,8 @@ def release_hook(user_data: UserData, identity: InstanceIdentity, metadata: str)
     if not pools or not all(groups[name].closing for name in pools & groups.keys()):
         # Unless the pools are being deleted too, this may only be a replacement of the manager groups.
         # Require an operator's confirmation.
-        dissolve, claim = items.dissolve(), items.claim()
+        dissolve = items.dissolve()
+        claim = items.claim()
         if dissolve is None or claim is None or dissolve != claim.cluster_id:
             return False
     return aws.complete(plan.termination_hook, user_data.group, identity.instance, "CONTINUE")

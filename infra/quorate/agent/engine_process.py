@@ -49,7 +49,8 @@ def running_engine(docker_host: str) -> EngineProcess | None:
     """Return the process that the PID file next to the engine's socket names, if there is one."""
     file = Path(socket_path(docker_host)).with_name("docker.pid")
     try:
-        pid, started_ns = int(file.read_bytes()), file.stat().st_mtime_ns
+        pid = int(file.read_bytes())
+        started_ns = file.stat().st_mtime_ns
     except (FileNotFoundError, ValueError):
         return None
     return EngineProcess(docker_host, pid, started_ns) if pid > 1 else None

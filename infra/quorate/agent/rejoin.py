@@ -26,7 +26,8 @@ OUTAGE_POLLS = 2  # a single miss may be a reconnection
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("rejoin")
+    environment = read_environment()
+    journal = Journal("rejoin")
     metadata = Metadata(environment.metadata)
     try:
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))

@@ -42,7 +42,8 @@ def report_node(table: CoordinationTable, metadata: Metadata, trouble: str, jour
 
 
 def main(trouble: str) -> None:
-    environment, journal = read_environment(), Journal("report")
+    environment = read_environment()
+    journal = Journal("report")
     metadata = Metadata(environment.metadata)
     try:
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))

@@ -51,7 +51,8 @@ class UnreadyTasks:
                 starting = {container["Id"] for container in json.load(listing)}
             self.journal.forget("unready")
             for event in map(json.loads, events):
-                action, container = event["Action"], event["Actor"]["ID"]
+                action = event["Action"]
+                container = event["Actor"]["ID"]
                 if action == "health_status: unhealthy" and container in starting:
                     # The engine responds only after the exit, and several tasks can fail together.
                     name = event["Actor"]["Attributes"]["name"]

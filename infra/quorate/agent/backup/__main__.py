@@ -57,9 +57,11 @@ class BackupUnit:
         from quorate.swarm.cloud.aws import Aws
         from quorate.swarm.cloud.dynamodb import CoordinationTable
 
-        data, environment = self.user_data, self.environment
+        data = self.user_data
+        environment = self.environment
         aws = Aws(data.region, environment.metadata)
-        swarm, work = environment.certificate.parents[1], environment.state / WORK
+        swarm = environment.certificate.parents[1]
+        work = environment.state / WORK
         source = BackupSource(
             data.cluster, data.region, self.identity.instance, environment.docker, swarm, work
         )

@@ -41,7 +41,8 @@ class LeaderWatch:
         """Return whether this node is the leader. Without any leader, take the next step as a survivor."""
         leads = self._leads()
         if leads is not None:
-            self.election, self._survivor = Deadline(LEADERLESS_SECONDS), None
+            self.election = Deadline(LEADERLESS_SECONDS)
+            self._survivor = None
         elif self.election.passed:
             try:
                 self._survivor = self._survivor or self._new_survivor()

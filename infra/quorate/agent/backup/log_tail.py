@@ -51,5 +51,6 @@ def _send_heartbeat(swarm: Path, address: str, tail: LogTail) -> int:
     request = manager_rpc.bytes_field(
         1, b"".join(manager_rpc.integer_field(*field) for field in fields.items())
     )
-    manager, root = f"{address}:{MANAGER_PORT}", swarm / ROOT_CERTIFICATE
+    manager = f"{address}:{MANAGER_PORT}"
+    root = swarm / ROOT_CERTIFICATE
     return manager_rpc.call(manager, root, "Raft/ProcessRaftMessage", request, as_node=True)[0]

@@ -62,7 +62,8 @@ def differences(before: Objects, copy: Objects, after: Objects) -> Iterator[str]
     """Describe the differences that changes between the listings `before` and `after` cannot explain."""
     for kind, listed in before.items():
         for key, swarm_object in listed.items():
-            copied, later = copy[kind].get(key), after[kind].get(key)
+            copied = copy[kind].get(key)
+            later = after[kind].get(key)
             if copied is None:
                 if later is not None:
                     yield f"{kind}/{swarm_object.name or key} is missing"

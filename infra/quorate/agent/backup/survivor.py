@@ -57,7 +57,8 @@ class Survivor:
         self.engine.release()  # Raises Unknown if the engine is down, and so could not be the survivor.
         request = Table(self.aws, self.table).read_item(RECOVER_ITEM, RecoverRequest.from_json)
         term, index = max(last_entry(self.swarm / WAL), last_snapshot(self.swarm / SNAPSHOTS))
-        report, last = SurvivorReport(time.time(), term, index), self._last
+        report = SurvivorReport(time.time(), term, index)
+        last = self._last
         if request is None or request.survivor != self.identity.instance:
             self._report(report)
         elif last and last.request == request.id and last.phase is SurvivorPhase.FAILED:

@@ -65,10 +65,14 @@ def _attempt(source: BackupSource, store: BackupStore) -> Manifest:
 
 
 def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
-    at, engine = time.time(), RecoveryEngine(source.docker, LIST_SECONDS)
+    at = time.time()
+    engine = RecoveryEngine(source.docker, LIST_SECONDS)
     with _failing_as(BackupReason.ENGINE, "cannot read the swarm"):
-        cluster_id, version, nodes = engine.swarm()[0], engine.release(), engine.nodes()
-        before, idle = list_objects(source.docker), _idle_services(engine)
+        cluster_id = engine.swarm()[0]
+        version = engine.release()
+        nodes = engine.nodes()
+        before = list_objects(source.docker)
+        idle = _idle_services(engine)
         # A restore discards entries above the commit index on disk, which only the next write flushes.
         engine.reconfigure()
         write_archive(source.swarm, archive)

@@ -46,7 +46,9 @@ SETTINGS = {
 @contextmanager
 def temporary_engine(directory: Path) -> Iterator[str]:
     """Start an engine with the data root `directory`/data, and yield its address. Raises BackupError."""
-    address, config, log = f"unix://{directory}/docker.sock", directory / "daemon.json", directory / "log"
+    address = f"unix://{directory}/docker.sock"
+    config = directory / "daemon.json"
+    log = directory / "log"
     config.write_text(json.dumps({**SETTINGS, "data-root": str(directory / "data"), "hosts": [address]}))
     # With `container` set, the engine leaves the node's AppArmor profiles alone.
     environment = {"PATH": os.environ.get("PATH", os.defpath), "container": "quorate"}

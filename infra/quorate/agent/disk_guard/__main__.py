@@ -28,7 +28,8 @@ _REPORT_SECONDS = 600.0  # the minimum time between two reports
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("disk-guard")
+    environment = read_environment()
+    journal = Journal("disk-guard")
     guard = DiskGuard(
         LocalImages(environment.docker),
         LastUse(environment.state / "disk-guard/last-use.json", journal),
@@ -42,7 +43,8 @@ def main() -> int:
         disk = guard.run()
     except QuorateError as error:
         journal.warning(f"cannot check the images: {error}")
-        known, percent = False, disk_percent()
+        known = False
+        percent = disk_percent()
         full = percent >= LIMIT_PERCENT
         disk = f"its disk is {percent}% full, and its images cannot be checked: {error}" if full else ""
     if problems := "; ".join(filter(None, (disk, conntrack_warning(), _reserve_warning(environment)))):

@@ -15,7 +15,8 @@ class LastUse:
     """The Unix time of each image's last use, by ID, stored in the file at `path`."""
 
     def __init__(self, path: Path, journal: Journal) -> None:
-        self._path, self._journal = path, journal
+        self._path = path
+        self._journal = journal
         self._times = self._load()
 
     def __getitem__(self, image: Image) -> float:

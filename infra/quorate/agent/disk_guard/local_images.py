@@ -177,7 +177,8 @@ def _read_containers(listed: Iterable[Mapping[str, Any]]) -> Iterator[Container]
     """Yield the containers, newest first. The newest with a service's bind mount counts as its record."""
     recorded: set[tuple[str, str]] = set()
     for raw in sorted(listed, key=lambda raw: -float(raw["Created"])):
-        labels, mounts = raw["Labels"] or {}, raw["Mounts"] or ()
+        labels = raw["Labels"] or {}
+        mounts = raw["Mounts"] or ()
         binds = {
             (labels.get(LABEL_SERVICE, ""), mount["Source"])
             for mount in mounts

@@ -40,7 +40,8 @@ STANDBY_RECORD = "stood-by"  # in the same directory
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("join")
+    environment = read_environment()
+    journal = Journal("join")
     metadata = Metadata(environment.metadata)
     body = b""
     try:

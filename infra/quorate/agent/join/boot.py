@@ -63,7 +63,8 @@ class Boot:
             try:
                 return self._become_member()
             except _Restored:
-                self.deadline, self._resumes = Deadline(JOIN_SECONDS), False
+                self.deadline = Deadline(JOIN_SECONDS)
+                self._resumes = False
 
     def _become_member(self) -> None:
         certificate = self._former_certificate()
@@ -117,8 +118,10 @@ class Boot:
 
     def _resume_membership(self, certificate: NodeCertificate) -> bool:
         """Wait for the previous membership to resume. Return False if the node must join again."""
-        left, self._resumes = False, True
-        engine, journal = self.context.engine, self.context.journal
+        left = False
+        self._resumes = True
+        engine = self.context.engine
+        journal = self.context.journal
 
         def step(claim: Claim | None) -> bool:
             nonlocal left
@@ -226,12 +229,10 @@ class Boot:
 
     def _advance(self, claim: Claim | None) -> bool:
         """Advance the claim towards READY. Return whether this manager created the swarm."""
-        me, wall, table, journal = (
-            self.context.identity.instance,
-            self.context.wall(),
-            self.context.table,
-            self.context.journal,
-        )
+        me = self.context.identity.instance
+        wall = self.context.wall()
+        table = self.context.table
+        journal = self.context.journal
         if claim is None:
             return self._may_found() and self._claim_init()
         watched = self._watch.seconds(claim, self.clock())
@@ -298,7 +299,8 @@ class Boot:
         plan = self.context.table.read_plan()
         if plan is None:
             raise Unknown(f"table {user_data.table}: the plan is not written yet")
-        slot, group = user_data.slot, user_data.group
+        slot = user_data.slot
+        group = user_data.group
         if not any(planned.name == slot and planned.group == group for planned in plan.slots):
             raise Unknown(f"user data specifies slot {slot} of group {group}: the plan has no such slot")
         groups = self.context.aws.groups([slot.group for slot in plan.slots])

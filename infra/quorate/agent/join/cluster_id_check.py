@@ -21,8 +21,12 @@ from quorate.swarm.state.snapshot import Claim
 COMMON_NAME = bytes.fromhex("550403")  # 2.5.4.3
 ORGANISATION = bytes.fromhex("55040a")  # 2.5.4.10
 ORGANISATIONAL_UNIT = bytes.fromhex("55040b")  # 2.5.4.11
-SEQUENCE, SET, OBJECT_ID, EXPLICIT_VERSION = 0x30, 0x31, 0x06, 0xA0
-BEGIN, END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
+SEQUENCE = 0x30
+SET = 0x31
+OBJECT_ID = 0x06
+EXPLICIT_VERSION = 0xA0
+BEGIN = "-----BEGIN CERTIFICATE-----"
+END = "-----END CERTIFICATE-----"
 
 
 @dataclass(frozen=True)
@@ -75,7 +79,8 @@ def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield the tag and content of each element in `der`."""
     at = 0
     while at < len(der):
-        tag, length = der[at], der[at + 1]
+        tag = der[at]
+        length = der[at + 1]
         at += 2
         if length & 0x80:
             size = length & 0x7F

@@ -57,7 +57,8 @@ class Founding:
         return cluster_id
 
     def _init(self) -> None:
-        engine, journal = self.context.engine, self.context.journal
+        engine = self.context.engine
+        journal = self.context.journal
         found = engine.membership()
         if found.state != "inactive":
             text = f"{found.state} ({found.error or 'no error'})"

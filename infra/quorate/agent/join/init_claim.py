@@ -49,7 +49,8 @@ class ClaimWatch:
     def seconds(self, claim: Claim, now: float) -> float:
         """Return the seconds since this claim was first seen."""
         if claim.nonce != self.nonce:
-            self.nonce, self.since = claim.nonce, now
+            self.nonce = claim.nonce
+            self.since = now
         return now - self.since
 
 

@@ -207,7 +207,8 @@ class LaunchHook:
                 problem = "no lifecycle action is active"
             except Unknown as error:
                 # The hook may have started since the last rejection.
-                refused, problem = None, str(error)
+                refused = None
+                problem = str(error)
                 throttled = throttled or isinstance(error, Throttled)
                 if result == "CONTINUE":
                     self.heartbeat()

@@ -19,13 +19,16 @@ class RestoreWait:
     """A restore involves managers that have never joined, and workers that have."""
 
     def __init__(self, context: RestoreContext, hook: LaunchHook) -> None:
-        self._context, self._hook = context, hook
-        self._manager, self._worker = ManagerRestore(context, hook.heartbeat), WorkerRejoin(context)
+        self._context = context
+        self._hook = hook
+        self._manager = ManagerRestore(context, hook.heartbeat)
+        self._worker = WorkerRejoin(context)
         self._watch = LeaderWatch(context.user_data, context.identity, context.environment, context.journal)
 
     def __call__(self) -> bool:
         """Block until no restore involves this node, and return whether one did."""
-        manages, involved = self._context.user_data.manages, False
+        manages = self._context.user_data.manages
+        involved = False
         if manages == self._hook.was_completed:
             if manages and self._watch.election.passed:
                 self._watch.poll()

@@ -105,7 +105,9 @@ class Attempt:
                 time.sleep(poll_seconds(len(self.progress.workers)))
 
     def _retry(self, step: Callable[[], bool | None]) -> bool | None:
-        deadline, pauses, failure = None, Backoff(first=0.1).pauses(), ""
+        deadline = None
+        pauses = Backoff(first=0.1).pauses()
+        failure = ""
         while True:
             self.heartbeat()
             try:
@@ -149,7 +151,8 @@ class Attempt:
 
     def _check_backup(self) -> None:
         require_same_swarm(self._manifest, self.context.table.read_claim())
-        own, needed = self.context.engine.release(), self._manifest.engine_version
+        own = self.context.engine.release()
+        needed = self._manifest.engine_version
         if is_older(own, needed):
             raise RestoreFailed(
                 RestoreCode.OLDER_ENGINE,
@@ -159,7 +162,8 @@ class Attempt:
 
     def _check_survivors(self) -> None:
         """Repeat the command's check, and also probe for managers that AWS lists as something else."""
-        context, me = self.context, self.context.identity.instance
+        context = self.context
+        me = self.context.identity.instance
         self._groups = context.aws.groups_tagged(context.user_data.cluster)
         known = known_roles(self._manifest, self.previous)
         listed = [instance.id for group in self._groups.values() for instance in group.instances]
@@ -182,7 +186,8 @@ class Attempt:
 
     def _look_up(self, listed: Sequence[str], known: Mapping[str, str]) -> dict[str, Instance]:
         """Describe the instances. Only another stack's may be unreachable, if the operator accepted that."""
-        aws, me = self.context.aws, self.context.identity.instance
+        aws = self.context.aws
+        me = self.context.identity.instance
         try:
             return aws.instances(me, [*listed, *known])
         except Unknown as error:
@@ -212,7 +217,8 @@ class Attempt:
 
     def _await_workers(self) -> bool:
         """Return whether each worker has completed this phase, is stopped, or was given up."""
-        context, workers = self.context, self.progress.workers
+        context = self.context
+        workers = self.progress.workers
         reports = context.items.worker_reports(context.arn, workers)
         self._reports = {
             instance: report
@@ -250,7 +256,8 @@ class Attempt:
             for instance in self._groups[pool.group].instances
         }
         for instance in self._reports.keys() & self._instances.keys():
-            zone, report = zones.get(self._instances[instance].zone_name, ""), self._reports[instance]
+            zone = zones.get(self._instances[instance].zone_name, "")
+            report = self._reports[instance]
             labels = {**pools.get(instance, {}), LABEL_INSTANCE: instance, LABEL_ZONE: zone}
             self._hold.admit(instance, report.node, labels, report.tasks)
 
@@ -290,7 +297,8 @@ class Attempt:
         ForcedEngine(self.context.environment).restart()
 
     def _publish_token(self) -> None:
-        user_data, token = self.context.user_data, self.context.engine.swarm()[1]
+        user_data = self.context.user_data
+        token = self.context.engine.swarm()[1]
         assert user_data.token_key is not None
         self.context.aws.put_parameter(user_data.token_parameter, token, user_data.token_key)
 

@@ -62,7 +62,8 @@ class SchedulingHold:
         clock: Callable[[], float] = time.monotonic,
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
-        self._engine, self._own_node = engine, own_node
+        self._engine = engine
+        self._own_node = own_node
         self._swarm = HeldSwarm(engine, heartbeat, clock, sleep, ASSIGN_SECONDS)
         self._nodes = {node.id: node for node in engine.nodes() if node.id != own_node}
         self._tasks = engine.tasks(wanted="running ready")
@@ -161,8 +162,10 @@ class SchedulingHold:
         ]
         if not watched:
             return True
-        tasks, now = self._engine.tasks(wanted="running ready"), self._swarm.clock()
-        unsteady, overdue = self._steadiness.unsteady(tasks, now), self._steadiness.is_overdue(now)
+        tasks = self._engine.tasks(wanted="running ready")
+        now = self._swarm.clock()
+        unsteady = self._steadiness.unsteady(tasks, now)
+        overdue = self._steadiness.is_overdue(now)
         for placer in watched:
             own = [task for task in tasks if task.service == placer.service.id]
             # Replicas that fail together can swap nodes. Starting over would repeat any completed task.
@@ -212,7 +215,8 @@ class SchedulingHold:
 
     def _pinned_node(self, service: SwarmService, instance: str) -> list[str | None]:
         """Return the node of a pinned service, unless it must stay stopped. A restore never moves a pin."""
-        node, reported = self._rejoined.get(instance), self._reported_slots(service).values()
+        node = self._rejoined.get(instance)
+        reported = self._reported_slots(service).values()
         for other, other_node in self._rejoined.items():
             if other_node in reported and other != instance:
                 self.warnings.add(

@@ -37,7 +37,9 @@ class TaskPlacer:
 
     def start_over(self) -> None:
         """Make the next `place` stop all tasks and place them again."""
-        self.homes, self.finished, self._tried = [], False, 0
+        self.homes = []
+        self.finished = False
+        self._tried = 0
 
     def place(self) -> None:
         """Place the remaining tasks. After an error, it continues where it stopped."""
@@ -59,7 +61,10 @@ class TaskPlacer:
         """Add a task on one of these nodes, and return whether it was assigned."""
         if not targets:
             return False
-        swarm, service, counts, placed = self.swarm, self.service, Counter(self.homes), len(self.homes)
+        swarm = self.swarm
+        service = self.service
+        counts = Counter(self.homes)
+        placed = len(self.homes)
         allowed = targets.union(counts)
         per_node = max([*counts.values(), min(counts[node] for node in targets) + 1])
         # The constraints also admit the homes of the earlier tasks, so pause those that are not full.

@@ -105,7 +105,8 @@ class WorkerRejoin:
         return listed and not finished and progress.phase is not Phase.FAILED
 
     def _report(self, progress: RestoreProgress) -> None:
-        context, record = self._context, self._load()
+        context = self._context
+        record = self._load()
         if progress.phase is Phase.DONE:
             write_durably(self._finished_file, progress.attempt)
             self._record_file.unlink()
@@ -119,7 +120,8 @@ class WorkerRejoin:
         """Save the node's identity and stateful tasks, unless an earlier attempt has stopped the tasks."""
         if record.left:
             return record
-        engine, swarm = self._context.engine, self._context.swarm
+        engine = self._context.engine
+        swarm = self._context.swarm
         if any((swarm / "raft").glob("wal-v3-encrypted/*.wal")):
             raise Unknown("this worker was promoted and has Raft state, which leaving would delete")
         containers = [

@@ -30,7 +30,8 @@ def main() -> int:
     history = HistoryFile(environment.history, journal)
     sampler = Sampler(TaskContainers(environment.docker), history, journal)
     managers = ManagerAddresses(environment.docker)
-    ledger, kept = environment.mount_ledger, environment.state / kept_volumes.DIRECTORY
+    ledger = environment.mount_ledger
+    kept = environment.state / kept_volumes.DIRECTORY
     inventory = InventoryReader(environment.docker, ledger, journal, kept=kept)
     try:
         server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes, inventory)

@@ -39,7 +39,8 @@ class Cgroup:
     def read(self) -> CgroupCounters | None:
         """Return the counters, or None if the container has exited."""
         try:
-            cpu, memory = _table(self.cpu / "cpu.stat"), _table(self.memory / "memory.stat")
+            cpu = _table(self.cpu / "cpu.stat")
+            memory = _table(self.memory / "memory.stat")
             if self.version == 1:
                 seconds = int((self.cpuacct / "cpuacct.usage").read_bytes()) / 1e9
                 used = int((self.memory / "memory.usage_in_bytes").read_bytes())

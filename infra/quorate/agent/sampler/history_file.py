@@ -53,7 +53,9 @@ class HistoryFile:
     """A node's usage history. Thread-safe. Times are Unix times."""
 
     def __init__(self, file: Path, journal: Journal, most_bytes: int = MAX_HISTORY_BYTES) -> None:
-        self._file, self._journal, self._most_bytes = file, journal, most_bytes
+        self._file = file
+        self._journal = journal
+        self._most_bytes = most_bytes
         self._lock = threading.Lock()
         self._open: dict[_Key, _Samples] = defaultdict(_Samples)
         self._kills: dict[str, tuple[int, float]] = {}
@@ -129,9 +131,11 @@ class HistoryFile:
     def _prune(self, now: float, new: Sequence[bytes]) -> None:
         since = now - HISTORY_SECONDS - PERIOD_SECONDS
         lines = [*(line for period, line in self._stored() if period.start > since), *new]
-        excess, first = sum(map(len, lines)) - PRUNED_SHARE * self._most_bytes, 0
+        excess = sum(map(len, lines)) - PRUNED_SHARE * self._most_bytes
+        first = 0
         while excess > 0:
-            excess, first = excess - len(lines[first]), first + 1
+            excess = excess - len(lines[first])
+            first = first + 1
         self._file.parent.mkdir(parents=True, exist_ok=True)
         draft = self._file.with_suffix(".new")
         draft.write_bytes(b"".join(lines[first:]))

@@ -43,13 +43,17 @@ class InventoryReader:
         kept: Path | None = None,
     ) -> None:
         self._kept = kept
-        self._docker_host, self._ledger, self._journal, self._root = docker_host, ledger, journal, root
+        self._docker_host = docker_host
+        self._ledger = ledger
+        self._journal = journal
+        self._root = root
         self._lock = Lock()
         self._known = self._saved = self._load()
 
     def read(self) -> tuple[LocalMount, ...]:
         """Return every mount that stores data on this node. Raises Unknown rather than a partial list."""
-        containers, listed = self._ask("/containers/json?all=1"), self._ask("/volumes")
+        containers = self._ask("/containers/json?all=1")
+        listed = self._ask("/volumes")
         try:
             volumes = {
                 volume["Name"]

@@ -84,7 +84,10 @@ class SampleServer(ThreadingTCPServer):
         inventory: InventoryReader | None = None,
     ) -> None:
         super().__init__(address, _Handler)
-        self.sampler, self.history, self.manages, self.inventory = sampler, history, manages, inventory
+        self.sampler = sampler
+        self.history = history
+        self.manages = manages
+        self.inventory = inventory
 
     def verify_request(self, request: Any, client_address: Any) -> bool:
         return not any(IPv4Address(client_address[0]) in pool.base for pool in BRIDGE_POOLS)

@@ -89,7 +89,10 @@ class Sampler:
         journal: Journal,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._containers, self._history, self._journal, self._clock = containers, history, journal, clock
+        self._containers = containers
+        self._history = history
+        self._journal = journal
+        self._clock = clock
         self._lock = threading.Lock()
         self._look = EnginePoll(self._ask_engine)
         self._readings: dict[str, list[TaskReading]] = {}
@@ -130,9 +133,11 @@ class Sampler:
             if container.cgroup and (counters := container.cgroup.read())
         }
         readings |= self._with_metrics(containers, readings)
-        sampled, remembered = [], {}
+        sampled = []
+        remembered = {}
         for key, reading in readings.items():
-            container, earlier = containers[key], self._readings.get(key, [])
+            container = containers[key]
+            earlier = self._readings.get(key, [])
             sample = sample_between(earlier, reading, self._question.seconds / 2)
             sample = replace(sample, age=max(0.0, utc - container.started))
             sampled.append(SampledTask(container, reading, sample))
@@ -160,7 +165,9 @@ class Sampler:
         self, containers: Mapping[str, TaskContainer], readings: Mapping[str, TaskReading]
     ) -> dict[str, TaskReading]:
         """Return the readings of tasks with a custom metric, adding its value or the scrape error."""
-        found, wanted, pages = {}, {}, []
+        found = {}
+        wanted = {}
+        pages = []
         for key, reading in readings.items():
             container = containers[key]
             if (metric := self._question.metrics.get(container.service)) is None:
@@ -177,7 +184,8 @@ class Sampler:
 
 
 def _with_metric(reading: TaskReading, metric: OwnMetric, page: FetchedPage) -> TaskReading:
-    series, values = array("q"), array("d")
+    series = array("q")
+    values = array("d")
     for _, labels, value in read_series(page.body.decode(errors="replace"), {metric.name}):
         series.append(hash(frozenset(labels.items())))
         values.append(value)
@@ -193,7 +201,8 @@ def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds
 
     If the task is too new for that, use its first reading. A single reading gives no rates.
     """
-    now, metric = reading.counters, reading.metric
+    now = reading.counters
+    metric = reading.metric
     sample = TaskSample(memory=now.memory)
     if base := _base(earlier, reading.at, seconds):
         periods = now.periods - base.counters.periods

@@ -43,7 +43,8 @@ class TaskContainers:
     """Tracks task containers. Methods raise Unknown if the engine does not respond."""
 
     def __init__(self, docker_host: str, root: Path = Path("/")) -> None:
-        self._docker_host, self._root = docker_host, root
+        self._docker_host = docker_host
+        self._root = root
         self._since = time.time()
         self._killed: set[str] = set()
         self.known: dict[str, TaskContainer] = {}
@@ -90,7 +91,8 @@ class TaskContainers:
 
 
 def _read(raw: Mapping[str, Any], cgroup: Cgroup | None) -> TaskContainer:
-    labels, host = raw["Config"]["Labels"], raw["HostConfig"]
+    labels = raw["Config"]["Labels"]
+    host = raw["HostConfig"]
     networks = raw["NetworkSettings"].get("Networks") or {}
     # Depending on its version, Docker reports the limit as NanoCpus or as a quota.
     quota = max(0, host.get("CpuQuota") or 0) / (host.get("CpuPeriod") or 100_000)

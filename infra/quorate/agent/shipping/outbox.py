@@ -26,10 +26,12 @@ class Outbox(Generic[T]):
     def __init__(
         self, connect: Callable[[], Callable[[Sequence[T]], None]], on_error: Callable[[Exception], None]
     ) -> None:
-        self._connect, self._on_error = connect, on_error
+        self._connect = connect
+        self._on_error = on_error
         self._waiting: deque[T] = deque(maxlen=CAPACITY)
         self._started = threading.Lock()
-        self._filled, self._hurry = threading.Event(), threading.Event()
+        self._filled = threading.Event()
+        self._hurry = threading.Event()
         self._sending = False
 
     def put(self, entry: T) -> None:

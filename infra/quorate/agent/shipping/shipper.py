@@ -20,7 +20,8 @@ class Shipper:
     """Ships the log lines and events of one process. `metadata` is the metadata service's endpoint."""
 
     def __init__(self, journal: Journal, metadata: str) -> None:
-        self._journal, self._metadata = journal, metadata
+        self._journal = journal
+        self._metadata = metadata
         self._outboxes: list[Outbox[Any]] = []
 
     def start(self, user_data: UserData, instance: str) -> None:

@@ -27,9 +27,11 @@ _SYSTEMD_DESCRIPTOR = 3  # sd_listen_fds(3)
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("volumes")
+    environment = read_environment()
+    journal = Journal("volumes")
     directory = (environment.state / STATE_DIRECTORY).resolve()
-    names, mounts = directory / "names", directory / MOUNTS_DIRECTORY
+    names = directory / "names"
+    mounts = directory / MOUNTS_DIRECTORY
     for path in (directory, names, mounts):
         path.mkdir(mode=0o700, parents=True, exist_ok=True)
     grants = GrantStore(TableNodeItems(Metadata(environment.metadata)), directory, journal)

@@ -52,7 +52,8 @@ class Disks:
     """The gateway to the kernel and e2fsprogs."""
 
     def __init__(self, sys_block: Path, devices: Path) -> None:
-        self._sys_block, self._devices = sys_block, devices
+        self._sys_block = sys_block
+        self._devices = devices
 
     def find(self, volume_id: str) -> Device | None:
         """Return the device whose NVMe serial number is this volume's. udev's links can be stale."""

@@ -31,11 +31,13 @@ class Driver:
     """Thread-safe. `names` is the directory with a file for each volume that Docker has created."""
 
     def __init__(self, node: Node, names: Path) -> None:
-        self._node, self._names = node, names
+        self._node = node
+        self._names = names
         self._volumes: dict[str, Volume] = {}
         self._lock = Lock()
         self._active_at = -math.inf
-        self._poll_now, self._advance_now = Event(), Event()
+        self._poll_now = Event()
+        self._advance_now = Event()
 
     def names(self) -> list[str]:
         return sorted(path.name for path in self._names.iterdir())
@@ -50,7 +52,8 @@ class Driver:
 
     def mount(self, name: str, caller: str, is_abandoned: Callable[[], bool]) -> Path:
         """Wait for the volume, and return its data directory. Raises Failed if waiting cannot help."""
-        grants, started = self._node.grants, self._node.clock()
+        grants = self._node.grants
+        started = self._node.clock()
         if grants.reachable:
             grants.refresh()
         while not is_abandoned():

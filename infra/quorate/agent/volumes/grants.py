@@ -29,9 +29,12 @@ class GrantStore:
     """Thread-safe. `current` is None until grants have been read, and then nothing counts as withdrawn."""
 
     def __init__(self, items: NodeItems, directory: Path, journal: Journal) -> None:
-        self._items, self._cache, self._journal = items, directory / CACHE_FILE, journal
+        self._items = items
+        self._cache = directory / CACHE_FILE
+        self._journal = journal
         self._lock = Lock()
-        self._reported, self._reported_at = Mounts(), time.monotonic()
+        self._reported = Mounts()
+        self._reported_at = time.monotonic()
         self.current = self._saved = read_cached_grants(directory)
         self.reachable = True
         """Whether the last read succeeded."""

@@ -31,7 +31,8 @@ class PluginServer(ThreadingUnixStreamServer):
     def __init__(self, listener: socket.socket, driver: Driver) -> None:
         super().__init__("", _Handler, bind_and_activate=False)
         self.socket.close()
-        self.socket, self.driver = listener, driver
+        self.socket = listener
+        self.driver = driver
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -41,7 +42,8 @@ class _Handler(BaseHTTPRequestHandler):
         try:
             status, response = HTTPStatus.OK, self._respond(self.path.rpartition(".")[2], self._read_body())
         except (QuorateError, OSError, ValueError) as error:
-            status, response = HTTPStatus.INTERNAL_SERVER_ERROR, {"Err": str(error)}
+            status = HTTPStatus.INTERNAL_SERVER_ERROR
+            response = {"Err": str(error)}
         payload = json.dumps(response).encode()
         with suppress(OSError):  # The engine has given up.
             self.send_response_only(status)

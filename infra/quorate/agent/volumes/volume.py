@@ -51,7 +51,9 @@ class Volume:
     """Call the methods only while holding `lock`. `status` can be read at any time."""
 
     def __init__(self, volume_id: str, node: Node) -> None:
-        self.id, self._node, self._disks = volume_id, node, node.disks
+        self.id = volume_id
+        self._node = node
+        self._disks = node.disks
         self._directory = node.mounts / volume_id
         self.lock = Lock()
         self.status = MountStatus(volume_id, 0)
@@ -186,7 +188,8 @@ class Volume:
             raise Failed(str(error)) from error
         with os.scandir(directory) as entries:
             is_empty = next(entries, None) is None
-        is_new, self._was_empty = is_empty or self._was_empty, is_empty
+        is_new = is_empty or self._was_empty
+        self._was_empty = is_empty
         found = directory.lstat()
         if (found.st_uid, found.st_gid) == ids:
             return
@@ -203,7 +206,8 @@ class Volume:
             self.status = replace(self.status, size_bytes=0, used_bytes=0, inode_percent=0)
             return
         usage = os.statvfs(mounts[0].point)
-        size, free = usage.f_blocks * usage.f_frsize, usage.f_bavail * usage.f_frsize
+        size = usage.f_blocks * usage.f_frsize
+        free = usage.f_bavail * usage.f_frsize
         inodes = 100 * (usage.f_files - usage.f_favail) // max(1, usage.f_files)
         self.status = replace(self.status, size_bytes=size, used_bytes=size - free, inode_percent=inodes)
         if usage.f_flag & os.ST_RDONLY or self._disks.has_errors(device):

@@ -56,7 +56,8 @@ class EngineMonitor:
 
     def poll(self) -> None:
         """Inspect the engine once, and apply the next remedy if it is frozen."""
-        suspicion, self._suspicion = self._suspicion, None
+        suspicion = self._suspicion
+        self._suspicion = None
         process = running_engine(self.environment.docker)
         if not self._log_is_quiet() or process is None:
             return

@@ -27,7 +27,8 @@ _STARTING = re.compile(rb"([0-9a-f]{64}) ([0-9]{1,9})")
 
 def main() -> int:
     responder = Responder.fork()
-    environment, journal = read_environment(), Journal("role-endpoint")
+    environment = read_environment()
+    journal = Journal("role-endpoint")
     directory = environment.role_gate.with_name("credentials")
     for path in (directory.parent, directory):
         path.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -38,8 +38,11 @@ class RoleContainers:
         new_session: Callable[[str, Path], Session],
         journal: Journal,
     ) -> None:
-        self._docker_host, self._directory, self._responder = docker_host, directory, responder
-        self._new_session, self._journal = new_session, journal
+        self._docker_host = docker_host
+        self._directory = directory
+        self._responder = responder
+        self._new_session = new_session
+        self._journal = journal
         self._lock = Lock()
         self._sessions: dict[str, Session] = {}
         self._without_role: set[str] = set()
@@ -54,7 +57,8 @@ class RoleContainers:
     def reconcile(self) -> None:
         """Serve the containers that started unnoticed, and delete leftover credentials. Raises Unknown."""
         running = self._tasks({"status": ["running", "paused"]})
-        unserved, locked = running.keys() - self._without_role - set(self._sessions), []
+        unserved = running.keys() - self._without_role - set(self._sessions)
+        locked = []
         # Inspecting waits for a container that hangs, so those that already had credentials come first.
         for container in sorted(unserved, key=lambda name: (not (self._directory / name).exists(), name)):
             try:

@@ -21,7 +21,8 @@ class Issuers:
     """A client for all managers. `root` is the swarm's CA certificate. Any thread may call it."""
 
     def __init__(self, root: Path, port: int = CREDENTIALS_PORT) -> None:
-        self._root, self._port = root, port
+        self._root = root
+        self._port = port
         self._failed_at: dict[str, float] = {}
 
     def request(self, task_id: str) -> Outcome:

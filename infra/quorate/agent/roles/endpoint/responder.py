@@ -86,7 +86,8 @@ def _run_unprivileged(channel: socket.socket) -> NoReturn:
 
 async def serve_tasks(channel: socket.socket) -> None:
     """Serve the listeners that arrive on the channel, until it closes."""
-    loop, closed = asyncio.get_running_loop(), asyncio.Event()
+    loop = asyncio.get_running_loop()
+    closed = asyncio.Event()
     tasks: dict[str, _TaskServer] = {}
 
     def receive() -> None:
@@ -112,7 +113,8 @@ class _TaskServer:
 
     def __init__(self, listener: socket.socket, outcome: Outcome) -> None:
         self.outcome = outcome
-        self._listener, self._loop = listener, asyncio.get_running_loop()
+        self._listener = listener
+        self._loop = asyncio.get_running_loop()
         self._clients: set[asyncio.Task[None]] = set()
         listener.setblocking(False)
         self._loop.add_reader(listener, self._accept)

@@ -45,14 +45,16 @@ class Session:
         """Publish each outcome until the process with this pidfd exits, and then delete the credentials."""
         exited = select.poll()
         exited.register(process, select.POLLIN)
-        credentials, retries = self.stored().credentials, _RETRIES.pauses()
+        credentials = self.stored().credentials
+        retries = _RETRIES.pauses()
         pause = self._until_renewal(credentials) if credentials else 0.0
         if credentials:
             self.ready.set()
         while not exited.poll(pause * 1000):
             outcome = self.request(self.task)
             if outcome.credentials:
-                credentials, retries = outcome.credentials, _RETRIES.pauses()
+                credentials = outcome.credentials
+                retries = _RETRIES.pauses()
                 # The minimum prevents a busy loop if the manager's clock is behind.
                 pause = max(self._until_renewal(credentials), self.renewal_seconds / 100)
                 self._store(credentials)

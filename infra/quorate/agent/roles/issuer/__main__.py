@@ -26,7 +26,8 @@ _BACKLOG = 512
 
 
 def main() -> int:
-    environment, journal = read_environment(), Journal("role-issuer")
+    environment = read_environment()
+    journal = Journal("role-issuer")
     try:
         metadata = Metadata(environment.metadata)
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))

@@ -53,7 +53,9 @@ class Grants:
     """Looks up tasks in the swarm. Any thread may call `find`."""
 
     def __init__(self, docker_host: str, file: Path, clock: Callable[[], float] = time.time) -> None:
-        self._docker_host, self._file, self._clock = docker_host, file, clock
+        self._docker_host = docker_host
+        self._file = file
+        self._clock = clock
         self._known: dict[str, Grant] = {}
         self._labelled: set[str] = set()
         self._service_names: dict[str, str] = {}
@@ -111,7 +113,9 @@ class Grants:
         return {task["ID"]: grant for task in tasks if (grant := self._grant(task))}
 
     def _grant(self, task: _Raw) -> Grant | None:
-        role, node, service = _role_in(task["Spec"]), task.get("NodeID"), task.get("ServiceID")
+        role = _role_in(task["Spec"])
+        node = task.get("NodeID")
+        service = task.get("ServiceID")
         # A node reports the actual state, so only the desired state binds a compromised one.
         active = task["DesiredState"] in _DESIRED and task["Status"]["State"] in _UNFINISHED
         if not (role and node and service and active):

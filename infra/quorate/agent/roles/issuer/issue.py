@@ -27,7 +27,9 @@ class Issuer:
         assume_role: Callable[[str, str], tuple[str, str, str, float]],
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._find_grant, self._read_plan, self._assume_role = find_grant, read_plan, assume_role
+        self._find_grant = find_grant
+        self._read_plan = read_plan
+        self._assume_role = assume_role
         self._clock = clock
         self._plan: Plan | None = None
         self._plan_error = ""
@@ -59,7 +61,8 @@ class Issuer:
         with self._reading:
             if self._clock() - self._read_at >= (_PLAN_SECONDS if known else _UNKNOWN_ROLE_SECONDS):
                 try:
-                    self._plan, self._plan_error = self._read_plan(), ""
+                    self._plan = self._read_plan()
+                    self._plan_error = ""
                 except QuorateError as error:
                     self._plan_error = str(error)
                 self._read_at = self._clock()

@@ -39,7 +39,8 @@ class _Bucket:
 
     def take(self) -> bool:
         now = time.monotonic()
-        self.used, self.updated = max(0.0, self.used - (now - self.updated) * self.rate), now
+        self.used = max(0.0, self.used - (now - self.updated) * self.rate)
+        self.updated = now
         if self.used + 1 > self.size:
             return False
         self.used += 1
@@ -50,7 +51,9 @@ class IssuerServer:
     """Passes each request to `issue(node ID, task ID)`. `root` is the swarm's CA certificate."""
 
     def __init__(self, root: Path, issue: Callable[[str, str], Outcome], journal: Journal) -> None:
-        self._root, self._issue, self._journal = root, issue, journal
+        self._root = root
+        self._issue = issue
+        self._journal = journal
         self._lock = Lock()
         self._waiting: list[socket.socket] = []
         self._issuing = BoundedSemaphore(_MAX_ISSUING)
