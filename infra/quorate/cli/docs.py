@@ -63,7 +63,8 @@ def _read(name: str, section: str) -> str:
         near = nearest(name[:80], topics())
         raise UsageError(f"unknown topic {name!r:.80}{near}. `quorate docs` lists the topics")
     if section not in (sections := topic.sections()):
-        near, known = nearest(section[:80], sections), ", ".join(filter(None, sections))
+        near = nearest(section[:80], sections)
+        known = ", ".join(filter(None, sections))
         raise UsageError(f"{topic.name} has no section {section!r:.80}{near}: use one of {known}")
     return topic.markdown(section)
 

@@ -130,7 +130,8 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
     blueprint = _with_databases(blueprint, overlay, arguments.database)
     requirement = installed_requirement()
-    files, warnings = render(blueprint, requirement.line), [requirement.warning]
+    files = render(blueprint, requirement.line)
+    warnings = [requirement.warning]
     settings = stack_settings(blueprint, files)
     vendored: dict[str, bytes] = {}
     if blueprint.repository:
@@ -217,7 +218,8 @@ def _with_application(blueprint: Blueprint, arguments: argparse.Namespace) -> Bl
     from quorate.operations.init import repository
     from quorate.operations.init.blueprint import LAB_DOMAIN, TRIAL
 
-    root, github = arguments.directory, arguments.github
+    root = arguments.directory
+    github = arguments.github
     # Without one of these, a Compose file that builds nothing may be a stack file for `cluster deploy`.
     implied = github is not None or arguments.size == "small" or bool(arguments.lab and arguments.size)
     if arguments.no_application:
@@ -302,7 +304,8 @@ def _blueprint(arguments: argparse.Namespace) -> Blueprint:
     if arguments.lab:
         _reject(arguments, ("region", "zones", "stack"), "--lab: edit Pulumi.lab.yaml afterwards")
         size = blueprint.SIZES.get(arguments.size, blueprint.LAB)
-        stack, region = blueprint.LAB.default_stack, blueprint.LAB_REGION
+        stack = blueprint.LAB.default_stack
+        region = blueprint.LAB_REGION
         blueprint.check_names(name, stack, region)
         return blueprint.Blueprint(name, stack, size, region, blueprint.LAB_ZONES[: size.zone_count], domain)
 
@@ -357,7 +360,8 @@ def _next_commands(blueprint: Blueprint, directory: Path) -> list[str]:
     enter = [] if directory.resolve() == Path.cwd() else [f"cd {shlex.quote(str(directory))}"]
     if blueprint.for_application:
         return [*enter, "quorate up"]
-    deploy, url = blueprint.deploy_command, f"https://{blueprint.domain.replace('*', 'www')}/"
+    deploy = blueprint.deploy_command
+    url = f"https://{blueprint.domain.replace('*', 'www')}/"
     curl = f"curl --fail --retry 30 --retry-delay 10 --retry-all-errors {url}"
     if blueprint.dns == "external" and not blueprint.is_lab:
         return [*enter, "pulumi login", "quorate up", deploy, curl]

@@ -9,7 +9,12 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import TextIO
 
-BOLD, DIM, RED, GREEN, YELLOW, CYAN = 1, 2, 31, 32, 33, 36
+BOLD = 1
+DIM = 2
+RED = 31
+GREEN = 32
+YELLOW = 33
+CYAN = 36
 _LABEL_STYLES = {"error": RED, "warning": YELLOW, "note": CYAN}
 
 

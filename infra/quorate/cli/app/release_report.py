@@ -45,9 +45,11 @@ def release_command(
     """
     delete_volumes = volumes_to_delete(arguments)
     application, table = common.open_application(arguments)
-    names, state = NodeNames(table), ReleaseState()
+    names = NodeNames(table)
+    state = ReleaseState()
     policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()), rules=application.rules)
-    report, error = _Report(arguments, application, policy, names, state), None
+    report = _Report(arguments, application, policy, names, state)
+    error = None
     with common.open_leader(table) as leader, names.in_errors():
         try:
             with live_steps("prepare and check", as_json=arguments.json or not live) as report.steps:
@@ -119,7 +121,8 @@ class _Report:
         print_logs(deployment)
 
     def interruption(self) -> str:
-        ending, back = self.state.outcome.ending, self._rollback_command()
+        ending = self.state.outcome.ending
+        back = self._rollback_command()
         if not self.state.deployment.written:
             return "No service was changed"
         if ending is Ending.RELEASED:
@@ -148,7 +151,8 @@ class _Report:
 
     def _aftermath(self) -> Iterator[str]:
         """Say in which state a failure has left the application."""
-        outcome, deployment = self.state.outcome, self.state.deployment
+        outcome = self.state.outcome
+        deployment = self.state.deployment
         for name in self.state.migrated:
             yield f"Migration {self.application.short_name(name)} has run, and its changes stay applied"
         migrations = deployment.preview.migrations if deployment.preview else {}

@@ -36,7 +36,10 @@ def run(argv: Sequence[str]) -> int:
     from quorate.operations.app.routes import publish_routes
     from quorate.swarm.retry import Deadline
 
-    stack, services, volumes, error = application.stack, [], [], None
+    stack = application.stack
+    services = []
+    volumes = []
+    error = None
     report = partial(print, file=sys.stderr if arguments.json else sys.stdout, flush=True)
     with common.open_leader(table) as leader:
         job = stack_change.new_change(application, table, leader, arguments, prune=True)

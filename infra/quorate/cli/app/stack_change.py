@@ -99,7 +99,8 @@ def adjust(
 
     If the services in `stopped` are running migrations, they are stopped instead.
     """
-    policy, error = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ())), None
+    policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
+    error = None
 
     def approve(preview: DeployPreview) -> None:
         report_findings(application, preview.findings, policy)

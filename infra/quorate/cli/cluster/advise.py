@@ -152,7 +152,8 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
     for advice in (advice for advice in found if advice.sizes):
         lines.append(f"{advice.service.name}, based on {_span(advice.since, advice.until)}:")
         for size in advice.sizes:
-            p95, peak = amount(size.resource, size.p95), amount(size.resource, size.peak)
+            p95 = amount(size.resource, size.p95)
+            peak = amount(size.resource, size.peak)
             lines += [f"  {size.resource}: {reason}" for reason in size.reasons]
             lines.append(f"  {size.resource} per task: 95th percentile {p95}, peak {peak}")
             for resource, kind, value in advice.changes:

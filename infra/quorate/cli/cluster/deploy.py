@@ -205,7 +205,8 @@ def _execute(
     from quorate.operations.deploy.follow.convergence import with_probe_output
     from quorate.operations.deploy.outcome import require_converged
 
-    outcome, error = job.outcome, None
+    outcome = job.outcome
+    error = None
     try:
         if arguments.check:
             job.check()

@@ -165,7 +165,8 @@ def _progress(cluster: str, message: str) -> None:
 def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
     from quorate.operations.cluster.drill.cut import head_start
 
-    nodes, managers = counted(len(prediction.instances), "node"), counted(prediction.managers, "manager")
+    nodes = counted(len(prediction.instances), "node")
+    managers = counted(prediction.managers, "manager")
     yield f"Cut off zone {prediction.zone} for {seconds:.0f} s: {nodes}, including {managers}."
     yield "The other managers keep the quorum" + (" and elect a new leader." if prediction.election else ".")
     if prediction.services:

@@ -53,7 +53,8 @@ def events(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.events import EventHistory
 
     history = EventHistory(*common.target(arguments))
-    since, header = time.time() - arguments.since, {"schema": 1, "cluster": history.cluster}
+    since = time.time() - arguments.since
+    header = {"schema": 1, "cluster": history.cluster}
     warn_once = cache(partial(output.print_event, history.cluster))
     if arguments.follow:
         for event in history.follow(since, warn_once):

@@ -69,7 +69,8 @@ def ingress(
     response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
     if response.ingress is None:
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
-    swarm, aws = response.ingress, read_balancers(table.session, response.ingress.listeners)
+    swarm = response.ingress
+    aws = read_balancers(table.session, response.ingress.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
     names = NodeNames(table)
     if arguments.json:
@@ -123,7 +124,8 @@ def _lines(swarm: SwarmIngress, aws: AwsIngress, gaps: Sequence[IngressGap]) -> 
 
 
 def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
-    balancer, targets = aws.balancers.get(listener.balancer), aws.targets.get(listener.target_group, ())
+    balancer = aws.balancers.get(listener.balancer)
+    targets = aws.targets.get(listener.target_group, ())
     where = f"{balancer.dns_name if balancer else listener.balancer}:{listener.port}/{listener.protocol}"
     yield f"{listener.name}: {where} from {', '.join(listener.sources)}"
     serving = [

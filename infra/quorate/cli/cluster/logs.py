@@ -82,7 +82,8 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
     # A reader such as `head` may stop early.
     with suppress(BrokenPipeError), ExitStack() as opened:
-        streams, count = [], 0
+        streams = []
+        count = 0
         request_logs(readers, arguments.since, tail)
         for reader in readers:
             opened.callback(reader.close)

@@ -147,7 +147,8 @@ def _preview_document(preview: RestorePreview) -> dict[str, Any]:
 def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str]:
     from quorate.swarm.state.fencing import describe_states
 
-    manifest, survivors = preview.manifest, preview.survivors
+    manifest = preview.manifest
+    survivors = preview.survivors
     workers = {
         instance: "given up" if instance in given_up else state
         for instance, state in survivors.workers.items()

@@ -52,7 +52,8 @@ def run_job(arguments: argparse.Namespace) -> int:
     from quorate.operations.jobs.request_run import RunRequest
     from quorate.swarm.rules.job_support import why_leader_runs_no_jobs
 
-    table, error = common.open_table(arguments), None
+    table = common.open_table(arguments)
+    error = None
     leader = LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
     request: RunRequest = RunRequest(
         leader, arguments.service, lambda text: output.print_event(request.name, text)
@@ -105,7 +106,8 @@ def _print_line(line: LogLine, *, to_stderr: bool) -> None:
 
 
 def _document(request: RunRequest, error: QuorateError | None) -> dict[str, Any]:
-    result, code = request.run, None
+    result = request.run
+    code = None
     if result and result.ended:
         exited = re.search(r"non-zero exit \((\d+)\)", result.cause)
         code = int(exited[1]) if exited else None if result.cause else 0

@@ -93,7 +93,8 @@ def verify(arguments: argparse.Namespace) -> int:
     if arguments.check:
         checks, nodes, leftovers = steps.preview(table, options)
         if arguments.cleanup:
-            checks, nodes = [], []
+            checks = []
+            nodes = []
         _print_preview(arguments, table.cluster, checks, nodes, leftovers)
         return EXIT_SUCCESS
     progress = partial(output.print_event, table.cluster)

@@ -76,7 +76,8 @@ def _build(arguments: argparse.Namespace) -> int:
         _, version = update_pin(pin, source, region, keep_version=True)
         shop.say(f"pinned {pin} to {version} in {source.name}")
     _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
-    manifests, owner = [], target.clusters[0] if len(target.clusters) == 1 else ""
+    manifests = []
+    owner = target.clusters[0] if len(target.clusters) == 1 else ""
     for role in roles:
         shop.say(f"building the {role} AMI in {region}")
         manifests.append(

@@ -47,7 +47,8 @@ def prune(arguments: argparse.Namespace) -> int:
     from quorate.operations.image.retention import RetentionRule
 
     rule = RetentionRule(arguments.newest, arguments.days)
-    target, owner = select_account(), getattr(arguments, "built_for", None)
+    target = select_account()
+    owner = getattr(arguments, "built_for", None)
     region = ImageRegion.of(target.region(arguments))
     delete = arguments.yes and not getattr(arguments, "check", False)
     if delete:

@@ -54,7 +54,8 @@ def roll_back(arguments: argparse.Namespace) -> int:
 
     target = select_target(arguments)
     region = ImageRegion.of(target.region(arguments))
-    roles, cluster = arguments.roles or target.roles, next(iter(target.clusters), "")
+    roles = arguments.roles or target.roles
+    cluster = next(iter(target.clusters), "")
     prefix = target.prefix(arguments, region.name, cluster)
     check = getattr(arguments, "check", False)
     only_from = getattr(arguments, "only_from", None) or ()

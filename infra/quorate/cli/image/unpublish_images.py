@@ -37,7 +37,8 @@ def run(argv: Sequence[str]) -> int:
     target = select_target(arguments)
     if not target.clusters:
         raise UsageError("no cluster was selected. Pass --cluster NAME")
-    cluster, check = target.clusters[0], arguments.check
+    cluster = target.clusters[0]
+    check = arguments.check
     with on_interrupt("Some labels may remain. Run the command again"):
         region = ImageRegion.of(target.region(arguments))
         if not check:

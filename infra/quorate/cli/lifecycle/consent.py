@@ -77,7 +77,8 @@ class Review:
 
     def revise(self, account: Account, preview: Preview) -> None:
         """Ask again if a later preview shows anything new, other than resources to create."""
-        added, outcome = self.add_preview(account, preview), "The cluster was not updated"
+        added = self.add_preview(account, preview)
+        outcome = "The cluster was not updated"
         added.show()
         added.require_allowed(outcome)
         if added.warnings or added.losses or any(change.operation != "create" for change in added.changes):

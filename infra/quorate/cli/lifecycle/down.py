@@ -94,11 +94,13 @@ def _remove(
     from quorate.operations.lifecycle.node_images import image_parameters
     from quorate.operations.lifecycle.retained import find_account_wide, find_retained
 
-    settings, changes = common.settings_of(stack), destroy or arguments.delete_data
+    settings = common.settings_of(stack)
+    changes = destroy or arguments.delete_data
     if changes and _is_protected(stack):
         raise _protected(stack)
     destroyed = [*teardown.local_data(account), *stack_data]
-    found, account_wide = find_retained(account), list(find_account_wide(account, settings))
+    found = find_retained(account)
+    account_wide = list(find_account_wide(account, settings))
     requested = list(certificates.own_certificates(account, tolerated=["AccessDeniedException"]))
     print(f"Cluster {account.cluster}: account {account.id}, region {account.region}")
     if destroy:

@@ -21,7 +21,9 @@ class CertificateSteps:
     """Requests come before the image build and waits after it, so that the user can edit DNS meanwhile."""
 
     def __init__(self, stack: Stack, account: Account, timeout: float) -> None:
-        self._stack, self._account, self._timeout = stack, account, timeout
+        self._stack = stack
+        self._account = account
+        self._timeout = timeout
         self._settings = common.settings_of(stack, skip_encrypted=True)
         self.missing = certificates.unissued(account, self._settings)
         self._shown: dict[Record, str] = {}
@@ -78,7 +80,8 @@ def show_site_records(stack: Stack, account: Account) -> list[Record]:
         for entry in (settings.ingress if settings else ())
         if entry.dns == "external"
     }
-    plan, records = account.table.plan() if names else None, set[Record]()
+    plan = account.table.plan() if names else None
+    records = set[Record]()
     for listener in plan.listeners if plan else ():
         if listener.name in names:
             target = balancer_dns_name(account.table.session, listener)

@@ -43,7 +43,8 @@ def provision(
     """Check, show the steps and the cost, ask once, and run the steps."""
     with common.open_pulumi(arguments, project, stack) as pulumi:
         missing = check_aws(project, stack, pulumi, deploys=deploys)
-        account, state = common.open_account(stack), pulumi.state()
+        account = common.open_account(stack)
+        state = pulumi.state()
         account.require_managed_by(state)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         steps = [

@@ -20,7 +20,9 @@ from quorate.project import Project, Stack
 
 def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
     check_lab(project, stack)
-    review, steps, records = Review(arguments), ["start or update the lab"], []
+    review = Review(arguments)
+    steps = ["start or update the lab"]
+    records = []
     settings = common.settings_of(stack)
     if not arguments.check and settings and any(entry.has_external_certificate for entry in settings.ingress):
         common.quorate("lab", "start")

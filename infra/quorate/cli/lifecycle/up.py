@@ -103,9 +103,11 @@ def _up(arguments: argparse.Namespace, project: Project, stack: Stack) -> common
 
 def _print_summary(stack: Stack, *, deployed: bool, needs_records: bool) -> None:
     if deployed:
-        outcome, step = "the application is released", "run `quorate status` to check its health"
+        outcome = "the application is released"
+        step = "run `quorate status` to check its health"
     else:
-        outcome, step = "no application was deployed", "run `quorate deploy` in the application's repository"
+        outcome = "no application was deployed"
+        step = "run `quorate deploy` in the application's repository"
     if needs_records:
         step = f"create the DNS records above, and {step}"
     print(f"\nCluster {stack.cluster} is running, and {outcome}.\nNext: {step}.")

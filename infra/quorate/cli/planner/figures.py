@@ -37,8 +37,11 @@ class Terms:
         round_trips: Matrix | None,
         losses: tuple[float, float] | None,
     ) -> None:
-        self.bill, self.prices = bill, prices
-        self.rates, self.round_trips, self.losses = rates, round_trips, losses
+        self.bill = bill
+        self.prices = prices
+        self.rates = rates
+        self.round_trips = round_trips
+        self.losses = losses
 
 
 class Figures:
@@ -55,11 +58,15 @@ class Figures:
         latencies: tuple[LeaderLatency, ...] | None,
         loss: float | None,
     ) -> None:
-        self.cost, self.terms = cost, terms
-        self.lifetime, self.latencies, self.loss = lifetime, latencies, loss
+        self.cost = cost
+        self.terms = terms
+        self.lifetime = lifetime
+        self.latencies = latencies
+        self.loss = loss
 
     def to_json(self, layout: Spread, zones: tuple[str, ...]) -> dict[str, object]:
-        bill, prices = self.terms.bill, self.terms.prices
+        bill = self.terms.bill
+        prices = self.terms.prices
         document: dict[str, object] = {
             "durability": durability(layout).to_json()
             | ({} if self.loss is None else {"loss_probability": self.loss}),
@@ -144,7 +151,8 @@ def terms(asked: argparse.Namespace, zones: tuple[str, ...], given: Rates | None
     """Build the calculation inputs from the arguments. Raise UsageError if they are inconsistent."""
 
     bill = Bill(instance_type=asked.instance_type, egress=asked.egress, ingress=asked.ingress)
-    prices, round_trips = LIST_PRICES, None
+    prices = LIST_PRICES
+    round_trips = None
     if asked.prices or asked.rtt:
         from quorate.cli.planner.inputs import tables
 

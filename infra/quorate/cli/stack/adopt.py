@@ -35,7 +35,8 @@ def parser() -> Parser:
 
 
 def run(argv: Sequence[str]) -> int:
-    arguments, project = parser().parse_args(argv), find_project()
+    arguments = parser().parse_args(argv)
+    project = find_project()
     with (
         chdir(project.root if project else "."),
         on_interrupt("The stack's state is either unchanged or fully imported"),

@@ -36,7 +36,8 @@ def run(argv: Sequence[str]) -> int:
     from quorate.cli.confirmation import confirm
     from quorate.operations.app.variables.store import VariableStore
 
-    stack, region = arguments.source, arguments.source_region or ""
+    stack = arguments.source
+    region = arguments.source_region or ""
     for option, value in {
         "from": stack,
         "cluster": arguments.source_cluster,

@@ -10,8 +10,12 @@ from html import escape
 
 from quorate.scaling.replay import ServiceReplay
 
-WIDTH, LEFT, RIGHT = 880, 64, 56
-PANEL, TITLE, AXIS = 110, 34, 40
+WIDTH = 880
+LEFT = 64
+RIGHT = 56
+PANEL = 110
+TITLE = 34
+AXIS = 40
 STYLE = """\
 svg{font:13px system-ui,sans-serif;color-scheme:light dark}
 .page{fill:#fff}text{fill:#1c2733}path{fill:none;stroke-width:2}.grid{stroke:#d0d7de;stroke-width:1}
@@ -67,7 +71,8 @@ def draw_replay(
 
 
 def _panels(replay: ServiceReplay) -> Iterator[tuple[str, list[Curve]]]:
-    name, steps = replay.service.name, replay.steps
+    name = replay.service.name
+    steps = replay.steps
 
     def share(needed: float | None, replicas: int | None) -> float | None:
         return 100 * needed / replicas if needed is not None and replicas else None
@@ -120,7 +125,8 @@ def _path(points: Points, bottom: int, top: float, begin: float, end: float) -> 
         columns[across] = max(
             (value for value in (value, columns.get(across)) if value is not None), default=None
         )
-    labels, before = [], None
+    labels = []
+    before = None
     for across, value in columns.items():
         down = None if value is None else round(bottom - PANEL * value / top, 1)
         if down != before:

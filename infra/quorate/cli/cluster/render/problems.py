@@ -67,7 +67,8 @@ _Found = Iterator[tuple[str, str, str]]
 
 
 def _manager_errors(state: ClusterState) -> _Found:
-    report, stopped = state.report, state.voters.stopped
+    report = state.report
+    stopped = state.voters.stopped
     if report is None:
         step = "Wait, or run `quorate cluster nodes` to see whether the managers are joining"
         yield "no-report", state.cluster, f"no leader has reported yet. {step}"
@@ -131,7 +132,8 @@ def _node_warnings(state: ClusterState) -> _Found:
             step = "See `quorate docs networks`" if "ingress" in reason else _NOT_REPLACED
             yield "node-unschedulable", names[0], f"unschedulable ({reason}): {some(names)}. {step}"
     for instance, report in state.recent_complaints.items():
-        name, age = state.name(instance), rough_duration(max(0.0, state.now - report.at))
+        name = state.name(instance)
+        age = rough_duration(max(0.0, state.now - report.at))
         step = f"Run `quorate cluster shell {name}`, and see `quorate docs monitoring`"
         yield "node-report", name, f"{name} reports: {report.failure} ({age} ago). {step}"
 

@@ -113,7 +113,8 @@ def _replay(service: RecordedService, given: Mapping[str, str]) -> ServiceReplay
 
 
 def _lines(replay: ServiceReplay, given: Mapping[str, str]) -> Iterator[str]:
-    steps, changes = replay.steps, replay.changes
+    steps = replay.steps
+    changes = replay.changes
     labels = ", ".join(f"{key}={value}" for key, value in _labels(replay.service, given).items())
     yield f"service {replay.service.name} with {labels}"
     yield f"  from {clock_time(steps[0].at)} to {clock_time(steps[-1].at)}"

@@ -49,7 +49,8 @@ def shown(state: ClusterState) -> str:
 
 
 def _verdict(state: ClusterState, problems: Sequence[Problem]) -> Iterator[str]:
-    report, tolerance = state.report, state.tolerance
+    report = state.report
+    tolerance = state.tolerance
     age = rough_duration(state.age) if report else ""
     if state.stopped or (state.trouble and not state.unknown):
         yield f"{state.cluster}: unhealthy: {state.trouble}"

@@ -76,8 +76,10 @@ def _pools(state: ClusterState) -> list[str]:
     scaled = {pool.name: pool for pool in state.present_scaling.pools} if state.present_scaling else {}
     rows = []
     for pool in groups.keys() | reported.keys():
-        nodes, group = reported.get(pool, {}), groups.get(pool)
-        schedulable, total = sum(nodes.values()), max(len(nodes), group.desired if group else 0)
+        nodes = reported.get(pool, {})
+        group = groups.get(pool)
+        schedulable = sum(nodes.values())
+        total = max(len(nodes), group.desired if group else 0)
         details = [f"{schedulable} of {count(total, 'node')} schedulable" if total else "no nodes"]
         details += (
             [f"autoscaled from {scaled[pool].minimum} to {scaled[pool].maximum}"] if pool in scaled else []

@@ -79,8 +79,10 @@ class _Adopt(VolumeCommand):
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
         from quorate.operations.cluster.volumes.ownership import find_adoptable
 
-        owner, names = self.arguments.owner, set(self.arguments.names)
-        snapshots_only, retired = self.arguments.snapshots_only, self.arguments.retired
+        owner = self.arguments.owner
+        names = set(self.arguments.names)
+        snapshots_only = self.arguments.snapshots_only
+        retired = self.arguments.retired
         found = find_adoptable(self.client, owner, names, snapshots_only=snapshots_only, retired=retired)
         self._adoption, role = found, (" as a retired copy" if retired else "")
         effects = [
@@ -97,7 +99,9 @@ class _Adopt(VolumeCommand):
         return self._preview
 
     def _notes(self, found: Adoption) -> Iterator[str]:
-        owner, plan, registry = self.arguments.owner, self.client.table.plan(), self.client.registry()
+        owner = self.arguments.owner
+        plan = self.client.table.plan()
+        registry = self.client.registry()
         if (found.volumes or found.snapshots) and self.client.ebs.is_running(owner):
             names = sorted({ebs.name for ebs in found.volumes} | {s.name for s in found.snapshots})
             selection = " ".join(names)
@@ -118,7 +122,8 @@ class _Adopt(VolumeCommand):
 
     def _require_known(self, names: set[str], adoptable: set[str]) -> None:
         """Tell a mistyped name from a repeated command."""
-        ebs, cluster = self.client.ebs, self.client.table.cluster
+        ebs = self.client.ebs
+        cluster = self.client.table.cluster
         volumes = [] if self.arguments.snapshots_only else ebs.tagged_volumes(cluster)
         own: list[EbsVolume | EbsSnapshot] = [*volumes, *ebs.snapshots(cluster)]
         known = adoptable | {item.name for item in own}

@@ -36,12 +36,14 @@ def cancel(arguments: argparse.Namespace) -> int:
     names = NodeNames(client.table)
     client.report = names.wrap(client.report)
     client.require_enabled()
-    request, state = client.open_request(), None
+    request = client.open_request()
+    state = None
     notes: tuple[str, ...] = ()
     if request and not arguments.check:
         client.amend(request, cancel=True)
         operation = client.wait(request)
-        state, notes = operation.state, operation.notes
+        state = operation.state
+        notes = operation.notes
         client.acknowledge(request)
     if arguments.json:
         result = {"check": arguments.check, "operation": request and request.subject, "state": state}

@@ -44,7 +44,8 @@ def list_volumes(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.volumes import listing
 
     client = open_client(arguments)
-    found, names = listing.list_volumes(client), NodeNames(client.table, ask_ec2=False)
+    found = listing.list_volumes(client)
+    names = NodeNames(client.table, ask_ec2=False)
     if arguments.json:
         print(json.dumps({"schema": 1, "cluster": client.table.cluster, **asdict(found)}))
     elif found.volumes:

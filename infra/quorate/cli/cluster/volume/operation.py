@@ -73,7 +73,8 @@ def open_client(arguments: argparse.Namespace) -> VolumeClient:
     from quorate.operations.cluster.volumes.client import VolumeClient
     from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 
-    table, timeout = common.open_table(arguments), getattr(arguments, "timeout", TIMEOUT_SECONDS)
+    table = common.open_table(arguments)
+    timeout = getattr(arguments, "timeout", TIMEOUT_SECONDS)
     return VolumeClient(table, OperatorEbs(table.session), output.print_event, timeout)
 
 

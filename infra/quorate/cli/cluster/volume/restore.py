@@ -56,10 +56,8 @@ def restore(arguments: argparse.Namespace) -> int:
     name, origin = (arguments.new_name, arguments.name) if arguments.new_name else (arguments.name, "")
     if name == origin:
         raise UsageError(f"--as {name} needs a new name. Omit it to replace the volume")
-    zone, snapshot = (
-        arguments.zone or "",
-        "" if arguments.snapshot in {None, "latest"} else arguments.snapshot,
-    )
+    zone = arguments.zone or ""
+    snapshot = "" if arguments.snapshot in {None, "latest"} else arguments.snapshot
     return _Restore(arguments).run(
         VolumeRequest("", RESTORE, name, origin=origin, zone=zone, snapshot=snapshot)
     )

@@ -46,7 +46,8 @@ def check(asked: argparse.Namespace) -> int:
         chance = model.unavailability(system)
         text = f"{chance:.3g} of the time ({formatting.a_year(chance)})"
     except TooManyStates:
-        chance, text = None, "not computed: too many different weights, groups or common causes"
+        chance = None
+        text = "not computed: too many different weights, groups or common causes"
     return _answer(
         asked, system, asked.survive, {"unavailability": chance}, [formatting.entry("no quorum", text)]
     )
@@ -93,7 +94,8 @@ def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> in
     _refuse_others(asked, (*OUTAGES, "--zones", "--strict", "--managers", "--top"))
     model = _model(asked, arguments.zones(asked))
     searches: list[CommonCauseSearch] = []
-    floor, interrupted = 0.0, False
+    floor = 0.0
+    interrupted = False
     try:
         for count in sorted(counts):
             if sum(not min(search.found.values()).missed for search in searches) < asked.top:
@@ -121,7 +123,8 @@ def _print_layouts(
     each = options.top if len(searches) == 1 else 1
     rated = [rated_layout for search in searches for rated_layout in sorted(search.found.values())[:each]]
     rated = sorted(rated, key=lambda rated_layout: rated_layout.missed)[: options.top]
-    names, loss = searches[0].model.names, LOSSES[options.survive]
+    names = searches[0].model.names
+    loss = LOSSES[options.survive]
     refusal = f"no such layout survives the loss of {loss}"
     if options.json:
         layouts = [
@@ -200,7 +203,8 @@ def _require_zones(names: Sequence[str], zones: Sequence[str]) -> None:
 
 
 def _model(options: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
-    names, causes = [zone.name for zone in zones], []
+    names = [zone.name for zone in zones]
+    causes = []
     if options.region_outage is not None:
         causes += [CommonCause(inside, options.region_outage) for inside in regions(names).values()]
     for given in options.together or ():
@@ -224,7 +228,8 @@ def _answer(
     more: dict[str, object],
     lines: Sequence[str],
 ) -> int:
-    fatal, held = system.counterexample(goal), system.tolerance()
+    fatal = system.counterexample(goal)
+    held = system.tolerance()
     failing = system.failing_sets() if held else []
     if options.json:
         document = {

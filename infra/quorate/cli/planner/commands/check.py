@@ -121,7 +121,8 @@ def shown(found: Check, computed: Figures) -> str:
 
 
 def _figures(found: Check, computed: Figures) -> list[str]:
-    held, terms = durability(found.layout), computed.terms
+    held = durability(found.layout)
+    terms = computed.terms
     lines = [
         f"durable     every write through {formatting.count(held.nodes, 'node')} or "
         f"{formatting.count(held.zones, 'zone')} destroyed",

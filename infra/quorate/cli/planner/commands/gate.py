@@ -15,7 +15,8 @@ from quorate.layout.goals import Goal
 from quorate.layout.live_tolerance import Member
 from quorate.layout.membership_rules import Verdict, ZoneView, may_remove
 
-UP, DOWN = "up", "down"
+UP = "up"
+DOWN = "down"
 
 ABOUT = """\
 Check whether a member can be removed, demoted or replaced now. The remaining

@@ -220,7 +220,8 @@ def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, wo
 
 def added(base: tuple[Check, Figures], other: tuple[Check, Figures]) -> dict[str, object]:
     """Return the difference in each metric, as `other` minus `base`."""
-    (checked, figured), (more, compared) = base, other
+    checked, figured = base
+    more, compared = other
     found: dict[str, object] = {
         "managers": more.managers - checked.managers,
         "nodes": more.tolerates.nodes - checked.tolerates.nodes,

@@ -97,7 +97,8 @@ def run(given: Sequence[str]) -> int:
     options = arguments.read(parser(), given)
     types = [token.partition("=")[0] for token in options.instance_type or ()]
     prices = tables.read_prices(options.prices, types, ["disk_gib"]) if options.prices else LIST_PRICES
-    sizes, nodes = _sizes(options.instance_type, prices), _nodes(options)
+    sizes = _sizes(options.instance_type, prices)
+    nodes = _nodes(options)
     every = [service for service in _services(options) if service.replicas != 0]
     managed = [
         s.name for s in every if any(re.fullmatch(ON_MANAGERS, constraint) for constraint in s.constraints)
@@ -214,7 +215,9 @@ def _offers(
 
     `zones` maps each service to the number of zones with eligible workers.
     """
-    offers, unfit, services = [], "", list(zones)
+    offers = []
+    unfit = ""
+    services = list(zones)
     for cpus, gib in sorted(set(sizes.values())):
         node = NodeInfo("", cpus=cpus * 10**9, memory=_task_memory(gib, overhead))
         counts = []

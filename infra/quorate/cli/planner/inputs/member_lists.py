@@ -107,13 +107,17 @@ def _parse(content: str) -> Iterator[tuple[int | None, Peer]]:
 
 def _entries(content: str) -> Iterator[tuple[int, Any]]:
     """Yield concatenated JSON documents with their line numbers, flattening top-level lists."""
-    decoder, gap = json.JSONDecoder(object_pairs_hook=unique_keys), re.compile(r"[\s,]*")
-    line, counted, at = 1, 0, 0
+    decoder = json.JSONDecoder(object_pairs_hook=unique_keys)
+    gap = re.compile(r"[\s,]*")
+    line = 1
+    counted = 0
+    at = 0
 
     def advance(position: int) -> int:
         nonlocal line, counted
         start = match.end() if (match := gap.match(content, position)) else position
-        line, counted = line + content.count("\n", counted, start), start
+        line = line + content.count("\n", counted, start)
+        counted = start
         return start
 
     while (start := advance(at)) < len(content):

@@ -42,7 +42,8 @@ def read_prices(name: str, types: Collection[str] = (), fields: Collection[str] 
     numbers = {field: _price(file, raw.get(field, getattr(LIST_PRICES, field)), field) for field in NUMBERS}
     missing = sorted({*types} - hourly.keys()) if types or hourly else ["instances"]
     missing += sorted({*fields} - raw.keys())
-    other_currency, other_region = currency.upper() != LIST_PRICES.currency, region != LIST_PRICES.region
+    other_currency = currency.upper() != LIST_PRICES.currency
+    other_region = region != LIST_PRICES.region
     if missing and other_currency:
         raise UsageError(
             f"price table {name!r} is in {currency} but has no price for {', '.join(missing)}: add them, "
@@ -79,7 +80,8 @@ def timed_zones(name: str) -> list[str]:
 
 def _round_trip_table(name: str) -> tuple[list[str], Matrix]:
     file, raw = _read(name, "round-trip table")
-    listed, rows = raw.get("zones"), raw.get("rtt_ms")
+    listed = raw.get("zones")
+    rows = raw.get("rtt_ms")
     if not isinstance(listed, list) or not isinstance(rows, list):
         example = '{"zones": ["a", "b"], "rtt_ms": [[0.2, 0.8], [0.8, 0.2]]}'
         raise file.error(f"it needs both lists: {example}", "rtt_ms" if isinstance(listed, list) else "zones")

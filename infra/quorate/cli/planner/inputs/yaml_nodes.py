@@ -13,7 +13,8 @@ from quorate.compose_yaml import compose_nodes
 from quorate.errors import UsageError
 from quorate.yaml_limits import check_size
 
-NULL, MERGE = "tag:yaml.org,2002:null", "tag:yaml.org,2002:merge"
+NULL = "tag:yaml.org,2002:null"
+MERGE = "tag:yaml.org,2002:merge"
 
 
 def parse(content: str, name: str) -> Node | None:

@@ -17,7 +17,9 @@ from quorate.layout.spreads import LOSSES
 from quorate.layout.survival import Tolerance
 
 SECONDS_A_YEAR = 365.25 * 24 * 3600
-GOOD, BAD, BOLD = "32", "31", "1"
+GOOD = "32"
+BAD = "31"
+BOLD = "1"
 
 
 def refuse(reason: str, shown: bool) -> int:
@@ -77,7 +79,8 @@ def a_year(probability: float) -> str:
 def wrapped(line: str, indent: str = "  ", width: int = 80) -> str:
     """Wrap `line` at `width` columns, indenting continuation lines."""
     first, *others = line.split()
-    lines, current = [], line[: len(line) - len(line.lstrip())] + first
+    lines = []
+    current = line[: len(line) - len(line.lstrip())] + first
     for token in others:
         if len(current) + 1 + len(token) > width:
             lines.append(current)

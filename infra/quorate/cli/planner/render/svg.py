@@ -11,7 +11,10 @@ from quorate.layout.checks import Check
 from quorate.layout.goals import Goal, meets
 from quorate.layout.pareto import Tradeoff
 
-WIDTH, DISC, GAP, PER_ROW = 132, 14, 12, 3
+WIDTH = 132
+DISC = 14
+GAP = 12
+PER_ROW = 3
 STYLE = """\
 svg{font:14px system-ui,sans-serif;color-scheme:light dark}
 .zone{fill:#f4f6f8;stroke:#66788a}.manager{fill:#1f6feb}.word{fill:#1c2733}.weak{fill:#b3261e}
@@ -85,8 +88,11 @@ def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: 
     if found[0].latency is not None:
         columns["commit ms"] = [tradeoff.latency or 0 for tradeoff in found]
     left = 80 + 8 * max(len(text(tradeoff.layout)) for tradeoff in found)
-    step, row_height, top = WIDTH + 40, 24, 60
-    width, height = left + step * len(columns), top + row_height * len(found) + GAP
+    step = WIDTH + 40
+    row_height = 24
+    top = 60
+    width = left + step * len(columns)
+    height = top + row_height * len(found) + GAP
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" '
         f'height="{height}" role="img" aria-labelledby="title">',
@@ -95,10 +101,12 @@ def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: 
         *(_label(left + step * at, top, title) for at, title in enumerate(columns)),
     ]
     for row, tradeoff in enumerate(found):
-        down, holds = top + row_height * (row + 1), meets(tradeoff.layout, goal)
+        down = top + row_height * (row + 1)
+        holds = meets(tradeoff.layout, goal)
         parts.append(_label(GAP, down, f"{text(tradeoff.layout)} {'holds' if holds else 'fails'}"))
         for at, values in enumerate(columns.values()):
-            across, length = left + step * at, round(100 * values[row] / (max(values) or 1))
+            across = left + step * at
+            length = round(100 * values[row] / (max(values) or 1))
             kind = "manager" if holds else "weak"
             parts.append(f'<rect class="{kind}" x="{across}" y="{down - 12}" width="{length}" height="14"/>')
             parts.append(_label(across + length + 4, down, f"{values[row]:g}"))
