@@ -17,7 +17,8 @@ ROOMS = ("errors.py", "__init__.py", "contract", "layout", "placement", "scaling
 PLANNER = ("cli/__init__.py", "cli/command.py", "cli/quorum_layout.py", "cli/planner")
 
 HEARS_INTERRUPTS = ("env", "--default-signal=INT") if sys.platform == "linux" else ()
-UP, DOWN = "up", "down"
+UP = "up"
+DOWN = "down"
 
 # Cron fields.
 MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
@@ -33,8 +34,13 @@ CALL = {
     "te": "trailers",
 }
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-DATA, HEADERS, RESET, SETTINGS, GO_AWAY = 0, 1, 3, 4, 7
-END_STREAM, END_HEADERS = 1, 4
+DATA = 0
+HEADERS = 1
+RESET = 3
+SETTINGS = 4
+GO_AWAY = 7
+END_STREAM = 1
+END_HEADERS = 4
 STATUS = re.compile(rb"(?:\x88\x9a\xca\xc8\xb2\x12\x34\xda\x8f|\x0bgrpc-status)(?:\x01(\d)|\x02(\d\d))")
 
 # Command-line text.
@@ -71,4 +77,6 @@ complete -o default -F _quorum_layout {program}
 """
 
 # The former estimate of how long a new manager replays the Raft log.
-CATCH_UP_SECONDS, ENTRY_SECONDS, SNAPSHOT_ENTRIES = (3.0, 30.0), 0.05, 10_000
+CATCH_UP_SECONDS = (3.0, 30.0)
+ENTRY_SECONDS = 0.05
+SNAPSHOT_ENTRIES = 10_000

@@ -115,7 +115,8 @@ def prepare(
     role_names: Any = lambda: None,
 ) -> Prepared:
     """Use `check_plan`."""
-    volumes, readers = volumes or StackVolumes(), ClusterReaders(pools=pools, role_names=role_names)
+    volumes = volumes or StackVolumes()
+    readers = ClusterReaders(pools=pools, role_names=role_names)
     before = StackState(tuple(map(read_service, engine.objects("service").values())))
     plan = StackPlan(
         specs=replace(specs, services=pins.constrain(specs.services, before)) if pins else specs,

@@ -17,7 +17,8 @@ def merged_fields(into: str, released: str) -> Callable[[type[T]], type[T]]:
     names = released.split()
 
     def decorate(cls: Any) -> Any:
-        fields, initialize = list(cls.__dataclass_fields__), cls.__init__
+        fields = list(cls.__dataclass_fields__)
+        initialize = cls.__init__
         lost = [name for name in names if name not in fields]
 
         def accept_released(self: Any, *args: Any, **kwargs: Any) -> None:
@@ -40,7 +41,9 @@ class _LostField:
     """Reads and writes a part of the merged field. On the class, it gives the default."""
 
     def __init__(self, name: str, into: str, lost: list[str]) -> None:
-        self._name, self._into, self._lost = name, into, lost
+        self._name = name
+        self._into = into
+        self._lost = lost
 
     def __get__(self, instance: Any, owner: Any = None) -> Any:
         return _conversion("split", self._into)(getattr(instance, self._into, None), self._lost)[self._name]

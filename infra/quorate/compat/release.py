@@ -79,12 +79,14 @@ class Release:
 
     @contextmanager
     def _command(self) -> Iterator[ReleaseCommand]:
-        result, state = self.result, self._state or ReleaseState(deployment=self.result.outcome)
+        result = self.result
+        state = self._state or ReleaseState(deployment=self.result.outcome)
         output = SimpleNamespace(event=self.say, preview=self.approve, tasks=self.conclude)
         try:
             yield ReleaseCommand(**{key: getattr(self, key) for key in _SHARED}, output=output, state=state)
         finally:
-            ending, serving = state.outcome.ending, state.outcome.serving
+            ending = state.outcome.ending
+            serving = state.outcome.serving
             result.findings, result.urls, result.target = state.findings, state.urls, state.target
             result.unchanged, result.previous = (serving, 0) if ending is Ending.UNCHANGED else (0, serving)
             result.restored = serving if ending is Ending.RESTORED else 0
@@ -148,7 +150,8 @@ true >"$3"; exit 0
 def add_readiness(draft: Draft, has_health_check: Callable[[str], bool | None]) -> Iterator[Finding]:
     """`has_health_check` tells whether the image of a Compose service has one, or None if that is unknown."""
     for name, service in draft.services.items():
-        port, check = draft.labels(name).get(LABEL_PORT, ""), service.get("healthcheck") or {}
+        port = draft.labels(name).get(LABEL_PORT, "")
+        check = service.get("healthcheck") or {}
         disabled = check.get("disable") or check.get("test") == ["NONE"]
         if not port.isdecimal() or (check.get("test") and not disabled):
             continue
