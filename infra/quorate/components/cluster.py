@@ -116,19 +116,21 @@ class Cluster(pulumi.ComponentResource):
         self.register_outputs(self.exports)
 
     def _declare(self, checked: CheckedSettings, naming: Naming, *, with_provider: bool) -> None:
-        region, existing_vpc = checked.region, checked.vpc
+        region = checked.region
         # Outputs keep the configured zone order. No resource depends on that order.
-        listed, settings = checked.settings, checked.settings.in_order_of_zone_ids()
+        listed = checked.settings
+        settings = checked.settings.in_order_of_zone_ids()
         manager_slots = slots(settings.zones, settings.spread)
         prerequisites: list[pulumi.Resource] = []
-        if existing_vpc is None:
+        if checked.vpc is None:
             network = Network(
                 naming.logical("network"), settings=settings, region=region, naming=naming, opts=child(self)
             )
             ids = network.ids
             prerequisites.append(network)
         else:
-            network, ids = None, existing_ids(settings, existing_vpc, naming.input)
+            network = None
+            ids = existing_ids(settings, checked.vpc, naming.input)
         firewall = Firewall(
             naming.logical("firewall"), settings=settings, network=ids, naming=naming, opts=child(self)
         )
@@ -279,7 +281,8 @@ class Cluster(pulumi.ComponentResource):
     def _declare_storage(
         self, settings: Settings, deployed: DeployedStack, naming: Naming, ids: NetworkIds, firewall: Firewall
     ) -> tuple[SharedFileSystem | None, Databases | None]:
-        files, databases = None, None
+        files = None
+        databases = None
         if settings.efs:
             files = SharedFileSystem(
                 naming.logical("efs"),

@@ -48,7 +48,9 @@ class Databases(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Databases", name, None, opts)
-        self._name, self._naming, self._is_protected = name, naming, settings.protect
+        self._name = name
+        self._naming = naming
+        self._is_protected = settings.protect
         self._group = open_to_nodes(self, name, _PORT, nodes=nodes, network=network, naming=naming)
         self._subnets = rds.SubnetGroup(
             name,
@@ -58,9 +60,11 @@ class Databases(pulumi.ComponentResource):
             tags=naming.tags(f"{naming.cluster}-databases"),
             opts=child(self),
         )
-        self.exports, records = {}, []
+        self.exports = {}
+        records = []
         for database, keys in sorted(settings.databases.items()):
-            instance, origin = self._instance(database, keys), origins.get(database, str(keys.restore or ""))
+            instance = self._instance(database, keys)
+            origin = origins.get(database, str(keys.restore or ""))
             records.append(_record(database, keys, instance, restored=bool(origin)))
             self.exports[database] = {
                 "identifier": instance.identifier,

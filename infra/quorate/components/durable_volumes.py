@@ -59,7 +59,9 @@ class DurableVolumes(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:DurableVolumes", name, None, opts)
-        self._name, self._arns, naming = name, arns, arns.naming
+        self._name = name
+        self._arns = arns
+        naming = arns.naming
         role, role_policy = self._snapshot_role(settings.permissions_boundary)
         policies = {
             schedule: self._snapshot_policy(schedule, keys.retention_days, role, role_policy).id

@@ -33,20 +33,24 @@ def declare_github_roles(
     with_provider: bool,
 ) -> dict[str, pulumi.Output[str]]:
     """Declare a role for each of `policies`, which are keyed by purpose. Return the `github` stack output."""
-    keys, naming, arn = settings.github, arns.naming, provider_arn(arns)
+    keys = settings.github
+    naming = arns.naming
+    arn = provider_arn(arns)
     assert keys is not None
     if not keys.repository_id:
         pulumi.log.warn(
             "github has no ownerId and repositoryId, so the roles refuse a repository that was created or "
             "renamed after 15 July 2026. Run `quorate up` to set them"
         )
-    declared, mark = _PROVIDERS.setdefault(stack_records(), {}), {}
+    declared = _PROVIDERS.setdefault(stack_records(), {})
+    mark = {}
     if with_provider and arn not in declared:
         declared[arn], mark = _provider(parent, naming).arn, {TAG_CREATED_PROVIDER: "true"}
     exports = {"provider": pulumi.Output.from_input(declared.get(arn, arn))}
     boundary = settings.permissions_boundary
     for purpose, policy in policies.items():
-        logical, name = naming.logical(f"github-{purpose}"), naming.github_role(purpose)
+        logical = naming.logical(f"github-{purpose}")
+        name = naming.github_role(purpose)
         workflow = keys.patch_workflow if purpose == "patch" else ""
         trust = exports["provider"].apply(
             partial(trust_policy, keys, workflow=workflow, partition=arns.region.partition)
@@ -68,7 +72,8 @@ def declare_github_roles(
 
 def trust_policy(keys: GitHubKeys, provider: str, workflow: str = "", partition: str = "aws") -> str:
     """Trust one branch of one repository, in GitHub's subject formats with and without IDs."""
-    ref, (owner, name) = f"refs/heads/{keys.branch}", keys.repository.split("/")
+    ref = f"refs/heads/{keys.branch}"
+    owner, name = keys.repository.split("/")
     scope = f"environment:{keys.environment}" if keys.environment else f"ref:{ref}"
     claims = {"aud": [AUDIENCE], "sub": [f"repo:{owner}/{name}:{scope}"]}
     if keys.repository_id:

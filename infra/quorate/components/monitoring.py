@@ -38,7 +38,8 @@ class Monitoring(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Monitoring", name, None, opts)
-        naming, alarms = arns.naming, alarms_of(settings)
+        naming = arns.naming
+        alarms = alarms_of(settings)
         topic = self._topic(name, naming, settings.monitoring or MonitoringKeys())
         for alarm in alarms:
             full = f"{naming.cluster}-{alarm.name}"

@@ -29,7 +29,8 @@ def declare_site_alarms(
     after: Sequence[pulumi.Resource],
 ) -> None:
     """`exports` are the stack's. `after` has the nodes, which follow the log groups and outlast alarms."""
-    naming, topic = arns.naming, exports["monitoring"]["topic"]
+    naming = arns.naming
+    topic = exports["monitoring"]["topic"]
     options = named_child(parent).merge(pulumi.ResourceOptions(depends_on=list(after)))
 
     def alarm(name: str, **arguments: Any) -> None:

@@ -56,7 +56,8 @@ class GroupDependencies:
         """Return a group's user data. `assignment` is either `slot` or `pool`."""
 
         def written(token_key: str | None) -> str:
-            settings, region = self.settings, self.region.name
+            settings = self.settings
+            region = self.region.name
             data = documents.user_data(
                 self.naming, settings, region, group, role=role, token_key=token_key, **assignment
             )
@@ -189,7 +190,8 @@ def node_group(
     `warm` is the warm pool size. Pulumi sets `ignored` properties only at creation. `suspended` lists the
     Auto Scaling processes to suspend.
     """
-    hooks, settings = _hooks(retain=retain), dependencies.settings
+    hooks = _hooks(retain=retain)
+    settings = dependencies.settings
     # AWS deregisters an instance from its target groups before the termination hook starts.
     departure_seconds = DEPARTURE_SECONDS + (settings.deregistration_delay if settings.ingress else 0)
     made = autoscaling.Group(

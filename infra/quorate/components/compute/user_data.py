@@ -33,7 +33,9 @@ def user_data(
     """Return a group's user data. `token_key` is a KMS key ARN, set only for managers."""
     keys = next((worker for worker in settings.workers if worker.name == pool), None)
     warm = keys if keys and keys.warm else None
-    registry, engine, logs = settings.registry, settings.engine, settings.logs
+    registry = settings.registry
+    engine = settings.engine
+    logs = settings.logs
     return UserData(
         cluster=naming.cluster,
         role=role,

@@ -26,7 +26,8 @@ class Workers(pulumi.ComponentResource):
 
     def _pool(self, dependencies: GroupDependencies, pool: Pool) -> autoscaling.Group:
         naming = dependencies.naming
-        group, logical = naming.pool_group(pool.name), naming.logical(f"worker-{pool.name}")
+        group = naming.pool_group(pool.name)
+        logical = naming.logical(f"worker-{pool.name}")
         tags = naming.tags(group, role="worker", pool=pool.name)
         template = groups.launch_template(
             self,

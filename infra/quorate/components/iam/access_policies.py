@@ -34,7 +34,8 @@ def operator_sessions(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     """Return the permissions to log in to this cluster's nodes only."""
     if settings.access is Access.NONE:
         return []
-    instances, cluster = f"{arns.regional('ec2')}:instance/*", arns.naming.cluster
+    instances = f"{arns.regional('ec2')}:instance/*"
+    cluster = arns.naming.cluster
     # AWS-owned documents have no account ID in their ARN.
     document = f"arn:{arns.region.partition}:ssm:{arns.region.name}:*:document/{SSH_DOCUMENT}"
     key = [allow("SessionKey", ["kms:GenerateDataKey"], settings.session_key)] if settings.session_key else []

@@ -126,7 +126,8 @@ def recovery_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
 
 def bucket_policy(arns: Arns, settings: Settings, bucket: str) -> str:
     """Return denials that also apply if `managerPolicies` or `workerPolicies` grant broad access to S3."""
-    naming, arn = arns.naming, _arn(arns, bucket)
+    naming = arns.naming
+    arn = _arn(arns, bucket)
 
     def roles(*names: str) -> PolicyStatement:
         prefix = f"arn:{arns.region.partition}:iam::{arns.region.account}:role/"

@@ -18,7 +18,8 @@ from quorate.contract.cluster_names import TAG_BUILT_FOR, TAG_CLUSTER, TAG_PREFI
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.settings import Settings
 
-_IMAGE_TAG, _BUILD_TAG = f"{TAG_PREFIX}image", f"{TAG_PREFIX}build"
+_IMAGE_TAG = f"{TAG_PREFIX}image"
+_BUILD_TAG = f"{TAG_PREFIX}build"
 _DESCRIBED = "ImageAttribute InstanceStatus InstanceTypeOfferings KeyPairs LaunchTemplates Regions"
 _DESCRIBED += " SecurityGroups Snapshots Subnets Volumes Vpcs"
 
@@ -78,7 +79,8 @@ def _builder(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         "ec2:StopInstances",
         "ec2:TerminateInstances",
     ]
-    own, key = ec2("instance", "security-group", "volume"), f"{arns.regional('ec2')}:key-pair/packer_*"
+    own = ec2("instance", "security-group", "volume")
+    key = f"{arns.regional('ec2')}:key-pair/packer_*"
     inputs = [*ec2("network-interface", "subnet", "vpc"), _any_owner(arns, "image")]
     tagged_by = ["CopyImage", "CreateImage", "CreateKeyPair", "CreateSecurityGroup", "RunInstances"]
     return [
@@ -91,7 +93,8 @@ def _builder(arns: Arns, settings: Settings) -> list[PolicyStatement]:
 
 
 def _images(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    images, snapshots = _any_owner(arns, "image"), _any_owner(arns, "snapshot")
+    images = _any_owner(arns, "image")
+    snapshots = _any_owner(arns, "snapshot")
     managing = ["ec2:CreateTags", "ec2:DeleteSnapshot", "ec2:DeregisterImage", "ec2:ModifyImageAttribute"]
     # The snapshots of an encrypted copy have no tags until Packer adds them. Whatever the role can tag, it
     # can also delete, so exclude the snapshots of real volumes: a copy has this placeholder as its volume.

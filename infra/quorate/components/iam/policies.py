@@ -143,9 +143,11 @@ def manager_policy(inputs: RoleInputs) -> str:
     Groups are matched by prefix. With an explicit list, a removed slot or pool would leave the policy while
     the leader still had to complete its instances' hooks.
     """
-    arns, token_key = inputs.arns, inputs.token_key
+    arns = inputs.arns
+    token_key = inputs.token_key
     written = [CLAIM_ITEM, EPOCH_ITEM, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, SCALING_ITEM, INVENTORY_ITEM]
-    slots, pools = arns.naming.slot_group(f"{SLOT_PREFIX}*"), arns.naming.pool_group("*")
+    slots = arns.naming.slot_group(f"{SLOT_PREFIX}*")
+    pools = arns.naming.pool_group("*")
     statements = [
         *_every_node(inputs),
         _items(arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM, INVENTORY_ITEM]),

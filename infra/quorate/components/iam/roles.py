@@ -59,8 +59,11 @@ class Identity(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Identity", name, None, opts)
-        self._name, self._naming, self._arns = name, naming, Arns(naming, region)
-        self._settings, self._keys_stay = settings, settings.protect
+        self._name = name
+        self._naming = naming
+        self._arns = Arns(naming, region)
+        self._settings = settings
+        self._keys_stay = settings.protect
         self._only_from = only_from
         self.token_key = self._key("token", "The worker token")
         self.volume_key = self._key("volumes", "The nodes' volumes")
@@ -116,7 +119,8 @@ class Identity(pulumi.ComponentResource):
 
         `role` is manager or worker. `attached` lists managed policy ARNs.
         """
-        naming, logical = self._naming, "-".join(filter(None, (self._name, role, pool)))
+        naming = self._naming
+        logical = "-".join(filter(None, (self._name, role, pool)))
         full = naming.pool_role(pool) if pool else naming.role(role)
         tags = naming.tags(full, role=role, **({"pool": pool} if pool else {}))
         resource, _ = self._role_with_policies(
@@ -169,7 +173,8 @@ class Identity(pulumi.ComponentResource):
         tags: dict[str, pulumi.Input[str]],
     ) -> tuple[iam.Role, list[pulumi.CustomResource]]:
         """Declare a role within the boundary and the VPC restriction. Return it with its policies."""
-        naming, boundary = self._naming, self._settings.permissions_boundary
+        naming = self._naming
+        boundary = self._settings.permissions_boundary
         role = iam.Role(
             logical,
             name=full,

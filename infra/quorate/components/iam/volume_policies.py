@@ -55,7 +55,8 @@ def manager_volume_items(arns: Arns, settings: Settings) -> list[PolicyStatement
 
 def manager_volume_policy(arns: Arns) -> str:
     """Return the managers' EC2 and KMS permissions, which do not fit in their inline policies."""
-    volumes, snapshots = _volumes(arns), _snapshots(arns)
+    volumes = _volumes(arns)
+    snapshots = _snapshots(arns)
     tagged = {f"aws:RequestTag/{TAG_DATA_OF}": arns.naming.cluster}
     attaching = ["ec2:AttachVolume", "ec2:DetachVolume"]
     foreign_keys = {"ForAllValues:StringNotLike": {"aws:TagKeys": f"{TAG_PREFIX}*"}}

@@ -43,7 +43,8 @@ class IngressBalancers(pulumi.ComponentResource):
         """`target_groups` is keyed by listener name, and `groups` by AWS name."""
         super().__init__("quorate:components:IngressBalancers", name, None, opts)
         self._dependencies = dependencies
-        settings, naming = dependencies.settings, dependencies.naming
+        settings = dependencies.settings
+        naming = dependencies.naming
         self._firewall = IngressFirewall(
             naming.logical("ingress-firewall"),
             settings=settings,
@@ -89,7 +90,8 @@ class IngressBalancers(pulumi.ComponentResource):
         return dict(network.private if scheme is Scheme.INTERNAL else network.public)
 
     def _balancer(self, scheme: Scheme) -> lb.LoadBalancer:
-        settings, naming = self._dependencies.settings, self._dependencies.naming
+        settings = self._dependencies.settings
+        naming = self._dependencies.naming
         name = naming.balancer(scheme)
         replaced = loses_subnet(settings, self._dependencies.deployed.ingress, scheme)
         return lb.LoadBalancer(

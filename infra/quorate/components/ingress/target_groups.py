@@ -80,7 +80,8 @@ def planned_listeners(
 def _target_group(
     parent: pulumi.Resource, listener: ListenerKeys, settings: Settings, network: NetworkIds, naming: Naming
 ) -> lb.TargetGroup:
-    name, udp = naming.target_group(listener), listener.transport == "udp"
+    name = naming.target_group(listener)
+    udp = listener.transport == "udp"
     question = health_probe(listener)
     keep_connections = lb.TargetGroupTargetHealthStateArgs(enable_unhealthy_connection_termination=False)
     return lb.TargetGroup(

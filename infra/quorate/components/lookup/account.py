@@ -38,7 +38,8 @@ async def read_account(settings: Settings, questions: Questions, region: str = "
 
 
 async def _has_log_group(settings: Settings, questions: Questions, region: str) -> bool | None:
-    name, options = required_log_group(settings), settings.engine.log_options
+    name = required_log_group(settings)
+    options = settings.engine.log_options
     if not name or "awslogs-endpoint" in options or options.get("awslogs-region", "") not in ("", region):
         return None
     found = await questions.ask("the log group", "aws:cloudwatch/getLogGroup:getLogGroup", name=name)

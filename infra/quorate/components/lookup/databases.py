@@ -33,7 +33,9 @@ def guard_databases(settings: Settings, zones: Collection[str], namespace: str) 
 async def _read(settings: Settings) -> DeployedDatabases:
     recorded = stack_records().previous.get(settings.cluster, {}).get("databases", {})
     identifiers = {name: instance_identifier(settings.cluster, name) for name in settings.databases}
-    instances, last_snapshots, sources = {}, {}, {}
+    instances = {}
+    last_snapshots = {}
+    sources = {}
     for name, identifier in identifiers.items():
         if instance := await _instance(identifier):
             instances[name] = instance
@@ -72,7 +74,8 @@ async def _snapshot(**query: str) -> StoredDatabase | None:
     )
     if not found:
         return None
-    version, gib = _major(found["engineVersion"]), int(found["allocatedStorage"])
+    version = _major(found["engineVersion"])
+    gib = int(found["allocatedStorage"])
     is_copy = found.get("originalSnapshotCreateTime") not in (None, "", found.get("snapshotCreateTime"))
     return StoredDatabase(found["dbSnapshotIdentifier"], version, gib, found["encrypted"], is_copy)
 

@@ -61,7 +61,8 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
     plan = _read_plan(cluster)
     if plan is None:
         return replace(known, volumes=_read_volumes(cluster)) if "durableVolumes" in outputs else known
-    report, planned = _read_report(cluster), {slot.name: slot.zone for slot in plan.slots}
+    report = _read_report(cluster)
+    planned = {slot.name: slot.zone for slot in plan.slots}
     members = (
         {manager.slot: ZoneId(manager.zone) for manager in report.managers if manager.slot}
         if report
@@ -103,7 +104,8 @@ def read_kept_file_system(cluster: str) -> KeptFileSystem | None:
     # An interrupted destroy leaves the outputs, but deletes the item before it forgets the file system.
     if recorded and not recorded.get("reattached") and _read_document(cluster, FILE_SYSTEM_ITEM):
         return None
-    function, token = "aws:efs/getFileSystem:getFileSystem", creation_token(cluster)
+    function = "aws:efs/getFileSystem:getFileSystem"
+    token = creation_token(cluster)
     found = wait_for_responses(require_answer("the EFS file system", function, creationToken=token))
     # Without the tag, it may be in the state and not be retained, so that omitting it would delete it.
     if (found.get("tags") or {}).get(TAG_DATA_OF) != cluster:
@@ -115,16 +117,15 @@ def read_kept_file_system(cluster: str) -> KeptFileSystem | None:
 
 
 def _group_exists(group: str) -> bool:
-    function, filters = (
-        "aws:ec2/getSecurityGroups:getSecurityGroups",
-        [{"name": "group-id", "values": [group]}],
-    )
+    function = "aws:ec2/getSecurityGroups:getSecurityGroups"
+    filters = [{"name": "group-id", "values": [group]}]
     found = wait_for_responses(require_answer(f"security group {group}", function, filters=filters))
     return bool(found.get("ids"))
 
 
 def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
-    zones, layout = outputs.get("zones") or (), outputs.get("layout") or ()
+    zones = outputs.get("zones") or ()
+    layout = outputs.get("layout") or ()
     if not layout or len(zones) != len(layout):
         return {}
     return {slot.name: ZoneId(slot.zone) for slot in slots(zones, tuple(map(int, layout)))}
@@ -164,7 +165,8 @@ def _read_report(cluster: str) -> Report | None:
 
 def _read_document(cluster: str, item: str) -> str | None:
     """Return an item's document, or None if the table or the item does not exist."""
-    table, key = ClusterNames(cluster).table, json.dumps({ITEM_KEY: {"S": item}})
+    table = ClusterNames(cluster).table
+    key = json.dumps({ITEM_KEY: {"S": item}})
 
     def read() -> str | None:
         try:

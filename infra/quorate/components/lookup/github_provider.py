@@ -22,7 +22,8 @@ def provider_arn(arns: Arns) -> str:
 
 def must_declare_provider(arns: Arns) -> bool:
     """Return whether the provider is missing or in this stack's state. Raises Refused or Unknown."""
-    arn, function = provider_arn(arns), "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider"
+    arn = provider_arn(arns)
+    function = "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider"
     found = wait_for_responses(require_answer("the identity provider for GitHub", function, arn=arn))
     if not found:
         return True

@@ -30,9 +30,12 @@ def resolve_hosted_zones(settings: Settings, namespace: str) -> Settings:
 
     Records cannot be declared without a usable zone, so `preflight: warn` only covers conflicting records.
     """
-    questions, findings, listeners = Questions(), list[Finding](), list(settings.ingress)
+    questions = Questions()
+    findings = list[Finding]()
+    listeners = list(settings.ingress)
     for position, listener in enumerate(settings.ingress):
-        key, zone_ids = f"ingress[{position}]", {}
+        key = f"ingress[{position}]"
+        zone_ids = {}
         for single in listener.per_domain():
             zone = _require_zone(key, single, namespace)
             findings += record_findings(key, single, settings.cluster, zone, _read_records(zone, questions))

@@ -43,7 +43,8 @@ class InputResolver:
     """Turns arguments into plain values and remembers the Output behind each string."""
 
     def __init__(self, region: Region, namespace: str) -> None:
-        self._region, self._namespace = region, namespace
+        self._region = region
+        self._namespace = namespace
         self.outputs: dict[str, pulumi.Output[str]] = {}
         self.placeholders: list[str] = []
 

@@ -84,10 +84,12 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
 
     Runs validation, the change guard and preflight, using the AWS provider of `opts`. Raises `QuorateError`.
     """
-    project, stack = pulumi.get_project(), pulumi.get_stack()
+    project = pulumi.get_project()
+    stack = pulumi.get_stack()
     # The CLI passes the configuration in the environment; the Automation API passes it to the runtime.
     config = {**get_config_env(), **CONFIG.get()}
-    settings, namespace = parse(config, project=project, stack=stack), config_namespace(config, project)
+    settings = parse(config, project=project, stack=stack)
+    namespace = config_namespace(config, project)
     for other in {project, NAMESPACE} - {namespace}:
         for key in KEYS:
             if f"{other}:{key}" in config:
@@ -97,7 +99,8 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
     name = settings.cluster or f"{project}-{stack}"
     settings = settings.model_copy(update={"cluster": name})
     with using_provider(opts):
-        region, records = _read_region(), stack_records()
+        region = _read_region()
+        records = stack_records()
         if name not in records.previous:
             check_names(DeployedStack(records.unprefixed_cluster()), name, region.name, namespace)
         checked = _look_up(settings, region, namespace, _guard(settings, region, namespace))
@@ -167,7 +170,8 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
         check_no_volumes_remain(deployed.volumes, namespace)
     for line in check_changes(settings, deployed, namespace):
         pulumi.log.info(line)
-    template, read_nodes = read_template_user_data(deployed), partial(read_launched_nodes, deployed)
+    template = read_template_user_data(deployed)
+    read_nodes = partial(read_launched_nodes, deployed)
     logs = plan_log_changes(settings, template, read_nodes, namespace, deployed.awslogs_policies)
     for line in (
         *check_ingress_changes(settings, deployed.ingress, namespace),
@@ -213,7 +217,8 @@ def _published_for(cluster: str, image: str) -> str:
     unversioned = UNVERSIONED.fullmatch(image)
     if unversioned is None:
         return image
-    parameter, label = unversioned[1], ClusterNames(cluster).image_label
+    parameter = unversioned[1]
+    label = ClusterNames(cluster).image_label
     if _read_parameter(f"{parameter}:{label}") is not None:
         return f"{image}:{label}"
     found = _read_parameter(parameter)

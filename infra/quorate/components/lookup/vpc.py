@@ -69,7 +69,10 @@ class _VpcReader:
     """Collects the maps of VpcFacts."""
 
     def __init__(self, network: ExistingNetwork, region: str, main_table: str, questions: Questions) -> None:
-        self._network, self._region, self._main_table, self._ask = network, region, main_table, questions.ask
+        self._network = network
+        self._region = region
+        self._main_table = main_table
+        self._ask = questions.ask
         self.prefix_lists: dict[str, str] = {}
         self.subnets: dict[str, SubnetFacts | None] = {}
         self.routes: dict[ZoneId, RouteFacts] = {}

@@ -38,19 +38,22 @@ class FlowLogs(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:FlowLogs", name, None, opts)
-        self._name, self._arns = name, arns
+        self._name = name
+        self._arns = arns
         full = f"{arns.naming.cluster}-flow-logs"
         self._tags = arns.naming.tags(full)
         destination: pulumi.Input[str]
         if settings.flow_logs is FlowLogTarget.S3:
-            kind, role = "s3", None
+            kind = "s3"
+            role = None
             bucket = arns.naming.input(settings.flow_logs_bucket)
             destination = pulumi.Output.concat(f"arn:{arns.region.partition}:s3:::", bucket)
         else:
             group = cloudwatch.LogGroup(
                 name, name=full, retention_in_days=RETENTION_DAYS, tags=self._tags, opts=named_child(self)
             )
-            kind, role = "cloud-watch-logs", self._delivery_role(full, settings.permissions_boundary)
+            kind = "cloud-watch-logs"
+            role = self._delivery_role(full, settings.permissions_boundary)
             destination = group.arn
         ec2.FlowLog(
             name,
@@ -66,7 +69,8 @@ class FlowLogs(pulumi.ComponentResource):
 
     def _delivery_role(self, group: str, boundary: str) -> pulumi.Output[str]:
         """Declare the delivery role. The returned ARN resolves once the policy is attached."""
-        arns, full = self._arns, fit_role_name(group)
+        arns = self._arns
+        full = fit_role_name(group)
         trust = {
             "Effect": "Allow",
             "Principal": {"Service": "vpc-flow-logs.amazonaws.com"},

@@ -64,7 +64,9 @@ class Network(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Network", name, None, opts)
-        self._name, self._naming, self._settings = name, naming, settings
+        self._name = name
+        self._naming = naming
+        self._settings = settings
         self.vpc = ec2.Vpc(
             f"{name}-vpc",
             cidr_block=str(settings.vpc_cidr),

@@ -73,7 +73,9 @@ class Firewall(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Firewall", name, None, opts)
-        self._name, self._naming, self._vpc = name, naming, network.vpc
+        self._name = name
+        self._naming = naming
+        self._vpc = network.vpc
         self.nodes = self._group("nodes")
         self.managers = self._group("managers")
         for traffic in (*SWARM, SAMPLES):
@@ -136,7 +138,8 @@ class Firewall(pulumi.ComponentResource):
 
     def _samples_to(self, reader: str) -> None:
         """Allow a `metricsFrom` source. Workers in that range still have no outbound rule for the port."""
-        is_group, source = reader.startswith("sg-"), self._naming.input(reader)
+        is_group = reader.startswith("sg-")
+        source = self._naming.input(reader)
         vpc.SecurityGroupIngressRule(
             f"{self._name}-samples-from-{reader}",
             security_group_id=self.nodes.id,
@@ -174,7 +177,8 @@ class Firewall(pulumi.ComponentResource):
         """Declare an `egressRules` entry, named by its content so that reordering changes nothing."""
         first, last = rule.ports
         part = f"{rule.protocol}-{first}-{last}-to-{rule.to}"
-        kind, destination = rule.to.partition("-")[0], self._naming.input(rule.to)
+        kind = rule.to.partition("-")[0]
+        destination = self._naming.input(rule.to)
         vpc.SecurityGroupEgressRule(
             f"{self._name}-{part}",
             security_group_id=self.nodes.id,
