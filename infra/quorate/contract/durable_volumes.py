@@ -30,7 +30,8 @@ TAG_REQUEST = f"{TAG_PREFIX}request"
 """On a snapshot: the step of an operation that took it."""
 STATE_TAGS = (TAG_STATE, TAG_SERIAL, TAG_SNAPSHOTS)
 """The tags that managers may change after creation."""
-BLANK, READY = "blank", "ready"
+BLANK = "blank"
+READY = "ready"
 
 
 @dataclass(frozen=True)

@@ -55,7 +55,8 @@ class Event:
 
 def write_history(events: Sequence[Event]) -> str:
     """Serialize the last events that fit the size limit, without duplicates."""
-    rows, size = [], 0
+    rows = []
+    size = 0
     for event in reversed({event.id: event for event in events}.values()):
         size += len(json.dumps(vars(event))) + len(", ")
         if size > MAX_HISTORY_BYTES:

@@ -103,7 +103,8 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
     )
     unplaced = {zone: names[:MAX_SERVICES] for zone, names in forecast.unplaced.items()}
     left_out = len(forecast.services) - len(services)
-    refused, notes = forecast.refused, _fitting(forecast.notes)
+    refused = forecast.refused
+    notes = _fitting(forecast.notes)
     if len(refused) > MAX_BYTES:
         refused = f"{refused[: MAX_BYTES // 2]} ... (shortened) ... {refused[-MAX_BYTES // 2 :]}"
     if len(notes) < len(forecast.notes):

@@ -54,7 +54,8 @@ def with_hostnames(text: str, hostnames: Mapping[str, str], keep: Container[str]
                 return match[0]  # Only Quorate's own commands accept a hostname.
             words = match[0][1:-1].split(" ")
             return match[0] if "--delete-volumes" in words else f"`{' '.join(map(in_command, words))}`"
-        key, details = match["id"], match["details"] or ""
+        key = match["id"]
+        details = match["details"] or ""
         if key not in known:
             return match[0]
         earlier = text[max(0, match.start() - 300) : match.start()]

@@ -64,7 +64,8 @@ def abandonment_warning(roll: Request) -> ReportedWarning:
 
 def abandonment_event(roll: Request) -> Event:
     """Return the event for an abandoned roll. Every observer derives the same ID, so it is listed once."""
-    at, warning = abandoned_at(roll), abandonment_warning(roll)
+    at = abandoned_at(roll)
+    warning = abandonment_warning(roll)
     message = " ".join(warning.message.split())[:MAX_TEXT_LENGTH]
     return Event(
         f"{roll.id}-{at:.0f}",

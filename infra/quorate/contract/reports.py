@@ -209,7 +209,8 @@ def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarni
     for warning in sorted(set(warnings)):
         counts[warning.code] += 1
         ranked.append((counts[warning.code], warning))
-    kept, size = [], 0
+    kept = []
+    size = 0
     for _, warning in sorted(ranked)[:MAX_NAMES]:
         short = ReportedWarning(*shortened_texts([warning.code, warning.subject, warning.message]))
         size += len(json.dumps(vars(short)))

@@ -35,7 +35,11 @@ TERMINATE = "terminate"
 PORTS = "ports"
 """The kind of a check that asks which ports services publish."""
 
-OPEN, DONE, REFUSED, FAILED, CANCELLED = "open", "done", "refused", "failed", "cancelled"
+OPEN = "open"
+DONE = "done"
+REFUSED = "refused"
+FAILED = "failed"
+CANCELLED = "cancelled"
 FINISHED = frozenset({DONE, REFUSED, FAILED, CANCELLED})
 
 MAX_EVENTS = 100

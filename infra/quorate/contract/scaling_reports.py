@@ -129,7 +129,8 @@ def within_size(report: ScalingReport) -> ScalingReport:
         for entry in entries:
             size = len(_compact(entry if isinstance(entry, str) else asdict(entry))) + 1
             if size <= limit:
-                limit, free_bytes = limit - size, free_bytes - size
+                limit = limit - size
+                free_bytes = free_bytes - size
                 taken.append(entry)
         return tuple(taken)
 

@@ -9,12 +9,16 @@ from dataclasses import dataclass
 DRIVER = "quorate-ebs"
 VOLUME_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{1,254}")
 """Docker's rule for local volumes, limited to the length of a file name."""
-DAILY, HOURLY, NO_SNAPSHOTS = "daily", "hourly", "none"
+DAILY = "daily"
+HOURLY = "hourly"
+NO_SNAPSHOTS = "none"
 SNAPSHOT_SECONDS = {DAILY: 86400, HOURLY: 3600, NO_SNAPSHOTS: 0}
 """The interval of each snapshot schedule."""
 OPTION_NAMES = ("size", "type", "iops", "throughput", "zone", "snapshots", "owner")
 _ZONE_ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*-az[0-9]+")
-_GP3_IOPS, _GP3_THROUGHPUT, _GP3_MAX_THROUGHPUT = 3000, 125, 2000
+_GP3_IOPS = 3000
+_GP3_THROUGHPUT = 125
+_GP3_MAX_THROUGHPUT = 2000
 _IOPS_PER_MIB = 4
 _MAX_ID = 2**31 - 1  # Docker's limit for a container's user
 
@@ -111,7 +115,8 @@ def _throughput(given: Mapping[str, str], kind: str, iops: int) -> int:
 def _number(given: Mapping[str, str], name: str, limits: tuple[int, int], context: str) -> int:
     if name not in given:
         return 0
-    text, (lowest, highest) = given[name], limits
+    text = given[name]
+    lowest, highest = limits
     if not re.fullmatch(r"[0-9]{1,9}", text) or not lowest <= int(text) <= highest:
         raise ValueError(
             f"invalid {name} {text!r:.40}: expected a whole number from {lowest} to {highest} {context}"
