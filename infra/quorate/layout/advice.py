@@ -21,7 +21,8 @@ def advise(spread: Spread, goal: Goal) -> tuple[str, ...]:
 def _unmet(spread: Spread, goal: Goal) -> list[str]:
     if meets(spread, goal):
         return []
-    managers, zones = sum(spread), len(spread)
+    managers = sum(spread)
+    zones = len(spread)
     even = even_spread(managers, zones)
     if meets(even, goal):
         return [f"the same {managers} managers as {text(even)} survive the loss of {LOSSES[goal]}"]
@@ -43,7 +44,8 @@ def _even_count(spread: Spread) -> list[str]:
 
 
 def _better_with_fewer(spread: Spread) -> list[str]:
-    managers, zones = sum(spread), len(spread)
+    managers = sum(spread)
+    zones = len(spread)
     survived = tolerance(even_spread(managers, zones)).zones
     for fewer in range(1, managers):
         better = even_spread(fewer, zones)

@@ -46,7 +46,9 @@ class FailureModel:
     """Failure probabilities of zones, nodes and common causes. `effort` is the remaining state budget."""
 
     def __init__(self, zones: Sequence[Zone], node_outage: float, causes: Sequence[CommonCause] = ()) -> None:
-        self.zones, self.node_outage, self.causes = tuple(zones), node_outage, tuple(causes)
+        self.zones = tuple(zones)
+        self.node_outage = node_outage
+        self.causes = tuple(causes)
         self.names = tuple(zone.name for zone in zones)
         self.effort = EFFORT
 
@@ -124,7 +126,9 @@ class CommonCauseSearch:
     """
 
     def __init__(self, managers: int, model: FailureModel, goal: str) -> None:
-        self.managers, self.model, self.goal = managers, model, goal
+        self.managers = managers
+        self.model = model
+        self.goal = goal
         self.found: dict[Spread, RatedLayout] = {}
         self.complete = False
         grouped = regions(model.names).values() if goal == REGION else [model.names]

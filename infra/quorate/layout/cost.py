@@ -13,7 +13,9 @@ from quorate.layout.errors import LayoutError
 from quorate.layout.goals import Goal, meets
 from quorate.layout.spreads import even_spread
 
-PER_ZONE, SINGLE, ENDPOINTS = "per-zone", "single", "endpoints"
+PER_ZONE = "per-zone"
+SINGLE = "single"
+ENDPOINTS = "endpoints"
 EGRESS = (PER_ZONE, SINGLE, ENDPOINTS)
 """The values of the config key `egress`."""
 INGRESS = {"none": (0, 0), "internet": (1, 0), "vpc": (0, 1), "both": (1, 1)}
@@ -101,12 +103,14 @@ The exports of 2026-06-15 and 2026-07-20 agree; c9g is only in the second.
 
 
 def _instance_types() -> tuple[dict[str, tuple[int, int]], dict[str, float]]:
-    sizes, prices = {}, {}
+    sizes = {}
+    prices = {}
     for family, hourly in _HOURLY.items():
         for (size, cpus, gib), price in zip(_SHAPES[family[0]], hourly, strict=True):
             if price is not None:
                 name = f"{family}.{size}"
-                sizes[name], prices[name] = (cpus, gib), price
+                sizes[name] = (cpus, gib)
+                prices[name] = price
     return sizes, prices
 
 

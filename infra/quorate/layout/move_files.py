@@ -208,7 +208,8 @@ def verify(plan: MovePlan, members: Spread, reachable: Spread, at: int | None = 
 
 def _judge(plan: MovePlan, done: int, members: Spread, reachable: Spread) -> Verified:
     step = plan.move.steps[done]
-    total, up = sum(members), sum(reachable)
+    total = sum(members)
+    up = sum(reachable)
     if up < total:
         return Verified(
             False,

@@ -25,7 +25,8 @@ from quorate.layout.goals import Goal, as_goal, worst_loss
 from quorate.layout.majority import tolerated_nodes
 from quorate.layout.survival import Tolerance, tolerance
 
-ADD, REMOVE = "add", "remove"
+ADD = "add"
+REMOVE = "remove"
 REPLACE, RENEW = (ADD, REMOVE), (REMOVE, ADD)
 """The two step orders for replacing a member within its slot: add first, or remove first."""
 SURGE = 2
@@ -92,7 +93,8 @@ class Move:
 
     def config_layouts(self) -> tuple[Spread, ...]:
         """Return the value of the config key `layout` after each step."""
-        values, config = [], self.start
+        values = []
+        config = self.start
         for step in self.steps:
             config = config if step.in_slot else step.layout
             values.append(config)
@@ -115,7 +117,9 @@ def plan_move(
     must all be replaced, and `slots` lists individual slots. Raise LayoutError if the input is invalid or the
     move is too large to search.
     """
-    begin, finish, wanted = as_spread(start), as_spread(end), as_goal(goal)
+    begin = as_spread(start)
+    finish = as_spread(end)
+    wanted = as_goal(goal)
     if len(begin) != len(finish):
         raise LayoutError(
             f"cannot move from {text(begin)} to {text(finish)}: the layouts have {len(begin)} and "
@@ -126,7 +130,8 @@ def plan_move(
     for zone, slot in slots:
         bounds.whole(slot, "the slot to replace", 1, begin[zone])
     if spare_zone:
-        begin, finish = as_spread((*begin, 0)), as_spread((*finish, 0))
+        begin = as_spread((*begin, 0))
+        finish = as_spread((*finish, 0))
     limit = _most(begin, finish, max_managers)
     search = _Search(finish, wanted, limit)
     first = tuple(
@@ -170,7 +175,9 @@ class _Search:
     """An A* search for `finish`. Costs are (unsafe layouts, exposed catch-ups, steps)."""
 
     def __init__(self, finish: Spread, goal: Goal, limit: int) -> None:
-        self.finish, self.goal, self.most = finish, goal, limit
+        self.finish = finish
+        self.goal = goal
+        self.most = limit
         self.judged: dict[Spread, tuple[bool, bool]] = {}
         self.risks = self._least_risks()
 
@@ -254,7 +261,8 @@ class _Search:
         A step changes each value by at most one, so every real sequence is also a path in this relaxation.
         """
         end = (sum(self.finish), worst_loss(self.finish, self.goal))
-        queue, smallest = [((0, 0), end)], {end: (0, 0)}
+        queue = [((0, 0), end)]
+        smallest = {end: (0, 0)}
         while queue:
             risk, (total, loss) = heappop(queue)
             if risk > smallest[total, loss]:
@@ -297,7 +305,8 @@ class _Search:
         """Return whether `layout` meets the goal, and whether it does while a new member catches up."""
         known = self.judged.get(layout)
         if known is None:
-            total, loss = sum(layout), worst_loss(layout, self.goal)
+            total = sum(layout)
+            loss = worst_loss(layout, self.goal)
             known = (loss <= tolerated_nodes(total), loss + 1 <= total // 2)
             self.judged[layout] = known
         return known

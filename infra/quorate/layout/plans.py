@@ -78,7 +78,8 @@ def plan_each(
     Those that miss the goal follow, the nearest first.
     """
     found: list[RankedLayouts] = []
-    wanted, work = sorted(set(counts)), work or Work()
+    wanted = sorted(set(counts))
+    work = work or Work()
     for place, count in enumerate(wanted):
         work.sharers = len(wanted) - place
         found.append(plan(count, zones, goal, node_outage, top=1, work=work))

@@ -66,7 +66,8 @@ class QuorumSystem:
 
     def __init__(self, peers: Sequence[Peer], rule: QuorumRule, zones: Sequence[str] = ()) -> None:
         _check_peers(peers, rule)
-        self.peers, self.rule = tuple(peers), rule
+        self.peers = tuple(peers)
+        self.rule = rule
         named = zones or sorted({peer.zone for peer in peers})
         self.zones = bounds.names(named, bounds.zones(len(named)))
         # ZooKeeper does not count a group without weight
@@ -158,7 +159,8 @@ class QuorumSystem:
         if not any(peer.weight for peer in others) or all(peer.arbiter for peer in others):
             return Verdict(False, -1, "it is the last voter or the last member with data. Add another first")
         after = QuorumSystem(others, self.rule, self.zones)
-        slack, fatal = after.slack(), after.counterexample(goal)
+        slack = after.slack()
+        fatal = after.counterexample(goal)
         if slack < 0:
             reason = "the remaining members would have no quorum. Restore an unreachable member first"
             return Verdict(False, slack, reason)

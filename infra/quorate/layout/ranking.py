@@ -159,7 +159,8 @@ class _Terms:
     """Data shared by all searches over the same zones, ordered from most to least reliable."""
 
     def __init__(self, outages: Sequence[float], goal: Goal, node_outage: float) -> None:
-        self.goal, self.node_outage = goal, node_outage
+        self.goal = goal
+        self.node_outage = node_outage
         self.order = sorted(range(len(outages)), key=lambda zone: (outages[zone], zone))
         self.outages = [outages[zone] for zone in self.order]
         self.least, self.whole = _least_losses(self.outages)
@@ -180,7 +181,9 @@ def _least_losses(outages: Sequence[float]) -> tuple[list[float], list[float]]:
     Either a set of zones or its complement has at least half of the managers. One of these two outages
     therefore breaks the quorum, and contributes at least the smaller probability.
     """
-    states, smallest, full = [1.0], [0.0], [1.0]
+    states = [1.0]
+    smallest = [0.0]
+    full = [1.0]
     for outage in reversed(outages):
         states = [state * (1 - outage) for state in states] + [state * outage for state in states]
         # The complementary state is at the mirrored index.
@@ -193,9 +196,13 @@ class _Search:
     """A search over the spreads of `managers` that are exactly `distance` managers from the goal."""
 
     def __init__(self, managers: int, distance: int, terms: _Terms, best: _Best, work: Work) -> None:
-        self.managers, self.terms, self.best, self.work = managers, terms, best, work
+        self.managers = managers
+        self.terms = terms
+        self.best = best
+        self.work = work
         self.quorum = quorum(managers)
-        self.loss, self.meeting = tolerated_nodes(managers) + distance, distance == 0
+        self.loss = tolerated_nodes(managers) + distance
+        self.meeting = distance == 0
         self.zones = len(terms.outages)
         self.first_of_last = max(0, self.zones - LAST_ZONES)
         self.near: dict[Spread, float] = {}
@@ -324,7 +331,8 @@ class _Search:
         """Yield each swap that moves a larger count into the next, less reliable run of zones."""
         edges = [0, *self.terms.borders, self.zones]
         for start, border, end in zip(edges, edges[1:], edges[2:], strict=False):
-            first, second = spread[start:border], spread[border:end]
+            first = spread[start:border]
+            second = spread[border:end]
             for more in set(first):
                 for fewer in set(second):
                     if more > fewer:

@@ -24,12 +24,15 @@ def exposed_layout(before: Spread, after: Spread, goal: Goal | str) -> Spread | 
 
     Both spreads must cover the same zones. The result is None if `before` already misses the goal.
     """
-    wanted, begin, end = as_goal(goal), as_spread(before), as_spread(after)
+    wanted = as_goal(goal)
+    begin = as_spread(before)
+    end = as_spread(after)
     if not meets(begin, wanted):
         return None
     zones = zip(begin, end, strict=True)
     first = _sorted((min(old, new), max(old - new, 0), max(new - old, 0)) for old, new in zones)
-    seen, waiting = {first}, [first]
+    seen = {first}
+    waiting = [first]
     while waiting:
         state = waiting.pop()
         if not meets(layout := _layout(state), wanted):
