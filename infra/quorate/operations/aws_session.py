@@ -54,7 +54,8 @@ def _configured(region: str | None, profile: str | None = None) -> Any:
 
 
 def _needs_mfa(session: Any) -> bool:
-    profiles, profile = dict(session.full_config["profiles"]), session.get_scoped_config()
+    profiles = dict(session.full_config["profiles"])
+    profile = session.get_scoped_config()
     while profile and "mfa_serial" not in profile:
         profile = profiles.pop(profile.get("source_profile"), None)
     return bool(profile)

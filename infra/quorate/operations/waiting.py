@@ -18,5 +18,6 @@ def eager_polls(interval: float, timeout: float = math.inf) -> Iterator[float]:
 
 
 def _polls(first: float, interval: float, timeout: float) -> Iterator[float]:
-    started, pauses = time.monotonic(), Backoff(first, interval, 1.1, sleep=time.sleep, draw=max)
+    started = time.monotonic()
+    pauses = Backoff(first, interval, 1.1, sleep=time.sleep, draw=max)
     return (time.monotonic() - started for _ in pauses.rounds(Deadline(timeout, time.monotonic)))

@@ -54,7 +54,8 @@ class ServiceAdvice:
         """The task template's `Resources` with the recommendation applied."""
         resources = deepcopy(dict(self.service.resources))
         for resource, kind, value in self.changes:
-            (key, unit), part = UNITS[resource], KINDS[kind][0]
+            key, unit = UNITS[resource]
+            part = KINDS[kind][0]
             resources[part] = {**(resources.get(part) or {}), key: round(value * unit)}
         return resources
 

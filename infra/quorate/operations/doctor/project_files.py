@@ -30,7 +30,8 @@ def namespace_of(stack: Stack) -> str:
 
 def own_config(stack: Stack) -> dict[str, Any]:
     """Return the stack's keys that configure the cluster."""
-    prefix, merged = f"{namespace_of(stack)}:", {**stack.defaults, **stack.config}
+    prefix = f"{namespace_of(stack)}:"
+    merged = {**stack.defaults, **stack.config}
     return {key: value for key, value in merged.items() if key.startswith(prefix) and value is not None}
 
 
@@ -42,7 +43,8 @@ def readable_config(stack: Stack) -> dict[str, Any]:
 def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
     """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
     yield from check_stack_keys(stack)
-    prefix, config = f"{namespace_of(stack)}:", own_config(stack)
+    prefix = f"{namespace_of(stack)}:"
+    config = own_config(stack)
     preview = "Run `pulumi preview`, which includes the preflight"
     if not config:
         yield Check("configuration", Status.WARNING, f"{stack.file.name} has no {prefix} keys", preview)
@@ -70,7 +72,8 @@ def check_environment(root: Path) -> Iterator[Check]:
     if not (root / "requirements.txt").is_file():
         return
     options = project.runtime_options if (project := find_project(root)) else {}
-    folder, toolchain = str(options.get("virtualenv") or ""), options.get("toolchain")
+    folder = str(options.get("virtualenv") or "")
+    toolchain = options.get("toolchain")
     if not toolchain:
         yield from _check_toolchain(root)
     if folder and os.path.exists(root / folder / "bin/python"):  # noqa: PTH110 - never raises
@@ -103,7 +106,8 @@ def pulumi_python() -> str:
 
 def _check_installation(root: Path, folder: str) -> Check:
     """Pulumi installs the requirements only if `python` is missing, so it never repairs a failed attempt."""
-    name, python = "virtual environment", root / folder / "bin/python"
+    name = "virtual environment"
+    python = root / folder / "bin/python"
     script = "import importlib.metadata as m, pulumi, quorate._version as v; m.version('pulumi_aws'); "
     succeeded, version = run_tool([str(python), "-Ic", script + "print(v.__version__)"])
     if not succeeded:

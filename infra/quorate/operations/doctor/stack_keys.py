@@ -27,7 +27,8 @@ def check_stack_keys(stack: Stack) -> Iterator[Check]:
         for node, _ in mapping.value:
             if not isinstance(node, yaml.ScalarNode) or node.value == "<<":
                 continue
-            key, line = node.value, node.start_mark.line + 1
+            key = node.value
+            line = node.start_mark.line + 1
             where = f"{stack.file.name}, line {line}: {key:.80}"
             in_config = path == ("config",)
             name = f"{stack.project}:{key}" if in_config and ":" not in key else key

@@ -37,7 +37,8 @@ def resolve_repository(name: str) -> Repository:
 
     Raises Refused if it is not visible or has another name now, and Unknown without a usable response.
     """
-    request, subject = _request(name), f"GitHub repository {name}"
+    request = _request(name)
+    subject = f"GitHub repository {name}"
     try:
         with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS, context=https_context()) as response:  # noqa: S310
             raw = parse_object(response.read(_MAX_BYTES))

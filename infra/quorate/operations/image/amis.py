@@ -344,7 +344,8 @@ class ImageRegion:
 
     def restore(self, parameter: str, image: str, version: int, stack: str = "") -> None:
         """Make an earlier version both current and previous, so that no rollback returns to a bad image."""
-        earlier, faulty = Published(image, version, None), self.published(parameter, stack).current
+        earlier = Published(image, version, None)
+        faulty = self.published(parameter, stack).current
         if stack:
             self.give_to_stack(parameter, version, stack, earlier)
         else:

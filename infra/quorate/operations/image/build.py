@@ -145,7 +145,8 @@ def _require_valid_pins(shop: Workshop, used: set[str], *, without_ssm_agent: bo
 def _require_base_ami(shop: Workshop) -> None:
     """Raise Failed if the pinned base AMI is unavailable, before any resource is created."""
     pinned = read_variables("base", shop.packer.vars_folder)
-    owner, name = pinned["source_ami_owner"], pinned["source_ami_name"]
+    owner = pinned["source_ami_owner"]
+    name = pinned["source_ami_name"]
     region = ImageRegion.of(read_variables("region", shop.packer.vars_folder)["region"])
     if region.newest_name(owner, name) is None:
         raise Failed(

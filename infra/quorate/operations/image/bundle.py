@@ -47,7 +47,8 @@ def make_bundle(
     locate = repository.joinpath if repository else resource_path
     wheels = folder / "wheels"
     wheels.mkdir(parents=True)
-    lock, package = locate("requirements/agent.txt"), locate("infra/quorate")
+    lock = locate("requirements/agent.txt")
+    package = locate("infra/quorate")
     _download(pip, [lock, locate("requirements/pip.txt")], wheels, platform)
     services = folder / "aws-services.txt"
     services.write_text("".join(f"{name}\n" for name in aws_services(package)))

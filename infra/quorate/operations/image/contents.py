@@ -20,7 +20,8 @@ from quorate.operations.programs import output_of
 @contextlib.contextmanager
 def mounted(image: Path, work: Path) -> Iterator[Path]:
     """Mount the root filesystem of a qcow2 disk read-only."""
-    raw, root = work / f"{image.stem}-{uuid.uuid4().hex[:8]}.raw", work / f"root-{uuid.uuid4().hex[:8]}"
+    raw = work / f"{image.stem}-{uuid.uuid4().hex[:8]}.raw"
+    root = work / f"root-{uuid.uuid4().hex[:8]}"
     root.mkdir(parents=True)
     try:
         output_of(["qemu-img", "convert", "-O", "raw", image, raw])
@@ -86,7 +87,9 @@ def debian_packages(root: Path) -> Iterator[dict[str, Any]]:
     for paragraph in database.split("\n\n"):
         fields = dict(re.findall(r"^([\w-]+): (.*)$", paragraph, re.MULTILINE))
         if fields.get("Status", "").endswith(" installed"):
-            package, version, architecture = fields["Package"], fields["Version"], fields["Architecture"]
+            package = fields["Package"]
+            version = fields["Version"]
+            architecture = fields["Architecture"]
             release = quote(version, safe="")
             purl = f"pkg:deb/debian/{quote(package)}@{release}?arch={architecture}&distro={distro}"
             yield {"type": "library", "name": package, "version": version, "purl": purl, "bom-ref": purl}

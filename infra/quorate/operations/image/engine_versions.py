@@ -33,7 +33,8 @@ REBUILD = re.compile(r"\+b\d+$")
 
 def package_indexes(platform: Platform) -> dict[str, tuple[str, ...]]:
     """Return the package lists of each `engine_source`. They only name versions: apt checks signatures."""
-    suite, index = platform.suite, f"binary-{platform.debian_architecture}/Packages"
+    suite = platform.suite
+    index = f"binary-{platform.debian_architecture}/Packages"
     return {
         "debian": (
             f"https://deb.debian.org/debian/dists/{suite}/main/{index}.xz",
@@ -50,7 +51,8 @@ INDEXES = package_indexes(DEFAULT_PLATFORM)
 def read_engine(source: Path | None) -> dict[str, str]:
     """Return the engine's image variables. The package follows `engine_source` unless it is a custom one."""
     values = read_variables("engine", source)
-    origin, allowed = values["engine_source"], values["allow_untested_engine"]
+    origin = values["engine_source"]
+    allowed = values["allow_untested_engine"]
     if origin not in PACKAGES:
         raise Failed(f"invalid engine_source {origin!r:.60}: expected {' or '.join(PACKAGES)}")
     if not re.fullmatch(r"[0-9]*", allowed):

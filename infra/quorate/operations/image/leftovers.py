@@ -20,7 +20,8 @@ from quorate.operations.waiting import polls
 DRAWN = re.compile(r"Creating AMI (\S+) from instance")
 GROUP = re.compile(r"Creating temporary security group for this instance: (packer_\S+)")
 KEY = re.compile(r"Creating temporary keypair: (packer_\S+)")
-LAUNCH, LAUNCHED = "Launching a source AWS instance", "Instance ID: "
+LAUNCH = "Launching a source AWS instance"
+LAUNCHED = "Instance ID: "
 LISTED_WITHIN = 30.0
 """Seconds to wait for a new instance to be listed, because the EC2 API is eventually consistent."""
 PAUSE = 5.0
@@ -37,7 +38,8 @@ def remove_leftovers(regions: Iterable[str], name: str, build: str, log: Path, s
     text = log.read_text(errors="replace") if log.exists() else ""
     found = [ImageRegion.of(where) for where in dict.fromkeys(regions)]
     build_region = found[0]
-    groups, keys = GROUP.findall(text), KEY.findall(text)
+    groups = GROUP.findall(text)
+    keys = KEY.findall(text)
     names = [name, *DRAWN.findall(text)]
     clear = _removed(
         f"an instance with the tag quorate:build={build} in {build_region.name}",
@@ -55,14 +57,14 @@ def remove_leftovers(regions: Iterable[str], name: str, build: str, log: Path, s
 
 def _removed(subject: str, remove: Callable[[], Iterable[str]], report: Say) -> bool:
     try:
-        lines, clear = [f"{entry} was removed" for entry in remove()], True
+        lines = [f"{entry} was removed" for entry in remove()]
+        clear = True
     except Unknown as error:
-        lines, clear = [f"{subject} may still exist and must be removed manually. {error}"], False
+        lines = [f"{subject} may still exist and must be removed manually. {error}"]
+        clear = False
     except KeyboardInterrupt:
-        lines, clear = (
-            [f"{subject} may still exist and must be removed manually. The cleanup was interrupted"],
-            False,
-        )
+        lines = [f"{subject} may still exist and must be removed manually. The cleanup was interrupted"]
+        clear = False
     _report(report, lines)
     return clear
 

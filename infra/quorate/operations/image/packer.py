@@ -97,7 +97,8 @@ class Packer:
         """Copy the template to a new directory, adding the parts that only current Packer accepts."""
         shutil.copytree(self.images, copy)
         shutil.copy(self.images / "current/plugins.pkr.hcl", copy)
-        node, builder = copy / "node.pkr.hcl", (self.images / "current/builder.hcl").read_text()
+        node = copy / "node.pkr.hcl"
+        builder = (self.images / "current/builder.hcl").read_text()
         node.write_text(node.read_text().replace(BUILDER_MARK, builder))
 
     def _template(self, work: Path, environment: Mapping[str, str]) -> Path:

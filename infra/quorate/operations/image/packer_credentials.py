@@ -28,7 +28,8 @@ CONNECTION_SETTINGS = ("ca_bundle", "endpoint_url", "region", "use_dualstack_end
 
 def delegate_credentials(environment: Mapping[str, str], folder: Path) -> dict[str, str]:
     """Write a profile without secrets to `folder`, and return the variables that select it."""
-    script, config = folder / "credentials.sh", folder / "aws-config"
+    script = folder / "credentials.sh"
+    config = folder / "aws-config"
     variables = {
         "AWS_CONFIG_FILE": str(config),
         "AWS_SHARED_CREDENTIALS_FILE": str(folder / "none"),

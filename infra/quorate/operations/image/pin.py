@@ -47,8 +47,11 @@ def missing_pins(source: Path) -> list[str]:
 
 def mismatched_pins(source: Path | None) -> list[str]:
     """Return the pins that were made for another release, architecture or engine source."""
-    platform, engine, access = read_platform(source), read_engine(source), read_variables("access", source)
-    version, containerd = engine["engine_version"], engine["containerd_version"]
+    platform = read_platform(source)
+    engine = read_engine(source)
+    access = read_variables("access", source)
+    version = engine["engine_version"]
+    containerd = engine["containerd_version"]
     has_runtime = engine["engine_source"] != "docker" or (bool(containerd) and _applies(containerd, source))
     matches = {
         "base": platform.accepts(read_variables("base", source)["source_ami_name"]),
@@ -119,7 +122,9 @@ def pin_engine(
 ) -> tuple[str, str]:
     """Pin the given versions, or else the latest allowed ones. Return the old and new engine version."""
     pinned = read_engine(vars_folder)
-    source, package, before = pinned["engine_source"], pinned["engine_package"], pinned["engine_version"]
+    source = pinned["engine_source"]
+    package = pinned["engine_package"]
+    before = pinned["engine_version"]
     lists = (indexes or package_indexes(read_platform(vars_folder))).get(source, ())
     offered = offered_versions(package, lists)
     tested = [version for version in offered if is_tested(version, pinned["allow_untested_engine"])]

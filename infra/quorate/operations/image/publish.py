@@ -80,7 +80,8 @@ def roll_back(
     With `only_from`, a role changes only if its current image is one of these. Raises Refused without
     changing anything if a role has no previous image.
     """
-    steps, outcomes = [], []
+    steps = []
+    outcomes = []
     for role in roles:
         parameter = parameter_of(prefix, role)
         was = region.published(parameter, stack)
@@ -135,7 +136,8 @@ def prune(
     parameters = [parameter_of(prefix, role) for role in roles]
     named = {image for name in parameters if (image := region.published(name).current)}
     named |= {image for name in parameters for image in region.labelled_images(name)}
-    images, in_use = region.images(), region.images_in_use()
+    images = region.images()
+    in_use = region.images_in_use()
     if built_for is not None:
         images = tuple(image for image in images if image.tags.get(TAG_BUILT_FOR) == built_for)
     others = {name for name in region.parameters_in_use() if name.rpartition("/")[2] in roles} - {*parameters}

@@ -14,7 +14,8 @@ NOT_BUILT = "The image was not built. To build without the SSM agent, pass --wit
 
 def fetch_ssm_agent(pin: Mapping[str, str], folder: Path) -> Path:
     """Download the package to `folder`. Raises Refused without a pin, and Failed on a checksum mismatch."""
-    version, checksum = pin.get("ssm_agent_version", ""), pin.get("ssm_agent_sha256", "")
+    version = pin.get("ssm_agent_version", "")
+    checksum = pin.get("ssm_agent_sha256", "")
     if not version or not checksum:
         raise Refused(
             "an image with the SSM agent",

@@ -73,7 +73,8 @@ def _file(concern: str, source: Path | None) -> Path:
 
 
 def _layered(concern: str, source: Path | None) -> dict[str, Tokens]:
-    defaults, own = _load(concern, None)[1], _load(concern, source)[1]
+    defaults = _load(concern, None)[1]
+    own = _load(concern, source)[1]
     if invalid := (_strings(defaults).keys() & own.keys()) - _strings(own).keys():
         raise UsageError(f"{_file(concern, source)}: {min(invalid)} must be one string in double quotes")
     return defaults | own

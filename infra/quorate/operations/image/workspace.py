@@ -38,7 +38,8 @@ class Workspace:
 
 def find_workspace() -> Workspace:
     """Return the enclosing project, else the checkout that Quorate runs from, else the working directory."""
-    project, checkout = find_project(), source_checkout()
+    project = find_project()
+    checkout = source_checkout()
     if project is None or (checkout and not (project.root / PROJECT_FILE).exists()):
         return Workspace(checkout or Path.cwd())
     return Workspace(project.root, None if (project.root / CHECKOUT_VARIABLES).is_dir() else project)

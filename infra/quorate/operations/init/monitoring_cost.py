@@ -25,5 +25,6 @@ def monitoring_cost(settings: Settings) -> float:
     )
     alarms += ALARM_USD * len(settings.ingress)
     if site_error_limit(settings):
-        metrics, alarms = metrics + 1, alarms + ALARM_USD
+        metrics = metrics + 1
+        alarms = alarms + ALARM_USD
     return metrics * METRIC_USD + REQUESTS_PER_HOUR * LIST_PRICES.hours * REQUEST_USD + alarms + DASHBOARD_USD

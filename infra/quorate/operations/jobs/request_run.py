@@ -56,7 +56,8 @@ class RunRequest:
 
     def follow(self, timeout: float, output: Callable[[LogLine], None]) -> JobRun:
         """Pass on the run's output until it ends or `timeout` seconds pass, and return its last state."""
-        poller, shown = OutputPoller(), ""
+        poller = OutputPoller()
+        shown = ""
 
         def poll(engine: StackEngine) -> tuple[JobRun, TaskLogs]:
             run = self._read(engine)

@@ -23,7 +23,9 @@ class Account:
     """The account and region of a cluster, which need not exist. All methods can raise Unknown."""
 
     def __init__(self, table: RequestTable) -> None:
-        self.table, self.cluster, self.region = table, table.cluster, str(table.session.region_name)
+        self.table = table
+        self.cluster = table.cluster
+        self.region = str(table.session.region_name)
         self.id = table.caller().split(":")[4]
         self._client = cache(table.session.client)
 

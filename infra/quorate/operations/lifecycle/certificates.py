@@ -16,7 +16,8 @@ from quorate.operations.lifecycle.account import Account
 from quorate.operations.waiting import polls
 from quorate.settings import Settings
 
-_ISSUED, _PENDING = "ISSUED", "PENDING_VALIDATION"
+_ISSUED = "ISSUED"
+_PENDING = "PENDING_VALIDATION"
 _ABSENT = ("ResourceNotFoundException",)
 _POLL_SECONDS = 5.0
 _CONSISTENCY_SECONDS = 120.0
@@ -52,7 +53,8 @@ def unissued(account: Account, settings: Settings | None) -> dict[tuple[str, ...
         for entry in (settings.ingress if settings else ())
         if entry.has_external_certificate
     ]
-    owned, missing = own_certificates(account) if wanted else {}, {}
+    owned = own_certificates(account) if wanted else {}
+    missing = {}
     for names in wanted:
         found = [
             _describe(account, arn) for arn, digest in owned.items() if digest == certificate_digest(names)

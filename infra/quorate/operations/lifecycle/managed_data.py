@@ -12,7 +12,8 @@ from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_kinds import LEAVE_DATABASE
 from quorate.settings.schema.databases import DatabaseKeys
 
-DATABASE_SNAPSHOT, FILE_SYSTEM = "database snapshot", "file system"
+DATABASE_SNAPSHOT = "database snapshot"
+FILE_SYSTEM = "file system"
 _DENIED = ("AccessDenied", "AccessDeniedException")
 """The operator of a cluster that has never used RDS or EFS needs no permission for them."""
 

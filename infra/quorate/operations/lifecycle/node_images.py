@@ -58,7 +58,8 @@ def _first_versions(stack: Stack, region: ImageRegion) -> dict[str, int]:
 
 def _first_version(parameter: str, cluster: str, region: ImageRegion) -> int:
     """Return the cluster's own version or the newest one, but none that was withdrawn. 0 means none."""
-    images, own = region.images(), region.published(parameter, cluster)
+    images = region.images()
+    own = region.published(parameter, cluster)
     withdrawn = {image.id for image in images if image.withdrawn}
     # If a rollback has tagged no image, any later one may be at fault, except one built for this cluster.
     if withdrawn.isdisjoint(suspects := region.left_by_rollbacks(parameter)):

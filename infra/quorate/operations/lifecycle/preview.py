@@ -65,7 +65,9 @@ def parse_preview(output: str) -> Preview:
 
 
 def _change(step: Mapping[str, Any]) -> Change:
-    operation, old, new = step["op"], step.get("oldState") or {}, step.get("newState") or {}
+    operation = step["op"]
+    old = step.get("oldState") or {}
+    new = step.get("newState") or {}
     if operation == "same" and new and old.get("protect") != new.get("protect"):
         operation = "protect" if new.get("protect") else "unprotect"
     return Change(operation, step["urn"], old, new)

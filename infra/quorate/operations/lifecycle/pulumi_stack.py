@@ -82,7 +82,10 @@ class PulumiStack:
     """A locked stack. `say` receives each command that changes something."""
 
     def __init__(self, root: Path, name: str, lock: IO[str], say: Callable[[str], None]) -> None:
-        self._root, self._name, self._lock, self._say = root, name, lock, say
+        self._root = root
+        self._name = name
+        self._lock = lock
+        self._say = say
         lock.seek(0)
         self._unfinished = lock.read().split()
 
@@ -193,7 +196,8 @@ class PulumiStack:
         self, argv: list[str], output: IO[bytes] | int, meanwhile: Callable[[], None]
     ) -> tuple[int, str]:
         self._say(f"$ {shlex.join(argv)}")
-        length, errors = self._lock.seek(0, os.SEEK_END), b""
+        length = self._lock.seek(0, os.SEEK_END)
+        errors = b""
         with tempfile.TemporaryFile() as log:
             # In its own session, Pulumi gets one interrupt. A second one would make it abandon resources.
             process = subprocess.Popen(

@@ -43,11 +43,14 @@ def find_retained(account: Account) -> list[Retained]:
     """Return the cluster's data in the order of deletion, keys last. Raises Unknown if any listing fails."""
     volumes = account.call("ec2.describe_volumes", "Volumes[?State!='deleting' && State!='deleted']")
     snapshots = account.call("ec2.describe_snapshots", "Snapshots", OwnerIds=["self"])
-    users, nodes = dict(_other_clusters(account)), account.instances()
-    found, used_keys = [], set()
+    users = dict(_other_clusters(account))
+    nodes = account.instances()
+    found = []
+    used_keys = set()
     for kind, field, entries in (("volume", "VolumeId", volumes), ("snapshot", "SnapshotId", snapshots)):
         for entry in entries:
-            tags, shared = _tags(entry.get("Tags", ())), _foreign_use(entry, nodes)
+            tags = _tags(entry.get("Tags", ()))
+            shared = _foreign_use(entry, nodes)
             if is_own := tags.get(TAG_DATA_OF) == account.cluster:
                 found.append(Retained(kind, entry[field], tags.get(TAG_VOLUME, ""), shared))
                 used_keys.add(entry.get("KmsKeyId"))
@@ -98,7 +101,8 @@ def find_account_wide(account: Account, settings: Settings | None) -> Iterator[R
 
 
 def _managed_data(account: Account) -> Iterator[Retained]:
-    snapshots, file_systems = database_snapshots(account), retained_file_systems(account)
+    snapshots = database_snapshots(account)
+    file_systems = retained_file_systems(account)
     yield from (Retained(DATABASE_SNAPSHOT, *entry) for entry in (snapshots or {}).items())
     yield from (Retained(FILE_SYSTEM, name) for name in file_systems or ())
     for kind, listed in ((DATABASE_SNAPSHOT, snapshots), (FILE_SYSTEM, file_systems)):
@@ -127,7 +131,8 @@ def _other_clusters(account: Account) -> Iterator[tuple[str, str]]:
     for cluster in sorted(
         set(account.call("autoscaling.describe_auto_scaling_groups", query)) - {account.cluster}
     ):
-        names, absent = ClusterNames(cluster), ["ResourceNotFoundException", "NoSuchEntity"]
+        names = ClusterNames(cluster)
+        absent = ["ResourceNotFoundException", "NoSuchEntity"]
         plan = account.call(
             "dynamodb.get_item", "Item", absent, TableName=names.table, Key={ITEM_KEY: {"S": PLAN_ITEM}}
         )

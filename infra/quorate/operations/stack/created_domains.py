@@ -30,7 +30,9 @@ def find_validation(acm: Any, inputs: Mapping[str, Any]) -> list[str]:
 
 def find_record(route53: Any, inputs: Mapping[str, Any]) -> list[str]:
     """Return the record's ID if it has the intended target. Records have no tags to identify their owner."""
-    zone, name, type_ = inputs["zoneId"], canonical_name(inputs["name"]), inputs["type"]
+    zone = inputs["zoneId"]
+    name = canonical_name(inputs["name"])
+    type_ = inputs["type"]
     targets = inputs.get("records") or [alias["name"] for alias in inputs["aliases"]]
     pages = route53.get_paginator("list_resource_record_sets").paginate(HostedZoneId=zone)
     for entry in pages.search("ResourceRecordSets"):

@@ -148,7 +148,8 @@ class CreatedResources:
         ]
 
     def _route(self, inputs: Mapping[str, Any]) -> list[str]:
-        table, target = inputs["routeTableId"], inputs["destinationCidrBlock"]
+        table = inputs["routeTableId"]
+        target = inputs["destinationCidrBlock"]
         (found,) = self._client("ec2").describe_route_tables(RouteTableIds=[table])["RouteTables"]
         exists = any(route.get("DestinationCidrBlock") == target for route in found["Routes"])
         return [f"r-{table}{zlib.crc32(target.encode())}"] if exists else []
@@ -164,7 +165,8 @@ class CreatedResources:
         ]
 
     def _gateway_route(self, inputs: Mapping[str, Any]) -> list[str]:
-        endpoint, table = inputs["vpcEndpointId"], inputs["routeTableId"]
+        endpoint = inputs["vpcEndpointId"]
+        table = inputs["routeTableId"]
         (found,) = self._client("ec2").describe_vpc_endpoints(VpcEndpointIds=[endpoint])["VpcEndpoints"]
         exists = found["State"].lower() not in GONE and table in found.get("RouteTableIds", ())
         return [f"a-{endpoint}{zlib.crc32(table.encode())}"] if exists else []
@@ -207,7 +209,8 @@ class CreatedResources:
         return [hook["LifecycleHookName"] for hook in found["LifecycleHooks"]]
 
     def _attached_target_group(self, inputs: Mapping[str, Any]) -> list[str]:
-        name, arn = inputs["autoscalingGroupName"], inputs["lbTargetGroupArn"]
+        name = inputs["autoscalingGroupName"]
+        arn = inputs["lbTargetGroupArn"]
         found = self._client("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=[name])
         exists = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
         # The provider invents this id, and finds the attachment by its inputs.
@@ -246,12 +249,14 @@ class CreatedResources:
         return [policy["PolicyId"] for policy in found if policy.get("Description") == inputs["description"]]
 
     def _role_policy(self, inputs: Mapping[str, Any]) -> list[str]:
-        role, name = inputs["role"], inputs["name"]
+        role = inputs["role"]
+        name = inputs["name"]
         self._client("iam").get_role_policy(RoleName=role, PolicyName=name)
         return [f"{role}:{name}"]
 
     def _attachment(self, inputs: Mapping[str, Any]) -> list[str]:
-        role, arn = inputs["role"], inputs["policyArn"]
+        role = inputs["role"]
+        arn = inputs["policyArn"]
         found = self._client("iam").list_attached_role_policies(RoleName=role)["AttachedPolicies"]
         return [f"{role}/{arn}" for entry in found if entry["PolicyArn"] == arn]
 
@@ -293,7 +298,8 @@ class CreatedResources:
         return [self._client("dynamodb").describe_table(TableName=inputs["name"])["Table"]["TableName"]]
 
     def _item(self, inputs: Mapping[str, Any]) -> list[str]:
-        table, key = inputs["tableName"], inputs["hashKey"]
+        table = inputs["tableName"]
+        key = inputs["hashKey"]
         value = json.loads(inputs["item"])[key]
         found = self._client("dynamodb").get_item(TableName=table, Key={key: value}, ConsistentRead=True)
         return [f"{table}|{key}|{value['S']}"] if "Item" in found else []

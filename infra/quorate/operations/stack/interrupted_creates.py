@@ -55,7 +55,8 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     deployment = repaired["deployment"]
     resources: list[dict[str, Any]] = list(deployment.get("resources") or ())
     pending = deployment.get("pending_operations") or ()
-    found, absent = dict[str, str](), list[str]()
+    found = dict[str, str]()
+    absent = list[str]()
     creates = [operation["resource"] for operation in pending if operation["type"] == CREATING]
     # Resources such as providers exist only in the state, and the next `up` recreates them.
     for entry in (create for create in creates if not create["type"].startswith("pulumi:")):

@@ -20,7 +20,8 @@ class ClusterImages:
     """The images that were current when a run began. `groups` has each pool by name, and a slot as None."""
 
     def __init__(self, table: RequestTable, groups: Mapping[str | None, PoolGroup]) -> None:
-        self._table, session = table, table.session
+        self._table = table
+        session = table.session
         self._ec2 = session.client("ec2", config=CALLS)
         self._region = ImageRegion(str(session.region_name), self._ec2, session.client("ssm", config=CALLS))
         self._sources = {name: group.configured_launch().image for name, group in groups.items()}
@@ -28,9 +29,11 @@ class ClusterImages:
 
     def agent_changes(self) -> bool:
         """Return whether the managers' image was built by another version of Quorate than they run."""
-        running, new = self._in_service(None), self._current[None]
+        running = self._in_service(None)
+        new = self._current[None]
         traits = read_traits(self._region.name, {new, *running})
-        agent, wanted = current_report(self._table).agent, traits[new].revision
+        agent = current_report(self._table).agent
+        wanted = traits[new].revision
         return bool(wanted) and any((traits[image].revision or agent) != wanted for image in running)
 
     def roll_back(self, failed: str | None) -> Iterator[tuple[str, str]]:
@@ -58,7 +61,8 @@ class ClusterImages:
         # The previous image is untested if an earlier run stopped before it replaced a node.
         used = {image for name in users for image in self._in_service(name)} or {was.previous or ""}
         available = {image.id for image in self._region.images() if image.state == "available"}
-        candidates, versions = (available & used) - {was.current}, self._region.versions(parameter)
+        candidates = (available & used) - {was.current}
+        versions = self._region.versions(parameter)
         if was.previous and was.previous in candidates:
             # A later one may have been withdrawn, and remain only on a node that could not be replaced.
             candidates = {was.previous}

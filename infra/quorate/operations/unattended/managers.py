@@ -110,7 +110,8 @@ class Managers:
         return False
 
     def _failed_launch(self) -> StewardAnswer | None:
-        request, answer = self.table.request(), self.table.answer()
+        request = self.table.request()
+        answer = self.table.answer()
         if not (request and request.unattended and answer and answer.code == ReasonCode.LAUNCH_FAILED):
             return None
         return answer if answer.roll.current in self.remaining() else None

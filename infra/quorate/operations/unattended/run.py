@@ -49,7 +49,8 @@ class UnattendedUpgrade:
         if not slots:
             raise Failed(f"cluster {table.cluster} has no manager groups. Run `pulumi up --refresh`")
         images = ClusterImages(table, {None: slots[0], **{pool.pool: pool for pool in pools}})
-        managers, workers = Managers(table, slots, request, say), Workers(table, pools, request, say)
+        managers = Managers(table, slots, request, say)
+        workers = Workers(table, pools, request, say)
         return cls(table, request, say, managers, workers, images)
 
     def check(self) -> Outcome:
@@ -68,7 +69,8 @@ class UnattendedUpgrade:
         return self.outcome
 
     def run(self) -> Outcome:
-        outcome, due = self.outcome, list[str]()
+        outcome = self.outcome
+        due = list[str]()
         try:
             self._finish_interrupted_run()
             self._await_health()

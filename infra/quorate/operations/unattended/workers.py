@@ -145,7 +145,9 @@ class Workers:
         self.table.end_roll(record)
 
     def _remove_spares(self, pool: PoolGroup, size: int, heartbeat: RollHeartbeat) -> None:
-        table, request, held = self.table, replace(self.request, accept_exposure=True), heartbeat.require_held
+        table = self.table
+        request = replace(self.request, accept_exposure=True)
+        held = heartbeat.require_held
         try:
             cancel_launches(table, pool, request, floor=size)
         except RequestFailed:
