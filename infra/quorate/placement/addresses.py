@@ -85,6 +85,7 @@ class NetworkUse:
         counts = Counter(node for owner, node in self.tasks if owner == service)
         if not counts:
             return 0
-        fewest, attached = min((counts[node] for node in destinations), default=0), self.nodes
+        fewest = min((counts[node] for node in destinations), default=0)
+        attached = self.nodes
         joined = self.ingress or any(counts[node] == fewest for node in destinations & attached)
         return 1 if joined else MAX_NEEDED_TO_MOVE

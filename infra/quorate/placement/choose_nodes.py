@@ -55,7 +55,8 @@ def choose_nodes(
     if rules.shortage(together) is None:
         return NodeChoice(tuple(together))
     chosen: list[str] = []
-    left, first = dict(costs), None
+    left = dict(costs)
+    first = None
     while len(chosen) < count and len(costs) - len(left) - len(chosen) < MAX_REFUSED:
         following = _in_order([node for node in nodes if node.id not in chosen], left, 1, ranks)
         if not following:

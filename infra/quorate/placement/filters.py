@@ -126,7 +126,8 @@ def satisfies(node: NodeInfo, constraint: str) -> bool:
     match = CONSTRAINT.fullmatch(constraint)
     if match is None:
         return False
-    key, value = match["key"], match["value"]
+    key = match["key"]
+    value = match["value"]
     if key.lower() == "node.ip":
         met = _within(node.address, value)
     else:

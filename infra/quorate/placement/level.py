@@ -24,7 +24,8 @@ class Rebalancer:
 
     def moves(self, service_id: str) -> int:
         """Return the number of moves that improve the service's balance."""
-        service, moved = self._services[service_id], 0
+        service = self._services[service_id]
+        moved = 0
         for _ in range(service.replicas or 0):
             if not self._move(service):
                 break

@@ -46,7 +46,8 @@ class Offer:
         Auto Scaling launches into the zone with the fewest instances. Each node starts with its global tasks.
         """
         empty = self.empty_nodes(services)
-        launched, sizes = [zone for zone in sorted(self.launched) if zone in empty], Counter(self.sizes)
+        launched = [zone for zone in sorted(self.launched) if zone in empty]
+        sizes = Counter(self.sizes)
         for number in count() if empty else ():
             if number < len(launched):
                 zone = launched[number]

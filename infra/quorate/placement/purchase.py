@@ -97,7 +97,8 @@ class _Market:
     """Packs tasks onto new nodes. Node counts are per pool, in the order of `Offer.coming`."""
 
     def __init__(self, now: Simulation, offers: Sequence[Offer]) -> None:
-        self._services, self._offers = now.services, offers
+        self._services = now.services
+        self._offers = offers
         self._empty = {offer.pool: offer.empty_nodes(now.services.values()) for offer in offers}
         self._places: dict[str, frozenset[tuple[str, str]]] = {}
 
@@ -109,11 +110,13 @@ class _Market:
         In each pool, the first `used` nodes are already allocated, and the next `free` nodes cost nothing.
         """
         bought: Counter[str] = Counter()
-        left, rounds = self.fill(self.nodes(used, free), needs), 0
+        left = self.fill(self.nodes(used, free), needs)
+        rounds = 0
         while choice := self._cheapest(left, offers, used + free + bought):
             bought.update([choice[0]] * choice[1])
             # Repack all nodes as the next pass will, so that it does not launch more.
-            left, rounds = self.fill(self.nodes(used, free + bought), needs), rounds + 1
+            left = self.fill(self.nodes(used, free + bought), needs)
+            rounds = rounds + 1
         # Nodes from a later round may make earlier ones unnecessary.
         for offer in sorted(offers, key=lambda offer: -offer.price) if rounds > 1 else ():
             while bought[offer.pool]:
@@ -185,18 +188,22 @@ class _Market:
 
     def _bid(self, offer: Offer, needs: Needs, skipped: int, limit: int) -> tuple[int, int]:
         """Return the smallest node count, up to `most`, that places the most tasks, and their number."""
-        left, nodes, cured = self._in_order(needs), 0, 0
+        left = self._in_order(needs)
+        nodes = 0
+        cured = 0
         coming = islice(offer.coming(self._services.values()), skipped, skipped + limit)
         for number, load in enumerate(coming, 1):
             if taken := self._fill_one(offer.pool, load, left):
-                nodes, cured = number, cured + taken
+                nodes = number
+                cured = cured + taken
             if not any(left.values()):
                 break
         return nodes, cured
 
     def _fill_one(self, pool: str, node: NodeLoad, left: Mapping[str, dict[str, int]]) -> int:
         """Remove the tasks that fit on the node from `left`, and return their number."""
-        taken, place = 0, (pool, node.node.zone)
+        taken = 0
+        place = (pool, node.node.zone)
         for lost, tasks in left.items():
             if lost == node.node.zone:
                 continue
@@ -205,7 +212,8 @@ class _Market:
                 service = self._services[service_id]
                 while service_id in tasks and load.has_room(service) and place in self._places_of(service_id):
                     load.take(service)
-                    taken, tasks[service_id] = taken + 1, tasks[service_id] - 1
+                    taken = taken + 1
+                    tasks[service_id] = tasks[service_id] - 1
                     if not tasks[service_id]:
                         del tasks[service_id]
         return taken

@@ -125,7 +125,8 @@ class Room:
 
     def place(self, service: Service, count: int) -> int:
         """Place up to `count` tasks of the service, and return the number placed."""
-        tree, key = Branch(), service.id
+        tree = Branch()
+        key = service.id
         for path, (everyone, suitable) in self._nodes_by_path(service).items():
             tree.leaf(path).nodes = _candidates(suitable, service, count)
             if path:
@@ -148,7 +149,8 @@ class Room:
         """Return, for each path, all its nodes and those that suit the service, sorted by ID."""
         ids = self._facts.suitable_for(service)
         if (ids, service.spread) not in self._by_path:
-            paths, found = self._facts.paths_for(service), self._by_path.setdefault((ids, service.spread), {})
+            paths = self._facts.paths_for(service)
+            found = self._by_path.setdefault((ids, service.spread), {})
             for load in sorted(self.loads, key=attrgetter("node.id")):
                 everyone, suitable = found.setdefault(paths[load.node.id], ([], []))
                 everyone.append(load)
@@ -162,7 +164,8 @@ def _candidates(loads: list[NodeLoad], service: Service, count: int) -> list[tup
 
     Nodes without a task of the service rank first, so no node beyond the first `count` of them is chosen.
     """
-    heap, key = [], service.id
+    heap = []
+    key = service.id
     for load in sorted(loads, key=attrgetter("tasks")):
         if load.has_room(service):
             here = load.of_service.get(key, 0)
@@ -207,9 +210,11 @@ class Branch:
         """Return the leaf for the next task, or None if no node has capacity."""
         if not self.branches:
             return self if self.nodes else None
-        best, best_rank = None, None
+        best = None
+        best_rank = None
         for value, branch in self.branches.items():
             rank = branch.tasks, value
             if (best_rank is None or rank < best_rank) and (leaf := branch.choose()):
-                best, best_rank = leaf, rank
+                best = leaf
+                best_rank = rank
         return best

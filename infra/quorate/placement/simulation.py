@@ -80,7 +80,8 @@ class Simulation:
 
     def _placing(self, tasks: TaskCounts, gone: Set[str]) -> tuple[Simulation, TaskCounts]:
         loads = {node: load.copy() for node, load in self.loads.items() if node not in gone}
-        scheduler, left = Room(tuple(loads.values()), self._facts), Counter[str]()
+        scheduler = Room(tuple(loads.values()), self._facts)
+        left = Counter[str]()
         # Swarm schedules services in no defined order. Use the same order as `without_nodes`.
         for service in sorted(
             (self.services[service_id] for service_id in tasks), key=lambda service: service.name

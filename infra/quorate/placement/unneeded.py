@@ -55,8 +55,11 @@ def find_unneeded(
     """
     order = _Order(now, offers, set(movable), most, before.nodes)
     chosen = order.following([], len(before.nodes), order.nodes - set(before.nodes))
-    step, refused, shortages = before.step, set(before.refused), dict(before.shortages)
-    verified, refusals = not chosen, 0
+    step = before.step
+    refused = set(before.refused)
+    shortages = dict(before.shortages)
+    verified = not chosen
+    refusals = 0
     for _ in range(_trials(now)):
         more = order.following(chosen, step, refused)
         if verified and not more:
@@ -65,10 +68,13 @@ def find_unneeded(
             break
         shortage = shortage_without(now, offers, {*chosen, *more})
         if shortage is None:
-            chosen, verified, step = [*chosen, *more], True, max(1, 2 * len(more))
+            chosen = [*chosen, *more]
+            verified = True
+            step = max(1, 2 * len(more))
         elif not more:
             # Load has increased. Drop the newer half; later trials find any that are still unneeded.
-            chosen, step = chosen[: len(chosen) // 2], 1
+            chosen = chosen[: len(chosen) // 2]
+            step = 1
             verified = not chosen
             refused.clear()
         elif len(more) > 1:
@@ -77,7 +83,8 @@ def find_unneeded(
             refused.add(more[0])
             shortages[order.pool_of[more[0]]] = shortage
             # The previously chosen nodes may be the cause, so test them separately.
-            step, refusals = int(verified), refusals + 1
+            step = int(verified)
+            refusals = refusals + 1
         if verified and refusals >= MAX_REFUSALS:
             break
     return UnneededNodes(tuple(chosen), verified, step, frozenset(refused & order.nodes), shortages)
@@ -117,7 +124,8 @@ class _Order:
         limits: Mapping[str, int],
         former: Sequence[str],
     ) -> None:
-        self._offers, self._most = offers, limits
+        self._offers = offers
+        self._most = limits
         self.pool_of = {node: offer.pool for offer in offers for node in offer.members}
         self.nodes = movable & self.pool_of.keys() & now.loads.keys()
         self._place = {node: (self.pool_of[node], now.loads[node].node.zone) for node in self.nodes}
