@@ -35,9 +35,11 @@ class JobSchedule:
 
     def _nearest(self, utc: float, *, reverse: bool) -> Iterator[float]:
         """Yield some due times on one side of `utc`, including the nearest."""
-        zone, hourly = self.times.zone, len(self.times.hours) == 24
+        zone = self.times.zone
+        hourly = len(self.times.hours) == 24
         now = datetime.fromtimestamp(utc, zone).replace(tzinfo=None)
-        margin, first = _CLOCK_CHANGE + timedelta(seconds=1), None
+        margin = _CLOCK_CHANGE + timedelta(seconds=1)
+        first = None
         for local in self.times.local_times(now + margin if reverse else now - margin, reverse=reverse):
             if first and abs(local - first) > margin:
                 return

@@ -58,7 +58,8 @@ def read_recording(lines: Iterable[str]) -> Recording:
     last: dict[str, tuple[float, RecordedService]] = {}
     nodes: dict[float, int] = {}
     pools: tuple[ScaledPool, ...] = ()
-    skipped, newest = 0, -math.inf
+    skipped = 0
+    newest = -math.inf
     for line in filter(str.strip, lines):
         try:
             report = ScalingReport.from_json(line)
@@ -67,7 +68,8 @@ def read_recording(lines: Iterable[str]) -> Recording:
             continue
         nodes[report.at] = report.nodes
         if report.at >= newest:
-            newest, pools = report.at, report.pools
+            newest = report.at
+            pools = report.pools
         for service in map(_trimmed, report.services):
             points[service.name][report.at] = LoadPoint(report.at, service.load, service.replicas)
             if service.name not in last or report.at >= last[service.name][0]:

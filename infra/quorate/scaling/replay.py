@@ -91,7 +91,8 @@ def replay_service(service: RecordedService, rule: ScaleRule) -> ServiceReplay:
         steps.append(
             ReplayStep(at, _needed(rule, point.load), replicas, decision.replicas, point.replicas, reason)
         )
-        replicas, history = decision.replicas, decision.history
+        replicas = decision.replicas
+        history = decision.history
     return ServiceReplay(service, rule, tuple(steps))
 
 

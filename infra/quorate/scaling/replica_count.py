@@ -87,17 +87,21 @@ def decide_replicas(
         return ReplicaDecision(count, f"no load target is set: {held or plain}", ScaleHistory())
     recommendation = recommend(rule, replicas, tasks)
     history = _remember(history, rule, replicas, recommendation.replicas, now)
-    wanted, held, again_at = recommendation.replicas, "", math.inf
+    wanted = recommendation.replicas
+    held = ""
+    again_at = math.inf
     if wanted > replicas:
         at, before = min(history.raised_from, default=(now, replicas))
         limit = max(replicas, 2 * min(before, replicas))
         if limit < min(wanted, bounds.maximum):
-            wanted, held = limit, f"the count can at most double every {DOUBLING_SECONDS:.0f} s"
+            wanted = limit
+            held = f"the count can at most double every {DOUBLING_SECONDS:.0f} s"
             again_at = at + DOUBLING_SECONDS
     elif wanted < replicas:
         at, highest = history.recommended[0]
         if highest > wanted:
-            wanted, left = min(replicas, highest), at + rule.down_window - now
+            wanted = min(replicas, highest)
+            left = at + rule.down_window - now
             held = f"the {rule.down_window} s down-window keeps the count at {wanted} for {left:.0f} s"
     count, bounded = _within(wanted, bounds)
     if count > replicas:

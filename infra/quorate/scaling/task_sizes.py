@@ -131,7 +131,8 @@ def _killed(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str,
     ]
     if not found:
         return "", 0.0
-    kills, last = sum(period.oom_kills for period in found), max(period.start for period in found)
+    kills = sum(period.oom_kills for period in found)
+    last = max(period.start for period in found)
     cause = "" if present.limit else " because the node ran out of memory"
     return (
         f"the kernel OOM-killed {kills:.0f} process{'es' if kills != 1 else ''}{cause}, most recently in the "
@@ -158,7 +159,8 @@ def _flat_load(resource: str, periods: Sequence[UsagePeriod], high: float) -> st
     replicas = {start: period.task_seconds / PERIOD_SECONDS for start, period in totals.items()}
     for after in sorted(totals, reverse=True):
         # The next period confirms that the load persists, and the previous one rules out service startup.
-        before, lasts = after, load.get(after + PERIOD_SECONDS, 0) > high
+        before = after
+        lasts = load.get(after + PERIOD_SECONDS, 0) > high
         while lasts and load[before] > high and before - PERIOD_SECONDS in totals:
             grew = replicas[after] >= max(replicas[before] * MORE_REPLICAS, replicas[before] + 1 - TOLERANCE)
             if grew and min(load[after], load[after + PERIOD_SECONDS]) >= load[before] * (1 - TOLERANCE):
