@@ -21,7 +21,8 @@ REPOSITORY = source_checkout() or Path()
 PAGE = REPOSITORY / "docs/reference/configuration.md"
 PROJECT = REPOSITORY / "Pulumi.yaml"
 SECTION = "\nconfig:\n"
-PAGE_WIDTH, PROJECT_WIDTH = 125, 115
+PAGE_WIDTH = 125
+PROJECT_WIDTH = 115
 SWITCH_TYPE = "boolean or object"
 ESCAPES = {"<": "&lt;", "*": r"\*", "|": r"\|"}
 
@@ -76,7 +77,8 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
     rows = ["Key | Type, default | Description and *valid values*", "---|---|---"]
     sections = []
     for (name, schema, limit), field in zip(_keys(model), model.model_fields.values(), strict=True):
-        key, inner = f"`{name}`", model_within(field.annotation)
+        key = f"`{name}`"
+        inner = model_within(field.annotation)
         if inner is Pool:
             key = f"[{key}](#pool-keys)"
         elif inner and prefix and inner in _stack_objects():

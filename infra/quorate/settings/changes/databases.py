@@ -72,8 +72,10 @@ def ignored_restores(settings: Settings, deployed: DeployedDatabases) -> Iterato
 def _creation_problems(
     name: str, keys: DatabaseKeys, deployed: DeployedDatabases, now: datetime
 ) -> Iterator[Problem]:
-    key, restore = f"databases.{name}.restore", keys.restore
-    last, source = deployed.last_snapshots.get(name), deployed.sources.get(name)
+    key = f"databases.{name}.restore"
+    restore = keys.restore
+    last = deployed.last_snapshots.get(name)
+    source = deployed.sources.get(name)
     # A copy may have old data, and the provider cannot look past it. `quorate up` finds the latest snapshot.
     if last and last.is_copy and not (restore and restore.snapshot):
         reason = f"the instance of {name} was deleted; `aws rds describe-db-snapshots` lists its snapshots"

@@ -44,14 +44,17 @@ def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace
     lines = []
     for scheme, balancer in living.balancers.items():
         if scheme not in schemes(settings):
-            key, value = "ingress", [listener.name for listener in settings.ingress]
+            key = "ingress"
+            value = [listener.name for listener in settings.ingress]
             cause = f"no listener is left on the {scheme} load balancer"
             effect = f"it is deleted along with {balancer.dns_name}"
         elif leaving := _leaving_subnets(settings, scheme, balancer):
             moved = [zone for zone in leaving if zone in settings.zones]
-            key, value = "zones", list(settings.zones)
+            key = "zones"
+            value = list(settings.zones)
             if settings.network is not None and moved:
-                key, value = f"network.subnets.{moved[0]}.public", [settings.network.subnets[moved[0]].public]
+                key = f"network.subnets.{moved[0]}.public"
+                value = [settings.network.subnets[moved[0]].public]
             cause = f"the {scheme} load balancer loses its subnet in {', '.join(leaving)}"
             effect = (
                 f"it is replaced and {balancer.dns_name} stops resolving; point your DNS records to the new "

@@ -78,7 +78,8 @@ def plan_log_changes(
     `template` and `awslogs_policies` are from the last update. `read_nodes` is called only if this one
     removes something, or while nodes may have awslogs settings that are no longer configured.
     """
-    roles, is_configured = task_roles(settings), settings.engine.log_driver == "awslogs"
+    roles = task_roles(settings)
+    is_configured = settings.engine.log_driver == "awslogs"
     record = tuple(role.pool for role in roles if role.has_policies)
     if template is None:
         return LogChanges((), record if is_configured else None)
@@ -147,7 +148,8 @@ def _uses_awslogs(node: UserData) -> bool:
 
 def _logs_to_former_region(node: UserData, settings: Settings) -> bool:
     """Preflight checks the region that is still configured."""
-    options, configured = node.log_options, settings.engine.log_options.get("awslogs-region")
+    options = node.log_options
+    configured = settings.engine.log_options.get("awslogs-region")
     elsewhere = options.get("awslogs-region", "") not in ("", node.region, configured)
     return _uses_awslogs(node) and elsewhere and "awslogs-endpoint" not in options
 

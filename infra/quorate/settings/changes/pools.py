@@ -61,7 +61,8 @@ class _Termination:
 
 
 def _terminations(settings: Settings, deployed: DeployedPool) -> Iterator[_Termination]:
-    name, names = deployed.name, [pool.name for pool in settings.workers]
+    name = deployed.name
+    names = [pool.name for pool in settings.workers]
     retire = (
         f"Keep {name} with min: 0 and without autoscale, add any replacement pool, and run `pulumi up`. "
         f"Then run `quorate cluster scale {name}=0` and repeat this change"
@@ -71,7 +72,8 @@ def _terminations(settings: Settings, deployed: DeployedPool) -> Iterator[_Termi
             effect = f"removing or renaming pool {name} terminates its instances ({count}), and {DATA_LOSS}"
             yield _Termination("workers", names, f"must include the pool {name}", effect, retire)
         return
-    key, pool = f"workers[{names.index(name)}]", settings.workers[names.index(name)]
+    key = f"workers[{names.index(name)}]"
+    pool = settings.workers[names.index(name)]
     if pool.max < deployed.desired:
         yield _Termination(
             f"{key}.max",

@@ -159,7 +159,8 @@ def _removed_schedulable_slots(settings: Settings, stack: DeployedStack) -> list
 
 def _changed_vpc(settings: Settings, deployed: DeployedStack) -> Iterator[Problem]:
     """Yield a problem if nodes would have to move to another VPC or subnet."""
-    network, step = settings.network, "revert the change or create a new stack"
+    network = settings.network
+    step = "revert the change or create a new stack"
     if network is None:
         if deployed.existing_subnets:
             reason = f"nodes cannot move to a new VPC; {step}"
@@ -223,8 +224,10 @@ def _exposure(
     if not deployed.slots or deployed.slots.keys() == planned.keys():
         return ""
     zones = sorted({*deployed.slots.values(), *planned.values()})
-    before, after = _spread(deployed.slots, zones), _spread(planned, zones)
-    goal, change = settings.survive, f"{_text(before)} becomes {_text(after)} over {', '.join(zones)}"
+    before = _spread(deployed.slots, zones)
+    after = _spread(planned, zones)
+    goal = settings.survive
+    change = f"{_text(before)} becomes {_text(after)} over {', '.join(zones)}"
     if layout := exposed_layout(before, after, goal):
         return (
             f"{change}, and the intermediate layout {_text(layout)} does not survive the loss of "
@@ -245,7 +248,8 @@ def _steps(
 ) -> Iterator[str]:
     """Yield instructions for making the change safely, one manager at a time."""
     zones = [*settings.zones, *sorted(set(deployed.slots.values()) - set(settings.zones))]
-    before, after = _spread(deployed.slots, zones), _spread(planned, zones)
+    before = _spread(deployed.slots, zones)
+    after = _spread(planned, zones)
     limit = min(max(sum(before), sum(after)) + 1, MAX_MANAGERS)
     try:
         move = plan_move(before, after, settings.survive, max_managers=limit)

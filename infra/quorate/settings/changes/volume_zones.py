@@ -17,11 +17,13 @@ def check_volume_zones(settings: Settings, deployed: DeployedStack, namespace: s
     covered: set[str] = {zone for pool in settings.workers if pool.max for zone in settings.zones_of(pool)}
     if settings.managers_schedulable:
         covered |= {slot.zone for slot in slots(settings.zones, settings.spread)}
-    problems, warnings = [], []
+    problems = []
+    warnings = []
     for volume in deployed.volumes.volumes if deployed.volumes else ():
         if volume.role is not Role.ACTIVE or volume.zone in covered:
             continue
-        name, zone = volume.name, volume.zone
+        name = volume.name
+        zone = volume.zone
         reason = (
             f"no task could mount volume {name}. First run `quorate cluster volume move {name} --zone ZONE`; "
             "if the zone is down, use `volume restore`, and for an unneeded volume, `volume delete`"

@@ -17,8 +17,10 @@ from quorate.settings.problems import Problem
 from quorate.settings.schema.cluster import Settings, zone_number
 
 BLOCK_BITS = 3
-LARGEST_VPC, SMALLEST_VPC = 16, 22
-LARGEST_OVERLAY, SMALLEST_OVERLAY = 8, 20
+LARGEST_VPC = 16
+SMALLEST_VPC = 22
+LARGEST_OVERLAY = 8
+SMALLEST_OVERLAY = 20
 # https://docs.aws.amazon.com/vpc/latest/userguide/subnet-sizing.html: the first four and the last address
 RESERVED_BY_AWS = 5
 PRIVATE_RANGES = tuple(

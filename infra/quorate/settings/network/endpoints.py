@@ -72,7 +72,8 @@ def outbound_problems(settings: Settings) -> Iterator[Problem]:
     """egressRules must be unique, and lastPort cannot be lower than port."""
     existing = {} if settings.egress is Egress.ENDPOINTS else {HTTPS_TO_ANYWHERE: "the default HTTPS rule"}
     for position, rule in enumerate(settings.egress_rules):
-        key, (first, last) = f"egressRules[{position}]", rule.ports
+        key = f"egressRules[{position}]"
+        first, last = rule.ports
         if last < first:
             yield Problem(
                 f"{key}.lastPort",

@@ -62,7 +62,8 @@ def record_findings(
     key: str, listener: ListenerKeys, cluster: str, zone: HostedZone, records: Sequence[DnsRecord]
 ) -> Iterator[Finding]:
     """Yield the existing records that conflict with the alias record or prevent validation."""
-    key, domain = f"{key}.{listener.domain_key}", listener.domain
+    key = f"{key}.{listener.domain_key}"
+    domain = listener.domain
     for record in records:
         is_ours = any(f"-{name_digest(cluster, scheme)}-" in record.alias for scheme in Scheme)
         if record.name == domain and record.type in ("A", "AAAA", "CNAME") and not is_ours:

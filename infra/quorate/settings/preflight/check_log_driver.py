@@ -36,7 +36,8 @@ def log_driver_findings(settings: Settings, region: str, has_log_group: bool | N
 
 def _awslogs_findings(settings: Settings, region: str, has_log_group: bool | None) -> Iterator[Finding]:
     options = settings.engine.log_options
-    group, create = options["awslogs-group"], is_true(options.get("awslogs-create-group"))
+    group = options["awslogs-group"]
+    create = is_true(options.get("awslogs-create-group"))
     actions = f"{'logs:CreateLogGroup, ' if create else ''}logs:CreateLogStream and logs:PutLogEvents"
     for role in (role for role in task_roles(settings) if not role.has_policies):
         yield Finding(
@@ -69,8 +70,10 @@ def _awslogs_findings(settings: Settings, region: str, has_log_group: bool | Non
 
 def _connection_findings(settings: Settings) -> Iterator[Finding]:
     """Check the drivers that open a TCP connection when a container starts."""
-    driver, options = settings.engine.log_driver, settings.engine.log_options
-    key, address = f"{driver}-address", options.get(f"{driver}-address", "")
+    driver = settings.engine.log_driver
+    options = settings.engine.log_options
+    key = f"{driver}-address"
+    address = options.get(f"{driver}-address", "")
     if driver == "fluentd" and is_true(options.get("fluentd-async")):
         return
     if driver == "fluentd":

@@ -60,7 +60,8 @@ def target_quota_findings(settings: Settings) -> Iterator[Finding]:
 
 def _counted_targets(settings: Settings, listeners: list[ListenerKeys]) -> int:
     """Return all targets with `crossZone`, and otherwise those in the fullest zone."""
-    total, by_zone = 0, Counter[ZoneId]()
+    total = 0
+    by_zone = Counter[ZoneId]()
     for listener in listeners:
         if settings.managers_schedulable:
             total += sum(settings.spread)

@@ -70,7 +70,8 @@ def _misplaced_subnets(zone: ZoneId, network: ExistingNetwork, facts: VpcFacts) 
 def _room(
     settings: Settings, subnet_id: str, facts: VpcFacts, *, first_up: bool
 ) -> Iterator[tuple[str, str]]:
-    subnet, nodes = facts.subnets.get(subnet_id), maximum_nodes(settings)
+    subnet = facts.subnets.get(subnet_id)
+    nodes = maximum_nodes(settings)
     if subnet is None:
         return
     capacity = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
@@ -106,7 +107,8 @@ def _default_route(
     egress: Egress, zone: ZoneId, routes: RouteFacts, facts: VpcFacts
 ) -> Iterator[tuple[str, str]]:
     """Check the default route. Transit gateways and appliances cannot be inspected."""
-    table, target = routes.table_id, routes.target
+    table = routes.table_id
+    target = routes.target
     limit = f"must have an outbound route with egress: {egress}"
     step = "route 0.0.0.0/0 to a NAT gateway, or use egress: endpoints"
     if egress is Egress.PUBLIC:

@@ -11,7 +11,8 @@ from quorate.contract.databases import DATABASE_NAME, LONGEST_DATABASE_NAME, OLD
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, ScalarText, Text
 
 MAX_DATABASES = 10
-_SMALLEST_GIB, _LARGEST_GIB = 20, 65_536
+_SMALLEST_GIB = 20
+_LARGEST_GIB = 65_536
 _A_SIZE = Bound(f"must be an integer from {_SMALLEST_GIB} to {_LARGEST_GIB}", "these are RDS's limits in GiB")
 
 

@@ -16,7 +16,8 @@ from pydantic import BaseModel, Field
 from quorate.settings.problems import Problem
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count
 
-SMALLEST_GIB, LARGEST_GIB = 8, 16_384
+SMALLEST_GIB = 8
+LARGEST_GIB = 16_384
 LEAST_THROUGHPUT, MAX_THROUGHPUT = 125, 1000  # MiB/s; pulumi_aws's documented launch template range
 IOPS_PER_THROUGHPUT = 4
 """The IOPS that a gp3 volume requires per MiB/s."""

@@ -155,7 +155,8 @@ def engine_problems(engine: EngineKeys) -> Iterator[Problem]:
             "must be [] without proxy",
             "it has no effect; remove it or set proxy",
         )
-    driver, known = engine.log_driver, LOG_OPTIONS[engine.log_driver]
+    driver = engine.log_driver
+    known = LOG_OPTIONS[engine.log_driver]
     for option in sorted(engine.log_options.keys() - set(known)):
         nearest = difflib.get_close_matches(option, known, n=1, cutoff=0.0)[0]
         limit = f"must be an option of {driver} (did you mean {nearest}?)"

@@ -18,7 +18,8 @@ MAX_LISTENERS = 20
 MAX_DOMAINS = 10
 MAX_TRUSTED_PROXIES = 500
 LONGEST_DELAY = 3600  # seconds
-FROM_INTERNET, FROM_VPC = "internet", "vpc"
+FROM_INTERNET = "internet"
+FROM_VPC = "vpc"
 CERTIFICATE = (
     r"^(arn:aws[a-z-]*:acm:[a-z0-9-]+:[0-9]{12}:certificate/[0-9a-f-]{36}"
     r"|arn:aws[a-z-]*:iam::[0-9]{12}:server-certificate/[!-~]{1,640})?$"

@@ -51,7 +51,8 @@ def autoscale_problems(settings: Settings) -> Iterator[Problem]:
 
 def _unused_keys(key: str, pool: Pool) -> Iterator[Problem]:
     for name in ONLY_WITH_AUTOSCALE:
-        field, value = Pool.model_fields[name], getattr(pool, name)
+        field = Pool.model_fields[name]
+        value = getattr(pool, name)
         if value != field.default:
             yield Problem(
                 f"{key}.{field.alias}",

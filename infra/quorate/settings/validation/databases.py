@@ -26,7 +26,8 @@ def database_problems(settings: Settings) -> Iterator[Problem]:
             )
         if (restore := keys.restore) is None:
             continue
-        key, given = f"databases.{name}.restore", restore.model_dump(by_alias=True, exclude_defaults=True)
+        key = f"databases.{name}.restore"
+        given = restore.model_dump(by_alias=True, exclude_defaults=True)
         if given.keys() not in ({"from"}, {"from", "time"}, {"snapshot"}):
             yield Problem(
                 key,

@@ -45,7 +45,8 @@ def _listeners(settings: Settings) -> Iterator[tuple[str, ListenerKeys]]:
 
 def repeated_listener_problems(settings: Settings) -> Iterator[Problem]:
     """Listener names and ports must be unique. Listeners that share a target must agree on proxy-protocol."""
-    names, ports = dict[str, str](), dict[int, str]()
+    names = dict[str, str]()
+    ports = dict[int, str]()
     headers: dict[int, tuple[str, bool]] = {}
     for key, listener in _listeners(settings):
         if (owner := names.setdefault(listener.name, key)) != key:
@@ -182,7 +183,8 @@ def listener_domain_problems(settings: Settings) -> Iterator[Problem]:
         if listener.domain and listener.domains:
             reason = "add the name to that list instead"
             yield Problem(f"{key}.domain", listener.domain, "must be omitted with domains", reason)
-        domain_key, shortest = f"{key}.{listener.domain_key}", listener.all_domains[0]
+        domain_key = f"{key}.{listener.domain_key}"
+        shortest = listener.all_domains[0]
         if listener.requests_certificate and len(shortest) > MAX_CERTIFICATE_DOMAIN:
             limit = f"must have at most {MAX_CERTIFICATE_DOMAIN} characters"
             reason = "ACM limits a certificate's name; use a shorter name or a wildcard, or set certificate"
@@ -196,7 +198,8 @@ def listener_domain_problems(settings: Settings) -> Iterator[Problem]:
                 reason = "both listeners share one DNS record"
                 yield Problem(f"{key}.dns", listener.dns, f"must be the same as in {owner}", reason)
             elif other.hosted_zone != listener.hosted_zone:
-                value, reason = listener.hosted_zone or "(not set)", "both listeners share one DNS record"
+                value = listener.hosted_zone or "(not set)"
+                reason = "both listeners share one DNS record"
                 yield Problem(f"{key}.hostedZone", value, f"must be the same as in {owner}", reason)
 
 

@@ -40,7 +40,8 @@ def problems(settings: Settings) -> list[Problem]:
 
 def _survival(settings: Settings) -> Iterator[Problem]:
     """The manager layout must have one number per zone and meet survive."""
-    zones, goal = len(settings.zones), settings.survive
+    zones = len(settings.zones)
+    goal = settings.survive
     if settings.layout and len(settings.layout) != zones:
         yield Problem(
             "layout",
@@ -52,7 +53,8 @@ def _survival(settings: Settings) -> Iterator[Problem]:
     spread = settings.layout or even_spread(settings.managers, zones)
     if meets(spread, goal):
         return
-    count, left = sum(spread), sum(spread) - min(worst_loss(spread, goal), sum(spread))
+    count = sum(spread)
+    left = sum(spread) - min(worst_loss(spread, goal), sum(spread))
     reason = (
         f"after the loss of {LOSSES[goal]}, {left} of {count} managers may be left and the quorum is "
         f"{quorum(count)}; alternatives: {_suitable_spreads(count, zones, goal)}"

@@ -25,7 +25,8 @@ _LISTS = {
 def service_role_problems(settings: Settings) -> Iterator[Problem]:
     """A service role's statements need an Action and a Resource, and can total 10,000 characters."""
     for name, role in settings.service_roles.items():
-        key, statements = f"serviceRoles.{name}.statements", role.inline_statements
+        key = f"serviceRoles.{name}.statements"
+        statements = role.inline_statements
         for position, statement in enumerate(statements):
             earlier_sids = [earlier.get("Sid") for earlier in statements[:position]]
             yield from _statement_problems(f"{key}[{position}]", statement, earlier_sids)
