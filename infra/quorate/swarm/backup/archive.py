@@ -43,7 +43,8 @@ def require_copyable(swarm: Path, target: Path, copies: int) -> None:
             "autolock is enabled, so the swarm's state cannot be started unattended. "
             "Run `docker swarm update --autolock=false`",
         )
-    needed, free = RESERVED_BYTES, shutil.disk_usage(target).free
+    needed = RESERVED_BYTES
+    free = shutil.disk_usage(target).free
     for name in _raft_files(swarm):
         with suppress(FileNotFoundError):
             needed += copies * (swarm / name).stat().st_size
@@ -72,7 +73,8 @@ def write_archive(swarm: Path, archive: Path) -> None:
 
 def _try_archive(swarm: Path, archive: Path) -> bool:
     """Write the archive, and return whether it is consistent."""
-    certificates, names = _certificates(swarm), _raft_files(swarm)
+    certificates = _certificates(swarm)
+    names = _raft_files(swarm)
     with ExitStack() as stack:
         # Open files stay readable if the engine deletes them, so a later snapshot does not affect the copy.
         files = {name: stack.enter_context((swarm / name).open("rb")) for name in (*CERTIFICATES, *names)}

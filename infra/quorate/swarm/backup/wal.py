@@ -23,7 +23,8 @@ def records(segment: IO[bytes]) -> Iterator[tuple[int, int]]:
 
     A record follows a little-endian header: seven bytes of length, and one whose low bits are the padding.
     """
-    end, size = 0, os.fstat(segment.fileno()).st_size
+    end = 0
+    size = os.fstat(segment.fileno()).st_size
     while any(header := os.pread(segment.fileno(), HEADER_BYTES, end)):
         start = end + HEADER_BYTES
         end = start + int.from_bytes(header[:-1], "little") + (header[-1] & 7)
@@ -68,7 +69,8 @@ def uncommitted_tail(directory: Path) -> LogTail | None:
         if index <= commit:
             break
         if index < lowest:  # Otherwise, a later leader has overwritten or truncated this entry.
-            kinds[index], lowest = kind, index
+            kinds[index] = kind
+            lowest = index
     end = commit
     while kinds.get(end + 1) == NORMAL_ENTRY:
         end += 1

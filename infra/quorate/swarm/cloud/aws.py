@@ -310,7 +310,8 @@ class Aws(ItemCalls):
 
         Only the Spot request shows an interruption. The instance state remains running for two more minutes.
         """
-        action, found = "ec2 describe_spot_instance_requests", set()
+        action = "ec2 describe_spot_instance_requests"
+        found = set()
         # The filter spares parsing all other requests. The usual codes do not depend on its wildcards.
         codes = [*_USUAL_ENDINGS, *(f"{prefix}*" for prefix in ENDING_REQUESTS)]
         ending = {"Name": "status-code", "Values": codes}

@@ -86,10 +86,8 @@ class TableItems:
 
     def requests(self) -> Requests:
         """Return the latest operator request, its response, and any unanswered check."""
-        request, check = (
-            self._read(REQUEST_ITEM, Request.from_json),
-            self._read(CHECK_ITEM, Request.from_json),
-        )
+        request = self._read(REQUEST_ITEM, Request.from_json)
+        check = self._read(CHECK_ITEM, Request.from_json)
         response = self._read(ANSWER_ITEM, StewardAnswer.from_json)
         forecast = self._read(FORECAST_ITEM, DrainForecast.from_json)
         has_response = check is not None and forecast is not None and forecast.request == check.id
@@ -252,6 +250,7 @@ def _claim_in(item: Item | None) -> Claim | None:
             )
             return Claim(state, cluster_id=str(attribute_value(item, "cluster_id", "S")), addresses=addresses)
         if state == "CREATING":
-            owner, nonce = str(attribute_value(item, "owner", "S")), str(attribute_value(item, "nonce", "S"))
+            owner = str(attribute_value(item, "owner", "S"))
+            nonce = str(attribute_value(item, "nonce", "S"))
             return Claim(state, owner=owner, nonce=nonce, expiry=float(attribute_value(item, "expiry", "N")))
         raise ValueError(f"state is {state!r:.40}, expected CREATING or READY")

@@ -58,7 +58,8 @@ class Ebs(Aws):
 
     def snapshots_of(self, cluster: str, names: Sequence[str]) -> list[EbsSnapshot]:
         """Return the snapshots of a cluster's volumes with these names."""
-        size, found = FILTER_VALUES - 1, []
+        size = FILTER_VALUES - 1
+        found = []
         for start in range(0, len(names), size):
             named = {"Name": f"tag:{TAG_VOLUME}", "Values": list(names[start : start + size])}
             found += self._snapshots([*_owned_by(cluster), named])

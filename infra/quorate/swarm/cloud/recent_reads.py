@@ -27,9 +27,11 @@ class RecentReads:
         """Return a response that is less than `seconds` old. All responses expire together."""
         if service not in _SERVICES:
             return send(**arguments)
-        now, reusable = time.monotonic(), seconds > 0 and operation.startswith("describe_")
+        now = time.monotonic()
+        reusable = seconds > 0 and operation.startswith("describe_")
         if not reusable or now - self._since >= seconds:
-            self._responses, self._since = {}, now
+            self._responses = {}
+            self._since = now
         if not reusable:
             return send(**arguments)
         key = f"{operation} {arguments!r}"

@@ -45,7 +45,9 @@ class ItemCalls:
 
     def get_items(self, table: str, keys: Sequence[str]) -> dict[str, dict[str, Any]]:
         """Return the existing items among `keys` by ID."""
-        call, found, unread = "dynamodb batch_get_item", [], list(map(_key, keys))
+        call = "dynamodb batch_get_item"
+        found = []
+        unread = list(map(_key, keys))
         while batch := unread[:BATCH_ITEMS]:
             request = {table: {"Keys": batch, "ConsistentRead": True}}
             response = self._confirmed("batch_get_item", RequestItems=request)
@@ -97,7 +99,8 @@ class Table:
     """
 
     def __init__(self, aws: ItemCalls, table: str) -> None:
-        self.aws, self.table = aws, table
+        self.aws = aws
+        self.table = table
 
     def get(self, name: str) -> Item | None:
         """Return an item's attributes, or None if it does not exist."""

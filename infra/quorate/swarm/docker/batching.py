@@ -76,7 +76,9 @@ class BatchingClient(_Client):
         """Send all requests at once, and yield their responses in order. Raises OSError."""
         if not batch:
             return
-        connection, pipeline, finished = self._pool._get_conn(), None, False
+        connection = self._pool._get_conn()
+        pipeline = None
+        finished = False
         try:
             if connection.sock is None:
                 connection.connect()

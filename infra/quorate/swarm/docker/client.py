@@ -73,7 +73,8 @@ class Membership:
 class _Client(APIClient):
     def iter_tasks(self, filters: Mapping[str, list[str]]) -> Iterator[Raw]:
         """Stream the task list. Each task repeats its service's spec, so 20,000 take 200 MB once decoded."""
-        url, query = f"{self.base_url}/v{self.api_version}/tasks", {"filters": json.dumps(filters)}
+        url = f"{self.base_url}/v{self.api_version}/tasks"
+        query = {"filters": json.dumps(filters)}
         with self.get(url, params=query, timeout=self.timeout, stream=True) as response:
             if not response.ok:
                 create_api_error_from_http_exception(requests.HTTPError(response=response))
@@ -340,7 +341,8 @@ class Engine:
         """
 
         def read(api: _Client) -> list[ServiceTask]:
-            tasks, templates = [], dict[str, Raw]()
+            tasks = []
+            templates = dict[str, Raw]()
             for raw in api.iter_tasks({"service": sorted(services)} if among is None else among):
                 template = raw.get("Spec") or {}
                 tasks.append(read_task({**raw, "Spec": templates.setdefault(repr(template), template)}))
@@ -403,7 +405,9 @@ def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:
 
 def read_node(raw: Mapping[str, Any]) -> Node:
     """Read one entry of the engine's node list."""
-    spec, status, manager = raw.get("Spec", {}), raw.get("Status", {}), raw.get("ManagerStatus") or None
+    spec = raw.get("Spec", {})
+    status = raw.get("Status", {})
+    manager = raw.get("ManagerStatus") or None
     engine = raw.get("Description", {}).get("Engine", {})
     return Node(
         id=raw["ID"],

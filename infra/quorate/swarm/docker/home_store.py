@@ -28,14 +28,17 @@ class HomeStore:
 
     def load(self) -> dict[str, Home]:
         """Return the homes by service name."""
-        homes, self.invalid, self._configs = {}, [], {}
+        homes = {}
+        self.invalid = []
+        self._configs = {}
         for config in self.engine.configs(LABEL_HOME, self.label):
             try:
                 home = read_home(config.labels.get(LABEL_HOME_RECORD, ""))
             except ValueError:
                 self.invalid.append(config.name)
                 continue
-            homes[home.service], self._configs[home.service] = home, config
+            homes[home.service] = home
+            self._configs[home.service] = config
         return homes
 
     def save(self, home: Home) -> None:

@@ -42,7 +42,8 @@ class ImageCopier(StackEngine):
         """Follow a pull or a push, and return its last status."""
 
         def follow(api: Any) -> str:
-            url, status = f"{api.base_url}/v{api.api_version}{path}", ""
+            url = f"{api.base_url}/v{api.api_version}{path}"
+            status = ""
             headers = {"X-Registry-Auth": login}
             with api.post(url, params=query, headers=headers, stream=True, timeout=self._timeout) as response:
                 for event in map(json.loads, filter(None, response.iter_lines())):

@@ -14,9 +14,12 @@ _NEXT = re.compile(r"\s*,\s*(?=\{)")
 
 def iter_objects(chunks: Iterable[bytes]) -> Iterator[dict[str, Any]]:
     """Yield the array's objects. Raises ValueError at the end if the array is invalid or truncated."""
-    decode, separator, text = json.JSONDecoder().raw_decode, _FIRST, ""
+    decode = json.JSONDecoder().raw_decode
+    separator = _FIRST
+    text = ""
     for chunk in codecs.iterdecode(chunks, "utf-8"):
-        text, position = text + chunk, 0
+        text = text + chunk
+        position = 0
         while found := separator.match(text, position):
             try:
                 entry, position = decode(text, found.end())

@@ -30,7 +30,8 @@ from quorate.swarm.docker.node_tls import (
 )
 
 SECONDS = 3.0  # timeout for connecting, and for each read
-OK, NOT_FOUND = 0, 5
+OK = 0
+NOT_FOUND = 5
 PREFIX_BYTES = 5  # a gRPC message begins with a compression flag and its length
 VARINT, BYTES = 0, 2  # protobuf wire types
 FIXED_SIZES = {1: 8, 5: 4}
@@ -93,9 +94,11 @@ def _varint(value: int) -> bytes:
 
 
 def _read_varint(stream: BytesIO) -> int:
-    value, scale = 0, 1
+    value = 0
+    scale = 1
     while byte := stream.read(1):
-        value, scale = value + byte[0] % MORE * scale, scale * MORE
+        value = value + byte[0] % MORE * scale
+        scale = scale * MORE
         if byte[0] < MORE:
             return value
     raise ValueError("the message lacks an expected field")
@@ -119,7 +122,8 @@ def _exchange(stream: socket.socket, method: str, message: bytes) -> tuple[int, 
         "content-type": "application/grpc",
         "te": "trailers",
     }
-    connection, body = H2Connection(), b""
+    connection = H2Connection()
+    body = b""
     connection.initiate_connection()
     connection.send_headers(1, list(headers.items()))
     connection.send_data(1, len(message).to_bytes(PREFIX_BYTES, "big") + message, end_stream=True)

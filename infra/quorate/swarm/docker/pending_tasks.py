@@ -30,7 +30,8 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     if not service.replicas or service.update not in {"", "completed"}:
         return service
     tasks = engine.tasks(services=[service.id], wanted="running")
-    pending, slots = count_unschedulable(tasks), {task.slot for task in tasks}
+    pending = count_unschedulable(tasks)
+    slots = {task.slot for task in tasks}
     if not pending or len(tasks) > min(len(slots), service.replicas):
         return service
     spec = reduced_spec(service, service.replicas - pending)

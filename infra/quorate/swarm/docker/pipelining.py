@@ -29,7 +29,8 @@ class Pipeline:
     """Requests in flight on a connection. Read each response to its end before taking the next one."""
 
     def __init__(self, connection: socket.socket, requests: Iterable[Request], prefix: str = "") -> None:
-        self._connection, self._stream = connection, connection.makefile("rb")
+        self._connection = connection
+        self._stream = connection.makefile("rb")
         data = b"".join(_encode(request, prefix) for request in requests)
         # The engine stops reading while its responses are unread, so another thread sends.
         threading.Thread(target=self._send, args=(data,), daemon=True).start()
@@ -53,7 +54,8 @@ class Pipeline:
 
 
 def _encode(request: Request, prefix: str) -> bytes:
-    method, body = "GET" if request.body is None else "POST", request.body or b""
+    method = "GET" if request.body is None else "POST"
+    body = request.body or b""
     head = f"{method} {prefix}{request.target} HTTP/1.1\r\nHost: localhost\r\n"
     return f"{head}Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body
 

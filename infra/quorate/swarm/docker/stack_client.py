@@ -136,7 +136,8 @@ class StackEngine(Engine):
         The API has no dry run. This creates each service with a secret that cannot exist, which SwarmKit
         checks after it has validated the spec and before it stores anything.
         """
-        batch, created = [Request("/services/create", _dry_run(spec)) for spec in specs], []
+        batch = [Request("/services/create", _dry_run(spec)) for spec in specs]
+        created = []
         with closing(self._call("service create", lambda api: api.batch(batch))) as responses:
             for name in (spec["Name"] for spec in specs):
                 try:

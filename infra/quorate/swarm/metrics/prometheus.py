@@ -28,7 +28,8 @@ def read_series(text: str, names: Collection[str]) -> Iterator[tuple[str, dict[s
         named = _NAME.match(line) if line.startswith(beginnings) else None
         if named is None or named[1] not in names:
             continue
-        labels, position = {}, named.end()
+        labels = {}
+        position = named.end()
         if line.startswith("{", position):
             position += 1
             while label := _LABEL.match(line, position):

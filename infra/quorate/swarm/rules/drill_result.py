@@ -9,7 +9,8 @@ from typing import Any
 from quorate.layout import quorum
 from quorate.swarm.state.snapshot import Node
 
-LEADER, NO_LEADER = "leader", "no leader"
+LEADER = "leader"
+NO_LEADER = "no leader"
 PREDICTION_SECONDS = 120.0
 """The time within which a predicted recovery happens."""
 ELECTION_SECONDS = 60.0

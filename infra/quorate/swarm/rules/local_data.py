@@ -73,7 +73,9 @@ def find_copies(
 
     A volume that only other services have written to counts if it exists once, because they then share it.
     """
-    sources, own, shared = named_mounts(service), set(), set()
+    sources = named_mounts(service)
+    own = set()
+    shared = set()
     for instance in {node.instance for node in nodes if node.instance and may_run_on(service, node)}:
         inventory = inventories.get(instance)
         for mount in inventory.mounts if inventory and not inventory.from_specs else ():

@@ -33,7 +33,8 @@ def with_pool_marks(snapshot: Snapshot) -> Snapshot:
         )
         return replace(service, disposable=not any(may_run_on(service, node) for node in others))
 
-    workload, demand = snapshot.workload, snapshot.demand
+    workload = snapshot.workload
+    demand = snapshot.demand
     return replace(
         snapshot,
         workload=replace(workload, services=tuple(map(flag, workload.services))),

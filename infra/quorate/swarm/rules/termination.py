@@ -116,7 +116,8 @@ def termination_refusals(
     holders = Counter(mount.name for assessment in verdicts for mount in assessment.data)
     obstacles = []
     for assessment in verdicts:
-        outcome, name = assessment.outcome, assessment.name
+        outcome = assessment.outcome
+        name = assessment.name
         note = f" ({assessment.note})" if assessment.note else ""
         kept = [mount for mount in assessment.data if mount.name not in (delete_volumes or ())]
         has_consent = delete_volumes is not None and not (delete_volumes and kept)

@@ -24,7 +24,8 @@ def surge_obstacle(
 
     `size` is the pool's size before the surge, and `useful` the most nodes that the tasks can need in `zone`.
     """
-    added, enough = desired - size, size_to_reach(zone, nodes)
+    added = desired - size
+    enough = size_to_reach(zone, nodes)
     # Auto Scaling prefers a zone that has two nodes fewer than another, unless it cannot launch there.
     is_skipped = all(count >= nodes[zone] + 2 for other, count in nodes.items() if other != zone)
     if added > 0 and nodes[zone] >= useful:

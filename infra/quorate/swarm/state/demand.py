@@ -77,7 +77,8 @@ class TaskSummary:
         # The node of each task, by its service and its own reservations of CPU and memory.
         self._nodes: dict[tuple[str, int, int], list[str]] = defaultdict(list)
         for task in tasks:
-            service, state = intern(task.get("ServiceID", "")), task.get("Status", {}).get("State")
+            service = intern(task.get("ServiceID", ""))
+            state = task.get("Status", {}).get("State")
             self._desired[service] += 1
             self._newest[service] = max(self._newest[service], task.get("CreatedAt", ""))
             if state == "pending":
@@ -105,7 +106,8 @@ class TaskSummary:
         )
 
     def _loads(self, now: Occupancy) -> dict[str, NodeLoad]:
-        cpus, memory = defaultdict[str, int](int), defaultdict[str, int](int)
+        cpus = defaultdict[str, int](int)
+        memory = defaultdict[str, int](int)
         for (_, task_cpus, task_memory), node_ids in self._nodes.items():
             for node_id in node_ids if task_cpus or task_memory else ():
                 cpus[node_id] += task_cpus
@@ -124,7 +126,8 @@ class TaskSummary:
         them, it would see capacity that Swarm does not.
         """
         services = {service.id: service for service in now.services}
-        cpus, memory = Counter[str](), Counter[str]()
+        cpus = Counter[str]()
+        memory = Counter[str]()
         for (service_id, task_cpus, task_memory), node_ids in self._nodes.items():
             service = services.get(service_id)
             if service and (task_cpus, task_memory) != (service.cpus, service.memory):

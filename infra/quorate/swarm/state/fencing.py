@@ -76,7 +76,9 @@ def find_survivors(
 
     `known` has the role of each instance that is known to have joined, even if no group lists it.
     """
-    roles, retained, waiting = dict(known), set(), []
+    roles = dict(known)
+    retained = set()
+    waiting = []
     for group in groups:
         slot, _ = ClusterNames(cluster).slot_or_pool(group.name)
         for instance in group.instances:

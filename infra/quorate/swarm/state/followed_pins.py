@@ -25,7 +25,8 @@ def followed_pin(spec: Raw) -> tuple[str, str]:
 
 def with_followed_pin(spec: Raw, owner: str = "", instance: str = "") -> Raw:
     """Return the spec constrained to the `instance` of `owner`, in place of any earlier one, or to none."""
-    labels, constraints = dict(spec.get("Labels") or {}), constraints_of(spec)
+    labels = dict(spec.get("Labels") or {})
+    constraints = constraints_of(spec)
     if labels.pop(LABEL_FOLLOWS_PIN, None) is None and not instance:
         return spec
     if (former := Pin(LABEL_INSTANCE, followed_pin(spec)[1]).constraint) in constraints:

@@ -29,7 +29,9 @@ def global_health(
     other nodes decide, except for the node IDs in `successors`.
     """
     hostnames = {node.id: node.hostname_or_id for node in nodes}
-    required, waiting, failed = [], {}, {}
+    required = []
+    waiting = {}
+    failed = {}
     for service in workload.services:
         if not service.is_global or service.is_job:
             continue

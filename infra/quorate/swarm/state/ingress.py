@@ -11,7 +11,8 @@ from quorate.contract.published_ports import ProxyBackend, PublishedPort
 from quorate.swarm.state.services import SwarmService, constraints_of
 
 # States of a target: https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_TargetHealth.html
-HEALTHY, INITIAL = "healthy", "initial"
+HEALTHY = "healthy"
+INITIAL = "initial"
 DEREGISTERED = "draining"
 """The target is in its deregistration delay. `unhealthy.draining` applies to registered targets instead."""
 

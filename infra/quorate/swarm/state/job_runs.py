@@ -103,7 +103,8 @@ class JobRun:
         """Why the run has failed or has not started, on one line, or an empty string."""
         if self.stop_cause:
             return self.stop_cause
-        phase, task = self.phase, self.failed_task
+        phase = self.phase
+        task = self.failed_task
         if phase is RunPhase.STARTING:
             task = next(filter(is_unfinished, self.tasks), None)
             waiting = f"its task is {task.state}" if task else "Swarm has not created its task"

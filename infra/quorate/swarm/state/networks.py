@@ -37,7 +37,8 @@ def count_addresses(
     holders: dict[str, list[tuple[str, str]]] = defaultdict(list)
     new = Counter[str]()
     for task in tasks:
-        service, state = intern(task.get("ServiceID", "")), (task.get("Status") or {}).get("State")
+        service = intern(task.get("ServiceID", ""))
+        state = (task.get("Status") or {}).get("State")
         if state == "new":
             new[service] += 1
         elif state in _HOLDS_ADDRESS:

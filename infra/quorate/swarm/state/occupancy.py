@@ -24,8 +24,11 @@ def read_occupancy(nodes: Iterable[Raw], services: Iterable[Raw], tasks: Iterabl
 
 def read_node(raw: Raw) -> NodeInfo:
     """Read one entry of the node list."""
-    spec, status, description = raw.get("Spec", {}), raw.get("Status", {}), raw.get("Description", {})
-    resources, platform = description.get("Resources", {}), description.get("Platform", {})
+    spec = raw.get("Spec", {})
+    status = raw.get("Status", {})
+    description = raw.get("Description", {})
+    resources = description.get("Resources", {})
+    platform = description.get("Platform", {})
     labels = spec.get("Labels") or {}
     return NodeInfo(
         id=raw["ID"],

@@ -142,7 +142,8 @@ def service_state(
     if not service.is_job:
         return _own_state(service, tasks, now)
     tasks = list(tasks)
-    state, schedule = _own_state(service, tasks, now), schedule_of(service)
+    state = _own_state(service, tasks, now)
+    schedule = schedule_of(service)
     runs = [run for run in runs_of(service.name, services, tasks) if run.phase is not RunPhase.REQUESTED]
     # A deployment can start the job's own tasks after its latest run.
     if runs and all(slot.task.created < runs[-1].service.created for slot in state.slots):
@@ -323,11 +324,13 @@ def _desired(service: SwarmService, slots: Sequence[Slot]) -> int:
 
 def _recent_failures(service: SwarmService, slot: Slot, now: float) -> int:
     """Count the slot's failures, going back until a task ran long enough to count as recovered."""
-    count, later = 0, now
+    count = 0
+    later = now
     for task in reversed(slot.failures if slot.phase is not Phase.FAILED else ()):
         if later - task.changed > RECOVERY_SECONDS + service.restart_delay:
             break
-        count, later = count + 1, task.changed
+        count = count + 1
+        later = task.changed
     return count
 
 

@@ -31,7 +31,8 @@ HALTED = frozenset({"paused", "rollback_paused"})
 DEFAULT_RESTART_DELAY_SECONDS = 5.0
 PERIODIC_SECONDS = 60.0
 """The shortest restart delay that makes an exit with code 0 a scheduled run instead of a crash."""
-START_FIRST, STOP_FIRST = "start-first", "stop-first"
+START_FIRST = "start-first"
+STOP_FIRST = "stop-first"
 _RECORD_TYPES = {
     "nodes": list,
     "update": dict,
@@ -348,7 +349,8 @@ def _bound_to_place(service: SwarmService) -> str | None:
     template = service.spec.get("TaskTemplate") or {}
     container = template.get("ContainerSpec") or {}
     for mount in container.get("Mounts") or ():
-        source, place = mount.get("Source") or "(anonymous)", volume_place(mount)
+        source = mount.get("Source") or "(anonymous)"
+        place = volume_place(mount)
         stores_data = classify_mount(mount, service.spec) in {MountClass.DATA, MountClass.REPLICATED}
         if (stores_data and not service.disposable) or place is VolumePlace.ATTACHED:
             return f"its volume {source} is {place}" if place else f"it mounts host path {source}"

@@ -76,7 +76,8 @@ def moved_spec(
         new["Parallelism"] = max((own or {}).get("Parallelism", 1), *shares)
     orders: dict[str, str] = {MoveMode.STOP_FIRST: STOP_FIRST, MoveMode.ABORT: START_FIRST}
     new["Order"] = orders.get(mode) or replacement_order(service)
-    new["FailureAction"], new["MaxFailureRatio"] = "pause", 0
+    new["FailureAction"] = "pause"
+    new["MaxFailureRatio"] = 0
     new["Monitor"] = max(new.get("Monitor", 0), MONITOR_NANOSECONDS)
     spec["UpdateConfig"] = new
     everywhere = [constraint for constraint in constraints_of(spec) if constraint not in _ours(service)]
@@ -85,7 +86,8 @@ def moved_spec(
     _restore_platforms(spec, service)
     if mode == MoveMode.ABORT:
         placement = spec["TaskTemplate"]["Placement"]
-        record["platforms"], placement["Platforms"] = placement.get("Platforms") or [], [NO_PLATFORM]
+        record["platforms"] = placement.get("Platforms") or []
+        placement["Platforms"] = [NO_PLATFORM]
     spec["Labels"] = {**service.labels, LABEL_MOVING: json.dumps(record, separators=(",", ":"))}
     return spec
 

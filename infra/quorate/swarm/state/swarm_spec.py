@@ -53,7 +53,8 @@ class SwarmSpec:
 
     def restored(self) -> SwarmSpec:
         """Return the spec without the override. An interval that the user has set since is kept."""
-        labels, interval = self._labels(), self.snapshot_interval
+        labels = self._labels()
+        interval = self.snapshot_interval
         saved = labels.pop(LABEL_SNAPSHOT_INTERVAL, None)
         if saved is not None and interval == EVERY_ENTRY:
             interval = int(saved) if re.fullmatch(r"[0-9]{1,19}", saved) else DEFAULT_INTERVAL

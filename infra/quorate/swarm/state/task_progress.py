@@ -16,7 +16,8 @@ def abortable_replacements(service: SwarmService, tasks: Sequence[ServiceTask]) 
 
     Returns none while a user's update is replacing tasks too, because an abort would disturb it.
     """
-    placed, leaving = [task for task in tasks if task.stays and task.node], service.moving_from
+    placed = [task for task in tasks if task.stays and task.node]
+    leaving = service.moving_from
     templates = [{**task.template, "Placement": None} for task in placed]
     if any(template != templates[0] for template in templates):
         return []

@@ -40,7 +40,8 @@ def with_volume_zone(spec: Raw, zone: str) -> Raw:
 
     Nothing is added if the user's constraints already require the zone.
     """
-    labels, constraints = dict(spec.get("Labels") or {}), constraints_of(spec)
+    labels = dict(spec.get("Labels") or {})
+    constraints = constraints_of(spec)
     former = labels.pop(LABEL_ZONE_PIN, None)
     if former == zone and any(map(Pin(LABEL_ZONE, zone).matches, constraints)) and zone:
         return spec

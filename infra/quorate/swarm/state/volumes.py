@@ -68,7 +68,8 @@ def is_runtime_path(path: str) -> bool:
 
 def local_mount(mount: Mapping[str, Any], service: str) -> LocalMount | None:
     """Return what one of a service's `Mounts` stores on a node's disk; None if it stores nothing there."""
-    source, writers = mount.get("Source") or "", () if mount.get("ReadOnly") else (service,)
+    source = mount.get("Source") or ""
+    writers = () if mount.get("ReadOnly") else (service,)
     if mount.get("Type", "bind") == "bind":
         stores = writers and not is_runtime_path(source)
         return LocalMount(MountKind.BIND, posixpath.normpath(source), writers) if stores else None
