@@ -26,7 +26,8 @@ def format_duration(seconds: float) -> str:
     """Format a duration so that `parse_duration` accepts it: 5400 becomes `1h30m`."""
     if seconds % 1:
         return f"{seconds:g}"
-    rest, text = int(seconds), ""
+    rest = int(seconds)
+    text = ""
     for unit, size in UNITS.items():
         count, rest = divmod(rest, size)
         text += f"{count}{unit}" if count else ""

@@ -34,7 +34,8 @@ class Explanation(str):
 
     def __new__(cls, cause: str, remedy: str = "") -> Explanation:
         message = super().__new__(cls, f"{cause}{cls.separator}{remedy}" if remedy else cause)
-        message.cause, message.remedy = cause, remedy
+        message.cause = cause
+        message.remedy = remedy
         return message
 
     @classmethod

@@ -132,7 +132,8 @@ def project_folders(start: Path) -> list[Path]:
 
 def _read_project(file: Path) -> Project:
     document = _read_yaml(file)
-    name, folder = document.get("name"), document.get("stackConfigDir") or "."
+    name = document.get("name")
+    folder = document.get("stackConfigDir") or "."
     if not name or not isinstance(name, str) or not isinstance(folder, str):
         raise UsageError(f"{file}: `name` is required, and `name` and `stackConfigDir` must be strings")
     stack_files = {

@@ -55,7 +55,8 @@ class LimitedLoader(yaml.SafeLoader):  # type: ignore[misc]
         super().__init__("")
         # Only the events come from LibYAML, because the methods of its composer cannot be overridden.
         parser = _checked_parser(stream, _FastParser)
-        self.check_event, self.peek_event = parser.check_event, parser.peek_event
+        self.check_event = parser.check_event
+        self.peek_event = parser.peek_event
         self.get_event = parser.get_event
 
     def resolve(self, kind: type[yaml.Node], value: str | None, implicit: object) -> str:
@@ -92,11 +93,13 @@ def _check_limits(parser: Any) -> None:
     unclosed: list[tuple[str, int, int]] = []
     while (event := parser.get_event()) and not isinstance(event, yaml.DocumentEndEvent):
         if isinstance(event, yaml.ScalarEvent):
-            values, characters = values + 1, characters + len(event.value)
+            values = values + 1
+            characters = characters + len(event.value)
             anchored[event.anchor] = 1, len(event.value)
         elif isinstance(event, yaml.AliasEvent):
             more_values, more_characters = anchored.get(event.anchor, (0, 0))
-            values, characters = values + max(more_values, 1), characters + more_characters
+            values = values + max(more_values, 1)
+            characters = characters + more_characters
         elif isinstance(event, yaml.CollectionStartEvent):
             unclosed.append((event.anchor, values, characters))
             anchored[event.anchor] = _UNCLOSED
