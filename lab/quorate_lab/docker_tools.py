@@ -12,7 +12,8 @@ from quorate_lab.hosts.subprocesses import attempt, run
 
 def docker_tools(directory: Path) -> dict[str, str]:
     """Return the variables to add to the environment of the lab in `directory`. Raises Failed."""
-    config, cli = directory / "docker", directory / "bin/docker"
+    config = directory / "docker"
+    cli = directory / "bin/docker"
     if all(attempt(["docker", plugin, "version"]) for plugin in ("compose", "buildx")):
         return {}
     if "version 20." in run(["docker", "--version"]) and not cli.is_symlink():

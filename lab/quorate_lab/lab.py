@@ -187,7 +187,8 @@ class Lab(DaemonClient):
         desired = self.desired()
         if desired is None or desired.plan.pools:
             return
-        table, dynamodb = ClusterNames(desired.plan.cluster).table, self.aws.client("dynamodb")
+        table = ClusterNames(desired.plan.cluster).table
+        dynamodb = self.aws.client("dynamodb")
         key = {ITEM_KEY: {"S": CLAIM_ITEM}}
         claim = dynamodb.get_item(TableName=table, Key=key, ConsistentRead=True).get("Item", {})
         if "cluster_id" in claim:
@@ -257,11 +258,13 @@ class Lab(DaemonClient):
         """
         deadline = time.monotonic() + seconds
         reached: list[str] = []
-        desired, read_at = None, 0.0
+        desired = None
+        read_at = 0.0
         while True:
             # The steward resizes pools while it rebalances zones.
             if not desired or time.monotonic() - read_at > DESIRED_SECONDS:
-                desired, read_at = self.desired(), time.monotonic()
+                desired = self.desired()
+                read_at = time.monotonic()
             status = self._read_status(desired)
             _report_milestones(status, reached, progress)
             if status.healthy:

@@ -279,7 +279,8 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
             trouble.append(f"{node.hostname}: manager {node.reachability}")
         elif zone_of(node) not in planned:
             trouble.append(f"{node.hostname}: a manager in zone {zone_of(node)}, which is not in the plan")
-    responsive, needed = sum(node.reachable for node in members), quorum(len(members)) if members else 0
+    responsive = sum(node.reachable for node in members)
+    needed = quorum(len(members)) if members else 0
     if responsive < needed:
         trouble.append(
             f"no quorum: {responsive} of {counted(len(members), 'manager')} reachable, {needed} needed"

@@ -82,7 +82,8 @@ class BalancerService:
 
     async def _serve(self) -> None:
         due = asyncio.Event()
-        relays, checker = Relays(), HealthChecker(self._cloud.balancers, due.set)
+        relays = Relays()
+        checker = HealthChecker(self._cloud.balancers, due.set)
         names, _ = await asyncio.get_running_loop().create_datagram_endpoint(
             lambda: self._name_server, (NAME_SERVER_ADDRESS, DNS_PORT)
         )

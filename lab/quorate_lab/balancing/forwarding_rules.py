@@ -101,7 +101,8 @@ def _clients(
     instances: Sequence[InstanceClient],
 ) -> tuple[list[str], list[str]]:
     """Return the addresses of instances that may not send to a listener, and the networks that it accepts."""
-    number, address = port.listener.port, port.node.address
+    number = port.listener.port
+    address = port.node.address
     # A rule that references a security group applies only between private addresses.
     private = address == port.node.private_address
     balancer_groups = balancer.security_groups if private else ()
@@ -131,7 +132,8 @@ def _translate(port: NodePort) -> Iterator[str]:
         first = " --syn" if transport == "tcp" else ""
         new = f"-A TARGETS -d {port.node.address} -p {transport} --dport {port.listener.port}{first}"
         for index, target in enumerate(receivers):
-            mark, remaining = flow_mark(port, target), len(receivers) - index
+            mark = flow_mark(port, target)
+            remaining = len(receivers) - index
             share = f" -m statistic --mode random --probability {1 / remaining:.6f}" if remaining > 1 else ""
             yield f"{new}{share} -j CONNMARK --set-mark {mark}"
             yield f"{new} -m connmark --mark {mark} -j DNAT --to-destination {target.address}:{target.port}"

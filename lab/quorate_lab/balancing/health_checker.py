@@ -63,7 +63,8 @@ async def _passes(port: NodePort, target: TargetView) -> bool:
 
 async def _probe(port: NodePort, target: TargetView) -> bool:
     """Run one health check. Raise OSError if the connection fails, or ValueError for invalid HTTP."""
-    node, listener = port.node, port.listener
+    node = port.node
+    listener = port.listener
     reader, writer = await connect_from(node, target.address, target.health_port)
     try:
         if listener.proxy_protocol:

@@ -11,7 +11,10 @@ from typing import Any
 
 DNS_PORT = 53
 HEADER = struct.Struct(">HHHHHH")
-AUTHORITATIVE_ANSWER, RECURSION_DESIRED, RECURSION_AVAILABLE, NO_SUCH_NAME = 0x8400, 0x0100, 0x0080, 3
+AUTHORITATIVE_ANSWER = 0x8400
+RECURSION_DESIRED = 0x0100
+RECURSION_AVAILABLE = 0x0080
+NO_SUCH_NAME = 3
 ADDRESS_IN_INTERNET = struct.pack(">HH", 1, 1)
 NAME_OF_QUESTION = struct.pack(">H", 0xC000 | HEADER.size)
 TIME_TO_LIVE = 0
@@ -39,7 +42,8 @@ class NameServer(asyncio.DatagramProtocol):
 
 def _build_response(message: bytes, addresses: Mapping[str, Sequence[str]]) -> bytes:
     query_id, query_flags, *_ = HEADER.unpack_from(message)
-    labels, offset = [], HEADER.size
+    labels = []
+    offset = HEADER.size
     while length := message[offset]:
         labels.append(message[offset + 1 : offset + 1 + length].decode("ascii").lower())
         offset += 1 + length

@@ -6,7 +6,8 @@ import socket
 import struct
 
 SIGNATURE = b"\r\n\r\n\x00\r\nQUIT\n"
-LOCAL, PROXY = 0x20, 0x21
+LOCAL = 0x20
+PROXY = 0x21
 TCP_OVER_IPV4 = 0x11
 
 WITHOUT_CLIENT = SIGNATURE + struct.pack(">BBH", LOCAL, 0, 0)

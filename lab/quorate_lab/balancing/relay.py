@@ -72,7 +72,8 @@ class Relays:
         peer = client[1].get_extra_info("peername")
         if port is None or not port.receivers or peer is None:
             raise ConnectionResetError
-        node, listener = port.node, port.listener
+        node = port.node
+        listener = port.listener
         target = random.choice(port.receivers)  # noqa: S311 - stands for AWS's hash of the flow
         task = asyncio.current_task()
         assert task is not None
@@ -96,7 +97,8 @@ class Relays:
 
 async def _copy(source: Streams, sink: Streams) -> None:
     """Copy data in one direction until EOF, then forward the EOF."""
-    reader, writer = source[0], sink[1]
+    reader = source[0]
+    writer = sink[1]
     while data := await reader.read(1 << 16):
         writer.write(data)
         await writer.drain()

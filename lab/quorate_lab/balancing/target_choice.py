@@ -28,7 +28,8 @@ class NodePort:
     @property
     def reachable(self) -> tuple[TargetView, ...]:
         """The targets that this load balancer node can use: its zone's, or all with cross-zone balancing."""
-        targets, cross_zone = self.listener.targets, self.listener.cross_zone
+        targets = self.listener.targets
+        cross_zone = self.listener.cross_zone
         return tuple(target for target in targets if cross_zone or target.zone_id == self.node.zone_id)
 
     @property

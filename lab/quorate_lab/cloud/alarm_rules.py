@@ -63,7 +63,8 @@ class Evaluation:
 
     def advance(self, samples: Sequence[tuple[float, float]], now: float) -> None:
         """Update the alarm's state with all evaluations due by `now`. `samples` are (time, value) pairs."""
-        alarm, periods = self.alarm, self.alarm["EvaluationPeriods"]
+        alarm = self.alarm
+        periods = self.alarm["EvaluationPeriods"]
         step = 10 if alarm["Period"] < 60 else 60
         warm_up = alarm.get("WarmUpConfiguration", {})
         while (at := self.created + self._elapsed + step) <= now:
@@ -73,20 +74,20 @@ class Evaluation:
                 "OnlyStartEvaluatingAfterWarmUpPeriodEnds"
             )
             self._warm |= early or self._elapsed >= 60 * warm_up.get("WarmUpPeriodDurationInMinutes", 0)
-            needed, missing = (
-                alarm.get("DatapointsToAlarm", periods),
-                alarm.get("TreatMissingData", "missing"),
-            )
+            needed = alarm.get("DatapointsToAlarm", periods)
+            missing = alarm.get("TreatMissingData", "missing")
             state = next_state(points, periods, needed, missing, self.state)
             if self._warm and state != self.state:
                 self.history.append((at, self.state, state))
                 self.state = state
 
     def _points(self, samples: Sequence[tuple[float, float]], now: float) -> list[bool | None]:
-        alarm, by_age = self.alarm, defaultdict(list)
+        alarm = self.alarm
+        by_age = defaultdict(list)
         for at, value in samples:
             by_age[(now - at) // alarm["Period"]].append(value)
-        statistic, breaches = STATISTICS[alarm["Statistic"]], COMPARISONS[alarm["ComparisonOperator"]]
+        statistic = STATISTICS[alarm["Statistic"]]
+        breaches = COMPARISONS[alarm["ComparisonOperator"]]
         return [
             breaches(statistic(by_age[age]), alarm["Threshold"]) if age in by_age else None
             for age in range(alarm["EvaluationPeriods"] + EXTRA_PERIODS)

@@ -76,9 +76,11 @@ def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
     parameters: dict[str, Any] = {}
     if service == "s3":
         # S3 is a REST API, but its errors resemble those of the query protocol.
-        (action, parameters), protocol = parse_s3(environ), "query"
+        action, parameters = parse_s3(environ)
+        protocol = "query"
     elif target:
-        action, protocol = target.rsplit(".", 1)[-1], "json"
+        action = target.rsplit(".", 1)[-1]
+        protocol = "json"
         parameters = _json_object(body)
     else:
         text = body.decode("utf-8", "replace") or environ.get("QUERY_STRING", "")

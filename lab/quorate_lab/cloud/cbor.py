@@ -44,12 +44,11 @@ def serve(environ: dict[str, Any], body: bytes, application: Callable[..., Itera
     response = b"".join(application(converted, request["body"], lambda *head: started.extend(head)))
     status = int(started[0].split()[0])
     if status == 200:
-        shape, document = operation.output_shape, _decode("json", operation.output_shape, response)
+        shape = operation.output_shape
+        document = _decode("json", operation.output_shape, response)
     else:
-        shape, document = (
-            _ERROR,
-            {k.lower(): v for k, v in json.loads(response).items() if k.lower() in _ERROR.members},
-        )
+        shape = _ERROR
+        document = {k.lower(): v for k, v in json.loads(response).items() if k.lower() in _ERROR.members}
     headers = [(name, value) for name, value in started[1] if name.lower().startswith("x-amzn-")]
     encoded = _encode(CBOR, operation, shape, document)["body"]
     return Answer(status, encoded, "application/cbor", (("smithy-protocol", "rpc-v2-cbor"), *headers))

@@ -70,11 +70,13 @@ class Consistency:
 
         ComputeBackend.unlisted_seconds = mode.seconds if mode else 0.0
         self._pages = self._pages or ShortPages()
-        self._mode, self._reads = mode, {}
+        self._mode = mode
+        self._reads = {}
 
     def serve(self, call: Call, execute: Callable[[], Answer]) -> Answer:
         """Return a possibly stale or throttled response to an AWS call. `execute` gets the current one."""
-        mode, pages = self._mode, self._pages
+        mode = self._mode
+        pages = self._pages
         if mode and self._random.random() < mode.throttle:
             return calls.throttled(call)
         if pages and (page := pages.continuation(call)):

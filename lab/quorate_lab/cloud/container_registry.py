@@ -75,7 +75,8 @@ class ContainerRegistry:
 
     def layer_url(self, call: Call, host: str) -> Answer:
         """Respond to GetDownloadUrlForLayer with a URL that, like S3's presigned ones, needs no login."""
-        path, digest = LAYER_PATH + token_urlsafe(), call.parameters["layerDigest"]
+        path = LAYER_PATH + token_urlsafe()
+        digest = call.parameters["layerDigest"]
         self._layers[path] = f"/v2/{call.parameters['repositoryName']}/blobs/{digest}"
         document = {"downloadUrl": f"http://{host}{path}", "layerDigest": digest}
         return Answer(200, json.dumps(document).encode(), "application/x-amz-json-1.1")
@@ -114,7 +115,8 @@ class ContainerRegistry:
         if match is None or (request.method, match["kind"]) not in _NEEDS:
             return _error_response(405, "UNSUPPORTED", "the lab's ECR supports only pulls and pushes")
         for action in _NEEDS[request.method, match["kind"]]:
-            key, parameters = token.asker.access_key_id, {"repositoryName": match["repository"]}
+            key = token.asker.access_key_id
+            parameters = {"repositoryName": match["repository"]}
             call = Call("ecr", action, token.region, key, "json", None, parameters, from_vpc=True)
             if denial := self._judge(token.asker, call):
                 return _error_response(403, "DENIED", denial.message)

@@ -23,7 +23,9 @@ class DnsServer:
     """Serves from its creation until `stop`. `lock` guards the cloud's state."""
 
     def __init__(self, address: tuple[str, int], lock: RLock) -> None:
-        self._socket, self._lock, self._is_stopping = socket.socket(type=socket.SOCK_DGRAM), lock, False
+        self._socket = socket.socket(type=socket.SOCK_DGRAM)
+        self._lock = lock
+        self._is_stopping = False
         try:
             self._socket.bind(address)
         except OSError as error:
@@ -70,7 +72,8 @@ def _respond(request: Message) -> Message:
             else:
                 EXTERNAL_RECORDS.setdefault(key, []).extend(canonical_name(str(value)) for value in change)
         return response
-    question, records = request.question[0], public_dns()
+    question = request.question[0]
+    records = public_dns()
     name, known = canonical_name(str(question.name)), {name for name, _ in records}
     candidates = (name, *(f"*.{parent}" for parent in enclosing_names(name)[1:]))
     if (owner := next((candidate for candidate in candidates if candidate in known), None)) is None:

@@ -67,7 +67,8 @@ class EbsSettings:
 
     def reset(self) -> None:
         """Restore the default EBS delays, stop injecting faults, and let stuck operations finish."""
-        self.timing, self.holding = self._default_timing, False
+        self.timing = self._default_timing
+        self.holding = False
         self._stuck.clear()
         self._failing.clear()
 

@@ -49,7 +49,8 @@ class ZoneBackend(Route53Backend):
         records = {(record.name, record.type, record.set_identifier): record for record in zone.rrsets}
         for change in change_list:
             new = _parse_record(change["ResourceRecordSet"])
-            key, label = (new.name, new.type, new.set_identifier), f"[name='{new.name}', type='{new.type}']"
+            key = (new.name, new.type, new.set_identifier)
+            label = f"[name='{new.name}', type='{new.type}']"
             old = records.pop(key, None)
             if change["Action"] == "DELETE":
                 if old is None:

@@ -110,7 +110,8 @@ def _problem(details: Mapping[str, Any]) -> str | None:
     if not details.get("TargetTags") or not details.get("Schedules"):
         return "A policy needs target tags and a schedule."
     for schedule in details["Schedules"]:
-        create, retain = schedule.get("CreateRule", {}), schedule.get("RetainRule", {})
+        create = schedule.get("CreateRule", {})
+        retain = schedule.get("RetainRule", {})
         if ("CronExpression" in create) == (create.get("Interval") in _INTERVALS):
             return f"A schedule needs either a cron expression or an interval of {_INTERVALS} hours."
         if "CronExpression" in create and create.keys() & {"Interval", "IntervalUnit", "Times"}:

@@ -14,7 +14,9 @@ _EARLIEST_REVERSE_MS = 1_704_067_200_000  # 2024-01-01
 def _filter_log_events(self: Any) -> str:
     """moto ignores `logStreamNamePrefix` and `startFromHead`, and does not interleave streams."""
     get = self._get_param
-    names, prefix, start = get("logStreamNames", []), get("logStreamNamePrefix", ""), get("startTime")
+    names = get("logStreamNames", [])
+    prefix = get("logStreamNamePrefix", "")
+    start = get("startTime")
     if names and prefix:
         raise InvalidParameterException("LogStreamNames and LogStreamNamePrefix are mutually exclusive")
     direction, _, offset = (get("nextToken") or ("f" if get("startFromHead", True) else "b")).partition("/")

@@ -19,7 +19,8 @@ from quorate_lab.cloud.denials import CallDenial
 from quorate_lab.cloud.moto_backends import ACCOUNT, PARTITION
 from quorate_lab.cloud.principals import Principal
 
-_POLICY_TAG, _SCHEDULE_TAG = "aws:dlm:lifecycle-policy-id", "aws:dlm:lifecycle-schedule-name"
+_POLICY_TAG = "aws:dlm:lifecycle-policy-id"
+_SCHEDULE_TAG = "aws:dlm:lifecycle-schedule-name"
 _UNIT_DAYS = {"DAYS": 1, "WEEKS": 7, "MONTHS": 30, "YEARS": 365}
 
 
@@ -33,7 +34,9 @@ class PolicyRun:
     def __init__(
         self, region: str, policy: dict[str, Any], judge: Callable[[Principal, Call], CallDenial | None]
     ) -> None:
-        self._region, self._policy, self._judge = region, policy, judge
+        self._region = region
+        self._policy = policy
+        self._judge = judge
         self._ec2: Any = ec2_backends[ACCOUNT][region]
         self.created: list[str] = []
         self.deleted: list[str] = []

@@ -65,7 +65,8 @@ class DatabaseBackend(models.RDSBackend):
             raise InvalidParameterValue("the lab's RDS needs PostgreSQL. Run: apt-get install postgresql")
         (subnets,) = self.describe_db_subnet_groups(db_kwargs.get("db_subnet_group_name", "default"))
         instance: Any = super().create_db_instance({**db_kwargs, "engine_version": f"{major}.4"})
-        instance.dbi_resource_id, instance.origin = f"db-{secrets.token_hex(13).upper()}", None
+        instance.dbi_resource_id = f"db-{secrets.token_hex(13).upper()}"
+        instance.origin = None
         for snapshot in self.describe_db_snapshots(
             instance.db_instance_identifier, snapshot_type="automated"
         ):
@@ -76,12 +77,14 @@ class DatabaseBackend(models.RDSBackend):
         zones = sorted(_zones(subnets._subnets))
         instance.availability_zone = zones[0]
         instance.secondary_availability_zone = zones[1] if instance.multi_az else None
-        instance.status, instance.forces_failover = "creating" if self.servers else "available", False
+        instance.status = "creating" if self.servers else "available"
+        instance.forces_failover = False
         return instance
 
     def modify_db_instance(self, db_instance_identifier: str, db_kwargs: dict[str, Any]) -> Any:
         (instance,) = self.describe_db_instances(db_instance_identifier)
-        changes, present = {**db_kwargs}, instance.allocated_storage
+        changes = {**db_kwargs}
+        present = instance.allocated_storage
         size = changes.get("allocated_storage", present)
         if size != present and size * 10 < present * 11:
             raise InvalidParameterCombination("The storage size must increase by at least 10%")
@@ -211,7 +214,8 @@ def _describe_logs(api: Any) -> ActionResult:
 
 
 def _download_log(api: Any) -> ActionResult:
-    files, name = api.backend.log_files(api.params["DBInstanceIdentifier"]), api.params["LogFileName"]
+    files = api.backend.log_files(api.params["DBInstanceIdentifier"])
+    name = api.params["LogFileName"]
     if name not in files:
         raise RDSClientError("DBLogFileNotFoundFault", f"{name} was not found")
     content = files[name].read_bytes()

@@ -36,8 +36,10 @@ class RoleSessions:
         from quorate_lab.cloud.judge.account_state import AccountState
         from quorate_lab.cloud.judge.web_identity import web_identity_error
 
-        account, caller = AccountState(), self._issued.principal(call.access_key_id)
-        arn, name = call.parameters["RoleArn"], call.parameters["RoleSessionName"]
+        account = AccountState()
+        caller = self._issued.principal(call.access_key_id)
+        arn = call.parameters["RoleArn"]
+        name = call.parameters["RoleSessionName"]
         roles = iam_backends[account.id][account.partition].roles.values()
         role = next((role for role in roles if role.arn == arn), None)
         federated = call.action == calls.WEB_IDENTITY

@@ -25,7 +25,8 @@ def parse_s3(environ: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
     """Return an S3 request's operation name and parameters. Unknown ones are named by method and query."""
     bucket, _, key = environ.get("PATH_INFO", "/").removeprefix("/").partition("/")
     query = dict(parse_qsl(environ.get("QUERY_STRING", ""), keep_blank_values=True))
-    verb, selector = environ["REQUEST_METHOD"].title(), "&".join(sorted(query.keys() - _OPTIONS))
+    verb = environ["REQUEST_METHOD"].title()
+    selector = "&".join(sorted(query.keys() - _OPTIONS))
     if "HTTP_X_AMZ_COPY_SOURCE" in environ:
         action = "CopyObject"
     elif verb == "Put" and not key and not selector:

@@ -50,7 +50,8 @@ class QuotaApi(ServiceQuotasResponse):
         return json.dumps({"Quota": self._quota(code, self._applied[code])})
 
     def request_service_quota_increase(self) -> str:
-        code, value = self._code(), json.loads(self.body)["DesiredValue"]
+        code = self._code()
+        value = json.loads(self.body)["DesiredValue"]
         self._applied[code] = int(value)
         return json.dumps(
             {"RequestedQuota": {"QuotaCode": code, "DesiredValue": value, "Status": "APPROVED"}}

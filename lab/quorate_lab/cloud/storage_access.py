@@ -86,8 +86,6 @@ class StorageAccess:
         if (key := (instance.dbi_resource_id, subnet.id)) not in self._addresses:
             self._addresses[key] = f"eni-{secrets.token_hex(6)}", subnet.get_available_subnet_ip(None)
         name, address = self._addresses[key]
-        zone, groups = (
-            (subnet.availability_zone_id, subnet.availability_zone),
-            tuple(instance.vpc_security_group_ids),
-        )
+        zone = (subnet.availability_zone_id, subnet.availability_zone)
+        groups = tuple(instance.vpc_security_group_ids)
         return Interface(name, *zone, subnet.id, IPv4Network(str(subnet.cidr_block)), address, groups)

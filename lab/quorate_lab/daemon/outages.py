@@ -124,7 +124,8 @@ class OutageController:
         return {"changed": True}
 
     def _interrupt(self, request: Mapping[str, Any]) -> Mapping[str, Any]:
-        marked, seconds = request["form"] == "marked", float(request["seconds"])
+        marked = request["form"] == "marked"
+        seconds = float(request["seconds"])
         return {"changed": self._cloud.interrupt(request["instance_id"], marked=marked, seconds=seconds)}
 
     def _switch_power(self, instance_id: str, action: str) -> bool:

@@ -149,7 +149,8 @@ class RunningLab:
         assert self.cloud is not None and self.inventory is not None
         seen = -1
         while True:
-            before, seen = seen, self.cloud.wait_for_change(seen, RULES_SECONDS)
+            before = seen
+            seen = self.cloud.wait_for_change(seen, RULES_SECONDS)
             try:
                 # Update the filters first, so that no host starts unfiltered.
                 self._update_filters()

@@ -33,9 +33,12 @@ class Instance:
     def __init__(
         self, folder: ServerFolder, fabric: Fabric, view: InstanceView, interface: Interface
     ) -> None:
-        self._folder, self._fabric, self._view = folder, fabric, view
+        self._folder = folder
+        self._fabric = fabric
+        self._view = view
         self._root = folder.path / view.resource_id
-        self._parameters, self._password = view.parameters, ""
+        self._parameters = view.parameters
+        self._password = ""
         self._lost_at: float | None = None
         self.primary = self._member(interface)
         self.standby: Member | None = None
@@ -64,7 +67,8 @@ class Instance:
                 self._start(self.primary)
             elif self.standby and time.monotonic() - self._lost_at > FAILOVER_SECONDS:
                 self.standby.server.sql("SELECT pg_promote()")
-                self.primary, self.standby = self.standby, None
+                self.primary = self.standby
+                self.standby = None
             else:
                 return
             self._lost_at = None
@@ -91,10 +95,8 @@ class Instance:
             shutil.rmtree(member.server.data, ignore_errors=True)
 
     def _recover(self, origin: Origin) -> None:
-        source, server = (
-            self._folder.path / origin.resource_id,
-            Server(self._folder, self.primary.server.data),
-        )
+        source = self._folder.path / origin.resource_id
+        server = Server(self._folder, self.primary.server.data)
         self._folder.run("cp", "-a", source / "base", server.data)
         self._folder.run("touch", server.data / "recovery.signal")
         settings = {"restore_command": f"cp {source}/wal/%f %p", "recovery_target_action": "promote"}

@@ -67,7 +67,9 @@ class Server:
     """A server whose files and socket are in `data`. Without a network namespace, it has only that socket."""
 
     def __init__(self, folder: ServerFolder, data: Path, netns: str = "") -> None:
-        self._folder, self.data, self._netns = folder, data, netns
+        self._folder = folder
+        self.data = data
+        self._netns = netns
         self._process: subprocess.Popen[str] | None = None
 
     @property

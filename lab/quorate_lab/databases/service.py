@@ -27,7 +27,9 @@ class DatabaseService:
     def __init__(
         self, storage: StorageAccess, fabric: Fabric, lost_zones: Callable[[], Collection[str]]
     ) -> None:
-        self._storage, self._fabric, self._lost_zones = storage, fabric, lost_zones
+        self._storage = storage
+        self._fabric = fabric
+        self._lost_zones = lost_zones
         self._directory = fabric.names.directory / "databases"
         self._instances: dict[str, Instance] = {}
         self.addresses: dict[str, list[str]] = {}
@@ -72,7 +74,8 @@ class DatabaseService:
             self._instances[view.resource_id].create()
         instance = self._instances[view.resource_id]
         instance.follow(view, lost)
-        primary, standby = instance.primary, instance.standby
+        primary = instance.primary
+        standby = instance.standby
         self.addresses[view.host] = [primary.interface.private_ip]
         status = "available" if primary.server.is_running else "rebooting"
         self._storage.report(view, status, primary.interface, standby.interface if standby else None)

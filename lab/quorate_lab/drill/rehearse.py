@@ -89,7 +89,8 @@ class Rehearsal:
         hosts = self._lab.hosts()
         if self._wait_for(lambda: self._at_full_count(hosts, frozenset())) is None:
             raise Failed(f"the drill's service did not reach {self._replicas} tasks on the healthy cluster")
-        since, runners = time.time(), self._runners(hosts)
+        since = time.time()
+        runners = self._runners(hosts)
         if self._wait_for(lambda: service.answered(runners, since, self._replicas)) is None:
             raise Failed("the drill's clients received no responses on the healthy cluster")
 
@@ -100,7 +101,8 @@ class Rehearsal:
         labelled = {node.instance: node.id for node in self._lab.status().nodes}
         lost = frozenset(labelled.get(host.instance_id, "") for host in hosts if loss.takes(host))
         survivors = [host for host in hosts if not loss.takes(host)]
-        start, wall_start = time.monotonic(), time.time()
+        start = time.monotonic()
+        wall_start = time.time()
         try:
             self._start_outage(loss)
             result = self._watch(loss, survivors, lost, start, wall_start)

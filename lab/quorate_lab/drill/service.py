@@ -14,7 +14,9 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.errors import Failed, QuorateError
 from quorate_lab.hosts.states import HostState
 
-WEB, CLIENT, NETWORK = "quorate-drill-web", "quorate-drill-client", "quorate-drill"
+WEB = "quorate-drill-web"
+CLIENT = "quorate-drill-client"
+NETWORK = "quorate-drill"
 
 SERVE = "echo here > /var/www/index.html; exec httpd -f -p 80 -h /var/www"
 ASK = """while :; do
@@ -125,7 +127,9 @@ class RequestSummary(NamedTuple):
 
 def requests(hosts: Sequence[HostState], since: float, until: float) -> RequestSummary:
     """Summarize the requests that the test clients on these hosts sent between two epoch times."""
-    sent, failed, answering = 0, [], set()
+    sent = 0
+    failed = []
+    answering = set()
     for host in hosts:
         if host.docker_host is None:
             continue

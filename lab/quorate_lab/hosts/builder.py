@@ -60,7 +60,8 @@ def fetch_image(names: Names, image: str, hub_name: str, say: Callable[[str], No
     if not attempt(inspect):
         say(f"pulling {image}")
         run(["docker", "pull", "--quiet", "--", image], timeout=_COPY_SECONDS)
-    path, identity = hub_name.removeprefix("docker.io/"), run(inspect).strip()
+    path = hub_name.removeprefix("docker.io/")
+    identity = run(inspect).strip()
     # The builder gets this tag after the push, so an interrupted copy is repeated.
     done = f"copied:{hashlib.sha256(f'{path} {identity}'.encode()).hexdigest()}"
     builder = ["docker", "--host", builder_host(names)]

@@ -151,11 +151,13 @@ class Inventory:
     def _switch(self, power: HostPower, wanted: PowerState, orderly: bool = False) -> list[Future[None]]:
         if power.wanted in {wanted, PowerState.GONE}:
             return []
-        power.wanted, power.orderly = wanted, orderly
+        power.wanted = wanted
+        power.orderly = orderly
         return [self._threads.submit(self._apply, power)]
 
     def _apply(self, power: HostPower) -> None:
-        name, wanted = power.host.spec.name, power.wanted
+        name = power.host.spec.name
+        wanted = power.wanted
         try:
             power.apply()
             self._log(f"{name}: {wanted}")

@@ -71,7 +71,8 @@ class HostPower:
                     raise
                 time.sleep(PAUSE_SECONDS)
             else:
-                self.fault, self._boot = "", boot
+                self.fault = ""
+                self._boot = boot
                 return
 
     def _power_off(self) -> None:
@@ -90,10 +91,12 @@ class HostPower:
 
     def state(self) -> HostState:
         """Return a read-only description of the lab host's current state."""
-        spec, boot = self.host.spec, self._boot
+        spec = self.host.spec
+        boot = self._boot
         waiting = "failed" if self.fault else "starting"
         state = "off" if self.wanted is not PowerState.ON else boot.state if boot is not None else waiting
-        pid, docker_host = None, None
+        pid = None
+        docker_host = None
         if state != "off":
             with suppress(Failed):
                 pid, docker_host = self.host.pid, f"unix://{self.host.socket}"

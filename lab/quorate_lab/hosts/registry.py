@@ -147,12 +147,14 @@ def busybox_rootfs(busybox: Path | None = None) -> bytes:
         _file(archive, "etc/group", b"root:x:0:\nnogroup:x:65534:\n")
         for applet in APPLETS:
             link = tarfile.TarInfo(f"bin/{applet}")
-            link.type, link.linkname = tarfile.SYMTYPE, "busybox"
+            link.type = tarfile.SYMTYPE
+            link.linkname = "busybox"
             archive.addfile(link)
     return content.getvalue()
 
 
 def _file(archive: tarfile.TarFile, name: str, content: bytes, mode: int = 0o644) -> None:
     entry = tarfile.TarInfo(name)
-    entry.size, entry.mode = len(content), mode
+    entry.size = len(content)
+    entry.mode = mode
     archive.addfile(entry, io.BytesIO(content))

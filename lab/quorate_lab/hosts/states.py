@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any
 
-MANAGER, WORKER = "manager", "worker"
+MANAGER = "manager"
+WORKER = "worker"
 
 CUT_OFF = "cut off"
 """The state of a running host whose zone is partitioned from the others."""

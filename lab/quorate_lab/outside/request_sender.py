@@ -57,7 +57,9 @@ class RequestSender:
             threading.Thread(target=self._send).start()
 
     def _send(self) -> None:
-        parts, sent_at, address = urlsplit(self.url), time.time(), ""
+        parts = urlsplit(self.url)
+        sent_at = time.time()
+        address = ""
         try:
             address = self._address_of(parts.hostname or "")
             connection = HTTPConnection(

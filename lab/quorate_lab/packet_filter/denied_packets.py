@@ -45,7 +45,8 @@ def explain(
 
     `hosts`, which includes load balancer nodes, and `services` are keyed by address.
     """
-    sender, receiver = hosts.get(packet.source), hosts.get(packet.target)
+    sender = hosts.get(packet.source)
+    receiver = hosts.get(packet.target)
     traffic = packet.protocol if packet.port is None else f"{packet.protocol} {packet.port}"
     if packet.where == SPOOFED:
         return f"{traffic} to {packet.target} from {packet.source}, which is not its sender's own address"
@@ -54,7 +55,8 @@ def explain(
     if receiver is None:
         return _to_service(traffic, services[packet.target], sender, groups)
     pair = f"{traffic} from {sender.name} to {receiver.name}"
-    sent_by, received_by = _names(sender, groups), _names(receiver, groups)
+    sent_by = _names(sender, groups)
+    received_by = _names(receiver, groups)
     if packet.where == IN:
         return f"{pair}: no ingress rule of {received_by} allows {traffic} from {sent_by}"
     return f"{pair}: no egress rule of {sent_by} allows {traffic} to {received_by}"

@@ -88,7 +88,8 @@ def render(
         "INGRESS": [],
         "NODES": [],
     }
-    from_hosts, ingress = chains["HOSTS"], chains["INGRESS"]
+    from_hosts = chains["HOSTS"]
+    ingress = chains["INGRESS"]
     from_hosts += ["-j CUT", *_spoofed(hosts), *TRACKED]
     from_hosts += [
         *(f"-d {node.front} -j ACCEPT" for node in nodes),

@@ -15,9 +15,12 @@ NETLINK_NETFILTER = 12
 CONFIG, PACKET = 0x401, 0x400
 """Message types: the log's subsystem (4) in the upper byte."""
 REQUEST_WITH_ANSWER = 0x1 | 0x4
-PREFIX, PAYLOAD = 10, 9
-COMMAND, MODE = 1, 2
-BIND, COPY_PACKET = 1, 2
+PREFIX = 10
+PAYLOAD = 9
+COMMAND = 1
+MODE = 2
+BIND = 1
+COPY_PACKET = 2
 HEADER_BYTES = 64
 """How many bytes of each packet the kernel copies into a report."""
 RECEIVE_BUFFER = 1 << 20
@@ -74,7 +77,8 @@ def read(message: bytes) -> Iterator[DeniedPacket]:
 def _packet(where: str, raw: bytes) -> DeniedPacket | None:
     if len(raw) < 20 or raw[0] >> 4 != 4:
         return None
-    number, header = raw[9], (raw[0] & 0xF) * 4
+    number = raw[9]
+    header = (raw[0] & 0xF) * 4
     port = None
     if number in WITH_PORTS and len(raw) >= header + 4:
         port = struct.unpack_from(">H", raw, header + 2)[0]

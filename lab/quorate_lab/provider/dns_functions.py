@@ -25,11 +25,9 @@ def _list(aws: AwsClients, operation: str, key: str, **arguments: str) -> Iterat
 def _zone(aws: AwsClients, arguments: Values) -> Values:
     matches = []
     for zone in _list(aws, "list_hosted_zones", "HostedZones"):
-        id_, name, private = (
-            zone["Id"].rpartition("/")[2],
-            canonical_name(zone["Name"]),
-            zone["Config"]["PrivateZone"],
-        )
+        id_ = zone["Id"].rpartition("/")[2]
+        name = canonical_name(zone["Name"])
+        private = zone["Config"]["PrivateZone"]
         if id_ == arguments.get("zoneId") or (
             name == canonical_name(arguments.get("name") or "") and not private
         ):

@@ -59,7 +59,8 @@ def _partition(aws: AwsClients, arguments: Values) -> Values:
 
 
 def _parameter(aws: AwsClients, arguments: Values) -> Values:
-    name, secret = arguments["name"], arguments.get("withDecryption") or False
+    name = arguments["name"]
+    secret = arguments.get("withDecryption") or False
     parameter = aws.call("ssm", "get_parameter", Name=name, WithDecryption=secret)["Parameter"]
     return {
         "id": name,
@@ -75,7 +76,8 @@ def _parameter(aws: AwsClients, arguments: Values) -> Values:
 
 
 def _table_item(aws: AwsClients, arguments: Values) -> Values:
-    table, key = arguments["tableName"], arguments["key"]
+    table = arguments["tableName"]
+    key = arguments["key"]
     response = aws.call("dynamodb", "get_item", TableName=table, Key=json.loads(key), ConsistentRead=True)
     if "Item" not in response:
         raise AwsRefused(f"reading DynamoDB Table Item ({table})", "NotFound", "couldn't find resource")

@@ -100,7 +100,8 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
     def Check(self, request: Any, context: grpc.ServicerContext) -> Any:
         def check() -> Any:
             old, new = decode(request.olds), decode(request.news)
-            type_, name = _type(request), request.urn.rpartition("::")[2]
+            type_ = _type(request)
+            name = request.urn.rpartition("::")[2]
             checked = self._configured.check(type_, name, old, new, request.randomSeed)
             failures = [
                 provider_pb2.CheckFailure(property=failure.property, reason=failure.reason)
@@ -130,7 +131,8 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
         return _respond_or_abort(context, diff)
 
     def Create(self, request: Any, context: grpc.ServicerContext) -> Any:
-        type_, inputs = _type(request), decode(request.properties)
+        type_ = _type(request)
+        inputs = decode(request.properties)
 
         def create() -> Any:
             if request.preview:
@@ -159,7 +161,8 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
 
     def Update(self, request: Any, context: grpc.ServicerContext) -> Any:
         def update() -> Any:
-            type_, new = _type(request), decode(request.news)
+            type_ = _type(request)
+            new = decode(request.news)
             outputs = decode(request.olds)
             unfinished = outputs.pop(UNFINISHED, False)
             old = LiveResource(request.id, decode(request.old_inputs), outputs)

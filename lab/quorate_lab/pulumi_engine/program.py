@@ -96,7 +96,8 @@ class Program:
 @contextmanager
 def _working_directory(directory: Path) -> Iterator[None]:
     """Change to a directory and put it first on the import path, as the Pulumi CLI does for a program."""
-    before, modules = Path.cwd(), set(sys.modules)
+    before = Path.cwd()
+    modules = set(sys.modules)
     sys.path.insert(0, str(directory))
     os.chdir(directory)
     try:
@@ -128,7 +129,8 @@ def _one_line(error: BaseException, directory: Path) -> QuorateError:
 
 
 def _position(error: BaseException, directory: Path) -> str:
-    position, trace = "", error.__traceback__
+    position = ""
+    trace = error.__traceback__
     while trace is not None:
         file = Path(trace.tb_frame.f_code.co_filename)
         if _is_program_file(file, directory):

@@ -39,7 +39,8 @@ def ignoring(new: Values, old: Values, paths: tuple[str, ...]) -> Values:
 
 
 def _restore(new: Any, old: Any, steps: tuple[str | int, ...]) -> None:
-    step, rest = steps[0], steps[1:]
+    step = steps[0]
+    rest = steps[1:]
     if step == "*":
         for key in _steps(new) | _steps(old):
             _restore(new, old, (key, *rest))

@@ -133,7 +133,8 @@ class StateStore:
             if self._written >= needed_version:
                 return
             with self._lock:
-                state, version = self._state, self._version
+                state = self._state
+                version = self._version
             _write(self._path, state.text())
             self._written = version
 

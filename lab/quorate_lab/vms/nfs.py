@@ -43,7 +43,8 @@ def serve_file_system(fleet: Fleet, file_system_id: str) -> Iterator[list[MountT
     efs = OperatorClients(fleet.cloud.endpoint).client("efs")
     targets = []
     for target in efs.describe_mount_targets(FileSystemId=file_system_id)["MountTargets"]:
-        name, address = target["MountTargetId"], target["IpAddress"]
+        name = target["MountTargetId"]
+        address = target["IpAddress"]
         groups = efs.describe_mount_target_security_groups(MountTargetId=name)["SecurityGroups"]
         targets.append(
             MountTarget(name, target["AvailabilityZoneId"], target["SubnetId"], address, tuple(groups))

@@ -119,7 +119,8 @@ def flow_of(frame: bytes, own: str) -> Flow:
         return Flow("", "neighbours")
     if kind != IPV4 or len(frame) < 34:
         return Flow(frame[:12].hex(), f"ethernet {kind:#06x}")
-    source, target = socket.inet_ntoa(frame[26:30]), socket.inet_ntoa(frame[30:34])
+    source = socket.inet_ntoa(frame[26:30])
+    target = socket.inet_ntoa(frame[30:34])
     peer = target if source == own else source
     transport = TRANSPORTS.get(frame[23])
     ports = 14 + 4 * (frame[14] & 0x0F)

@@ -108,7 +108,8 @@ class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
         if self._get_param("CopyImageTags"):
             copy.add_tags(dict(source_backend.tags.get(source.id, {})))
         if key := self._get_param("KmsKeyId"):
-            copy.ebs_snapshot.encrypted, copy.ebs_snapshot.kms_key_id = True, key
+            copy.ebs_snapshot.encrypted = True
+            copy.ebs_snapshot.kms_key_id = key
         return response
 
     def create_launch_template_version(self) -> ActionResult:

@@ -94,7 +94,8 @@ class ComputeBackend(EC2Backend):
             _release_addresses(eni)
 
     def run_instances(self, image_id: str, count: int, *args: Any, **kwargs: Any) -> Reservation:
-        subnet_id, placement_group = kwargs.get("subnet_id"), kwargs.pop("placement_group", "")
+        subnet_id = kwargs.get("subnet_id")
+        placement_group = kwargs.pop("placement_group", "")
         if subnet_id:
             subnet = self.get_subnet(subnet_id)
             if subnet.availability_zone_id in self.closed_zones:
@@ -243,7 +244,8 @@ class ComputeBackend(EC2Backend):
         (endpoint,) = self.describe_vpc_endpoints([vpc_id])
         before = set(endpoint.route_table_ids or ())
         super().modify_vpc_endpoint(vpc_id, *args, **changes)
-        after, prefixes = set(endpoint.route_table_ids or ()), str(endpoint.destination_prefix_list_id)
+        after = set(endpoint.route_table_ids or ())
+        prefixes = str(endpoint.destination_prefix_list_id)
         for table in before - after:
             self.delete_route(table, prefixes)
         for table in after - before:

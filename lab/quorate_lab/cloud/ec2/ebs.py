@@ -92,7 +92,8 @@ class Ebs:
         return volume
 
     def attach(self, volume_id: str, instance_id: str, device: str) -> EbsVolume:
-        volume, instance = self.volume(volume_id), self._backend.get_instance(instance_id)
+        volume = self.volume(volume_id)
+        instance = self._backend.get_instance(instance_id)
         if volume.attachment:
             raise EC2ClientError("VolumeInUse", f"{volume_id} is already attached to an instance")
         _require_ready(volume)
@@ -120,7 +121,8 @@ class Ebs:
         self._backend.attach_volume(volume_id, instance_id, device)
         _set_attachment_state(volume, "attaching")
         stuck = (instance_id, point) in self._stuck_devices
-        volume.ends_at, volume.forced = math.inf if stuck else self.settings.end_of("attach"), False
+        volume.ends_at = math.inf if stuck else self.settings.end_of("attach")
+        volume.forced = False
         if volume.ends_at == math.inf:
             self._stuck_devices.add((instance_id, point))
         return volume
@@ -139,14 +141,16 @@ class Ebs:
         if attachment.device == instance.root_device_name and instance.state != "stopped":
             raise EC2ClientError("IncorrectState", f"Unable to detach root volume '{volume_id}'")
         if force and not volume.forced:
-            volume.ends_at, volume.forced = self.settings.clock() + self.settings.timing.detach, True
+            volume.ends_at = self.settings.clock() + self.settings.timing.detach
+            volume.forced = True
         elif attachment.status in {"attaching", "attached"}:
             volume.ends_at = self.settings.end_of("detach")
         _set_attachment_state(volume, "detaching")
         return volume
 
     def modify(self, volume_id: str, request: Mapping[str, Any]) -> Modification:
-        volume, now = self.volume(volume_id), self.settings.clock()
+        volume = self.volume(volume_id)
+        now = self.settings.clock()
         _require_ready(volume)
         if volume.changes and volume.changes[-1].state != "completed":
             raise EC2ClientError(
@@ -181,7 +185,8 @@ class Ebs:
 
     def create_snapshot(self, volume_id: str, description: str) -> EbsSnapshot:
         """Snapshot an EBS volume's current contents. The snapshot is `pending` until its delay has passed."""
-        volume, now = self.volume(volume_id), self.settings.clock()
+        volume = self.volume(volume_id)
+        now = self.settings.clock()
         _require_ready(volume)
         last = volume.last_snapshot_at
         if last is not None and now - last < self.settings.timing.between_snapshots:
@@ -190,8 +195,10 @@ class Ebs:
                 "The maximum per volume CreateSnapshot request rate has been exceeded.",
             )
         snapshot: EbsSnapshot = self._backend.create_snapshot(volume_id, description)
-        snapshot.status, snapshot.outcome = "pending", "error"
-        snapshot.ends_at, volume.last_snapshot_at = self.settings.end_of("snapshot"), now
+        snapshot.status = "pending"
+        snapshot.outcome = "error"
+        snapshot.ends_at = self.settings.end_of("snapshot")
+        volume.last_snapshot_at = now
         if not self.settings.fails("snapshot"):
             if self.settings.disks:
                 self.settings.disks.copy(volume_id, snapshot.id)
@@ -217,7 +224,8 @@ class Ebs:
             ends += [volume.ends_at, self._advance_modification(volume)]
         for snapshot in self._backend.snapshots.values():
             if snapshot.ends_at is not None and self.settings.has_ended(snapshot.ends_at):
-                snapshot.status, snapshot.ends_at = snapshot.outcome, None
+                snapshot.status = snapshot.outcome
+                snapshot.ends_at = None
             ends.append(snapshot.ends_at)
         return [end for end in ends if end is not None and end != math.inf]
 
@@ -230,7 +238,8 @@ class Ebs:
 
     def _end_transition(self, volume: EbsVolume) -> None:
         volume.ends_at = None
-        attachment, disks = volume.attachment, self.settings.disks
+        attachment = volume.attachment
+        disks = self.settings.disks
         if attachment is None and volume.outcome is None:
             del self._backend.volumes[volume.id]
             self._forget(volume.id)
@@ -269,7 +278,8 @@ class Ebs:
     # Validation
 
     def _zone(self, request: Mapping[str, Any]) -> str:
-        name, zone_id = request.get("AvailabilityZone"), request.get("AvailabilityZoneId")
+        name = request.get("AvailabilityZone")
+        zone_id = request.get("AvailabilityZoneId")
         if bool(name) == bool(zone_id):
             raise EC2ClientError(
                 "InvalidParameterCombination", "Specify either AvailabilityZone or AvailabilityZoneId."

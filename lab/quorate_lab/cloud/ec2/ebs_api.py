@@ -45,7 +45,8 @@ class EbsApi(ElasticBlockStore):
         return EmptyResult()
 
     def create_snapshot(self) -> ActionResult:
-        volume_id, description = self._get_param("VolumeId"), self._get_param("Description", "")
+        volume_id = self._get_param("VolumeId")
+        description = self._get_param("Description", "")
         snapshot = self._current_ebs().create_snapshot(volume_id, description)
         snapshot.add_tags(self._parse_tag_specification().get("snapshot", {}))
         return ActionResult(snapshot)
@@ -68,7 +69,8 @@ class EbsApi(ElasticBlockStore):
 
     def describe_volumes_modifications(self) -> ActionResult:
         """List each volume's latest modification. Naming a volume that has none is an error."""
-        ebs, named = self._current_ebs(), self._get_param("VolumeIds", [])
+        ebs = self._current_ebs()
+        named = self._get_param("VolumeIds", [])
         changes: list[Any] = []
         for volume in map(ebs.volume, named or self.ec2_backend.volumes):
             if named and not volume.changes:

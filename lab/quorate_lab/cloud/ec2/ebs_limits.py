@@ -41,7 +41,9 @@ def checked(settings: dict[str, Any]) -> dict[str, Any]:
             raise EC2ClientError(
                 "InvalidParameterValue", f"{name} of {value} is invalid for {kind}; expected {low} to {high}."
             )
-    size, iops, throughput = settings["Size"], settings["Iops"], settings["Throughput"]
+    size = settings["Size"]
+    iops = settings["Iops"]
+    throughput = settings["Throughput"]
     if iops and iops > max(size * _IOPS_PER_GIB[kind], _IOPS[kind][0]):
         raise EC2ClientError(
             "InvalidParameterValue",

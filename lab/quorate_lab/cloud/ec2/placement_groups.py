@@ -36,7 +36,8 @@ class PlacementGroups:
 
     def describe(self, name: str) -> dict[str, Any]:
         """Return a placement group in the format of DescribePlacementGroups."""
-        backend, id_ = self._backend, self._id(name)
+        backend = self._backend
+        id_ = self._id(name)
         owner = f"arn:{backend.partition}:ec2:{backend.region_name}:{backend.account_id}"
         return {
             "GroupName": name,
@@ -91,12 +92,14 @@ class PlacementGroupApi(EC2BaseResponse):
     def create_placement_group(self) -> ActionResult:
         if (self._get_param("Strategy"), self._get_param("SpreadLevel", "rack")) != ("spread", "rack"):
             raise EC2ClientError("InvalidParameterValue", "The lab's placement groups spread over racks.")
-        groups, name = self.ec2_backend.placement_groups, self._get_param("GroupName")
+        groups = self.ec2_backend.placement_groups
+        name = self._get_param("GroupName")
         groups.create(name, self._parse_tag_specification().get("placement-group", {}))
         return ActionResult({"PlacementGroup": groups.describe(name)})
 
     def describe_placement_groups(self) -> ActionResult:
-        groups, filters = self.ec2_backend.placement_groups, self._filters_from_querystring()
+        groups = self.ec2_backend.placement_groups
+        filters = self._filters_from_querystring()
         if unknown := filters.keys() - {"group-name"}:
             raise EC2ClientError("InvalidParameterValue", f"The filter '{min(unknown)}' is invalid")
         names = self._get_param("GroupNames", []) or groups.ids

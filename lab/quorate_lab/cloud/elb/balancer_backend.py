@@ -148,7 +148,8 @@ class BalancerBackend(ELBv2Backend):
     def set_subnets(
         self, arn: str, subnets: list[str], subnet_mappings: list[dict[str, Any]]
     ) -> list[AvailabilityZone]:
-        balancer, new_subnets = self.balancer(arn), self._subnets(subnets, subnet_mappings)
+        balancer = self.balancer(arn)
+        new_subnets = self._subnets(subnets, subnet_mappings)
         if new_subnets[0].vpc_id != balancer.vpc_id:
             raise InvalidConfigurationRequest("All subnets must belong to the same VPC")
         balancer.occupy(new_subnets)
@@ -251,14 +252,16 @@ class BalancerBackend(ELBv2Backend):
         """Change a listener's settings. Switching from TLS removes its certificate and security policy."""
         listener: Any = self.describe_listeners(None, [arn])[0]
         balancer = self.balancer(listener.load_balancer_arn)
-        protocol, port = protocol or listener.protocol, port or listener.port
+        protocol = protocol or listener.protocol
+        port = port or listener.port
         actions = actions or [action.data for action in listener.default_actions]
         present = listener.certificate if protocol == "TLS" else None
         certificate = certificates[0]["CertificateArn"] if certificates else present
         self._check_listener(balancer, protocol, certificate, actions)
         if _listener_on(balancer, port) not in (None, listener):
             raise DuplicateListenerError
-        listener.port, listener.protocol = port, protocol
+        listener.port = port
+        listener.protocol = protocol
         listener.certificate, listener.certificates = certificate, [certificate] if certificate else []
         listener.ssl_policy = ssl_policy or listener.ssl_policy if protocol == "TLS" else None
         listener.default_actions = listener._default_rule[0].actions = [
@@ -314,7 +317,8 @@ class BalancerBackend(ELBv2Backend):
             for listener in balancer.listeners.values()
         }
         for arn in self.target_groups:
-            group, balancer = self.target_group(arn), users.get(arn)
+            group = self.target_group(arn)
+            balancer = users.get(arn)
             group.load_balancer_arns = [balancer.arn] if balancer else []
             group.serve_zones(balancer.zone_ids if balancer else ())
 

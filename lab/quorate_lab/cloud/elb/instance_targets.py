@@ -122,7 +122,8 @@ class InstanceTargetGroup(FakeTargetGroup):
 
     def serve_zones(self, zones: Iterable[str]) -> None:
         """Set the zones that this target group serves. Targets in a new zone return to the initial state."""
-        before, self.zones = self.zones, frozenset(zones)
+        before = self.zones
+        self.zones = frozenset(zones)
         for key, registration in self.registrations.items():
             if registration.registered and self.zone_of(key[0]) in self.zones - before:
                 self.registrations[key] = self._new_registration()

@@ -30,7 +30,8 @@ class NetworkBalancer(FakeLoadBalancer):
     def __init__(
         self, ec2: EC2Backend, name: str, scheme: str, subnets: Sequence[Subnet], security_groups: list[str]
     ) -> None:
-        own_id, region = mock_random.get_random_hex(length=16), ec2.region_name
+        own_id = mock_random.get_random_hex(length=16)
+        region = ec2.region_name
         super().__init__(
             name=name,
             security_groups=security_groups,
@@ -82,7 +83,9 @@ class NetworkBalancer(FakeLoadBalancer):
         node = self._ec2.create_network_interface(
             subnet, any_address, group_ids=self.security_groups, description=description
         )
-        node.interface_type, node.requester_managed, node.status = "network_load_balancer", True, "in-use"
+        node.interface_type = "network_load_balancer"
+        node.requester_managed = True
+        node.status = "in-use"
         node.public_ip = next(self._free_public_addresses()) if self.scheme == INTERNET_FACING else None
         return node
 

@@ -13,7 +13,11 @@ from dataclasses import dataclass
 
 from quorate_lab.cloud.timing import BalancerTiming
 
-INITIAL, HEALTHY, UNHEALTHY, DRAINING, UNUSED = "initial", "healthy", "unhealthy", "draining", "unused"
+INITIAL = "initial"
+HEALTHY = "healthy"
+UNHEALTHY = "unhealthy"
+DRAINING = "draining"
+UNUSED = "unused"
 
 
 @dataclass

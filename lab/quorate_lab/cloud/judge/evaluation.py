@@ -151,7 +151,8 @@ def _denies(statements: Sequence[Statement], request: AccessRequest) -> bool:
 
 def _split(policy: Iterable[Statement], caller: CallerIdentity) -> tuple[list[Statement], list[Statement]]:
     """Split a resource policy into the statements that name the caller and those that name its account."""
-    for_caller, for_account = [], []
+    for_caller = []
+    for_account = []
     for statement in policy:
         principals = _aws_principals(statement.principal)
         if {"*", caller.role_arn, caller.session_arn} & principals:

@@ -68,5 +68,6 @@ def resource_matches(pattern: str, resource: str) -> bool:
 
 def arn_like(pattern: str, arn: str) -> bool:
     """Match an ARN as IAM's ArnLike operator does, comparing the six segments separately."""
-    pattern_parts, arn_parts = pattern.split(":", 5), arn.split(":", 5)
+    pattern_parts = pattern.split(":", 5)
+    arn_parts = arn.split(":", 5)
     return len(pattern_parts) == len(arn_parts) == 6 and all(map(like, pattern_parts, arn_parts))

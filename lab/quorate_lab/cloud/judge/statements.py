@@ -84,7 +84,8 @@ def read(text: str) -> tuple[Statement, ...]:
 
 
 def _statement(number: int, raw: Mapping[str, Any]) -> Statement:
-    resources, not_resources = _as_tuple(raw.get("Resource")), _as_tuple(raw.get("NotResource"))
+    resources = _as_tuple(raw.get("Resource"))
+    not_resources = _as_tuple(raw.get("NotResource"))
     unknown_part = sorted(set(raw) - _ELEMENTS)
     unknown_part += [value for value in (*resources, *not_resources) if patterns.VARIABLE in value]
     if raw.get("Effect") not in ("Allow", "Deny"):

@@ -314,7 +314,8 @@ class ReconciledGroup(FakeAutoScalingGroup):
         pool = self.warm_pool
         if pool is None:
             return 0
-        min_size, prepared = int(pool.min_size), pool.max_group_prepared_capacity
+        min_size = int(pool.min_size)
+        prepared = pool.max_group_prepared_capacity
         if prepared is not None and int(prepared) == min_size:
             return min_size
         max_prepared = self.max_size if prepared in (None, -1) else int(prepared)

@@ -61,7 +61,8 @@ class GroupApi(AutoScalingResponse):
                 "AlreadyExists",
                 f"AutoScalingGroup by this name already exists - A group with the name {name} already exists",
             )
-        min_size, max_size = self._get_int_param("MinSize"), self._get_int_param("MaxSize")
+        min_size = self._get_int_param("MinSize")
+        max_size = self._get_int_param("MaxSize")
         desired = self._get_int_param("DesiredCapacity")
         _check_bounds(min_size, max_size, min_size if desired is None else desired)
         hooks = self._get_param("LifecycleHookSpecificationList", [])
@@ -104,7 +105,8 @@ class GroupApi(AutoScalingResponse):
             self._get_param("AvailabilityZones", []), self._get_param("VPCZoneIdentifier"), update=True
         )
         self._replace_template(group)
-        group.min_size, group.max_size = min_size, max_size
+        group.min_size = min_size
+        group.max_size = max_size
         group.set_desired_capacity(desired)
         self._store_plain(group)
         return EmptyResult()
@@ -231,7 +233,9 @@ def _invalid_template(error: EC2ClientError) -> ValidationError:
 
 
 def _check_bounds(min_size: int | None, max_size: int | None, desired: int | None) -> None:
-    low, high, capacity = min_size or 0, max_size or 0, desired or 0
+    low = min_size or 0
+    high = max_size or 0
+    capacity = desired or 0
     if low > high:
         raise ValidationError(f"Max bound, {high}, must be greater than or equal to min bound, {low}")
     if not low <= capacity <= high:

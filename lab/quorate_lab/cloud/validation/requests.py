@@ -37,11 +37,13 @@ def validate(call: Call, environ: Mapping[str, Any]) -> Answer | None:
     if service is None:
         return None
     if service.protocol.startswith("rest-"):
-        protocol, problem = service.protocol, _check_rest(service, environ, call.body)
+        protocol = service.protocol
+        problem = _check_rest(service, environ, call.body)
     else:
         body = gzip.decompress(call.body) if environ.get("HTTP_CONTENT_ENCODING") == "gzip" else call.body
         body = body or environ.get("QUERY_STRING", "").encode()
-        protocol, problem = call.protocol, _check_rpc(call.service, call.action, call.protocol, body)
+        protocol = call.protocol
+        problem = _check_rpc(call.service, call.action, call.protocol, body)
     if not problem:
         return None
     log.warning("rejected %s: %s", call.name, problem)

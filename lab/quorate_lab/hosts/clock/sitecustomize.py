@@ -15,8 +15,10 @@ Real = datetime.datetime
 
 
 def _shift(seconds: float) -> None:
-    real_time, real_ns = time.time, time.time_ns
-    gmtime, localtime = time.gmtime, time.localtime
+    real_time = time.time
+    real_ns = time.time_ns
+    gmtime = time.gmtime
+    localtime = time.localtime
 
     class Kind(type):
         def __instancecheck__(cls, value: object) -> bool:

@@ -75,7 +75,8 @@ class Certificate(ResourceType):
         }
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        old, new = change.old.get("tags", {}), change.new.get("tags", {})
+        old = change.old.get("tags", {})
+        new = change.new.get("tags", {})
         if removed := [{"Key": key} for key in old if key not in new]:
             aws.call("acm", "remove_tags_from_certificate", CertificateArn=id_, Tags=removed)
         if new:

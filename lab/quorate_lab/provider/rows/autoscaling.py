@@ -150,7 +150,8 @@ class Group(ResourceType):
             failures.append(
                 CheckFailure("launchTemplate", "exactly one of launchTemplate and mixedInstancesPolicy")
             )
-        min_size, max_size = inputs.get("minSize"), inputs.get("maxSize")
+        min_size = inputs.get("minSize")
+        max_size = inputs.get("maxSize")
         if isinstance(min_size, int) and isinstance(max_size, int) and min_size > max_size:
             failures.append(CheckFailure("minSize", f"is {min_size}, more than maxSize {max_size}"))
         timeout = inputs.get("waitForCapacityTimeout")
@@ -334,7 +335,8 @@ class Group(ResourceType):
         return {"availabilityZones"} if "vpcZoneIdentifiers" in changed else set()
 
     def _retag(self, aws: AwsClients, id_: str, old: Values, new: Values) -> None:
-        before, after = self._tags(id_, old), self._tags(id_, new)
+        before = self._tags(id_, old)
+        after = self._tags(id_, new)
         remaining = {tag["Key"] for tag in after}
         removed = [tag for tag in before if tag["Key"] not in remaining]
         added = [tag for tag in after if tag not in before]

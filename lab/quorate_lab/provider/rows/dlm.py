@@ -71,7 +71,8 @@ class LifecyclePolicy(ResourceType):
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         aws.call("dlm", "update_lifecycle_policy", PolicyId=id_, **_request(change.new))
-        arn, tags = aws.arn("dlm", f"policy/{id_}"), change.new.get("tags", {})
+        arn = aws.arn("dlm", f"policy/{id_}")
+        tags = change.new.get("tags", {})
         if removed := [key for key in change.old.get("tags", {}) if key not in tags]:
             aws.call("dlm", "untag_resource", ResourceArn=arn, TagKeys=removed)
         if tags and "tags" in change.names:

@@ -201,7 +201,8 @@ class TableItem(ResourceType):
     }
 
     def check(self, inputs: Values) -> list[CheckFailure]:
-        hash_key, item = inputs.get("hashKey"), inputs.get("item")
+        hash_key = inputs.get("hashKey")
+        item = inputs.get("item")
         if isinstance(hash_key, str) and isinstance(item, str) and hash_key not in self._item(inputs):
             return [CheckFailure("item", f"has no attribute {hash_key}, the table's hash key")]
         return []
@@ -247,7 +248,8 @@ class TableItem(ResourceType):
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         # Update attributes individually, as the official provider does, to keep those written by others.
         hash_key = change.new["hashKey"]
-        before, after = self._item(change.old), self._item(change.new)
+        before = self._item(change.old)
+        after = self._item(change.new)
         updates: dict[str, Any] = {
             name: {"Action": "PUT", "Value": value} for name, value in after.items() if name != hash_key
         }

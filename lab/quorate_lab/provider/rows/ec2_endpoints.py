@@ -127,7 +127,8 @@ class VpcEndpoint(Ec2Row):
             ("subnetIds", "AddSubnetIds", "RemoveSubnetIds"),
             ("securityGroupIds", "AddSecurityGroupIds", "RemoveSecurityGroupIds"),
         ):
-            before, after = set(change.old.get(name, [])), set(change.new.get(name, []))
+            before = set(change.old.get(name, []))
+            after = set(change.new.get(name, []))
             if name in change.names and after - before:
                 changes[add] = sorted(after - before)
             if name in change.names and before - after:
@@ -192,7 +193,8 @@ class VpcEndpointRouteTableAssociation(ResourceType):
         return f"a-{inputs['vpcEndpointId']}{zlib.crc32(inputs['routeTableId'].encode())}"
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
-        endpoint, table = inputs["vpcEndpointId"], inputs["routeTableId"]
+        endpoint = inputs["vpcEndpointId"]
+        table = inputs["routeTableId"]
         aws.call("ec2", "modify_vpc_endpoint", VpcEndpointId=endpoint, AddRouteTableIds=[table])
         return Created(self._id(inputs), finished=True)
 
@@ -208,7 +210,8 @@ class VpcEndpointRouteTableAssociation(ResourceType):
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         if self.read(aws, id_, inputs):
-            endpoint, table = inputs["vpcEndpointId"], inputs["routeTableId"]
+            endpoint = inputs["vpcEndpointId"]
+            table = inputs["routeTableId"]
             aws.call("ec2", "modify_vpc_endpoint", VpcEndpointId=endpoint, RemoveRouteTableIds=[table])
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:

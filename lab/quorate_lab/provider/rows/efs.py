@@ -61,7 +61,8 @@ class FileSystem(ResourceType):
         if "throughputMode" in change.names:
             mode = change.new.get("throughputMode", "bursting")
             aws.call("efs", "update_file_system", FileSystemId=id_, ThroughputMode=mode)
-        before, after = change.old.get("tags", {}), change.new.get("tags", {})
+        before = change.old.get("tags", {})
+        after = change.new.get("tags", {})
         if removed := [key for key in before if key not in after]:
             aws.call("efs", "untag_resource", ResourceId=id_, TagKeys=removed)
         if after and "tags" in change.names:

@@ -64,7 +64,8 @@ class Elbv2Row(ResourceType):
         values: Values = {}
         for name, key in self.attributes.items():
             if key in texts:
-                kind, text = self.properties[name].kind, texts[key]
+                kind = self.properties[name].kind
+                text = texts[key]
                 values[name] = (
                     text == "true" if kind is Shape.FLAG else int(text) if kind is Shape.WHOLE else text
                 )
@@ -84,7 +85,8 @@ def read_tags(aws: AwsClients, arn: str) -> dict[str, str]:
 
 def change_tags(aws: AwsClients, arn: str, change: InputChange) -> None:
     """Update a load balancing resource's tags to match its new Pulumi inputs."""
-    before, after = change.old.get("tags", {}), change.new.get("tags", {})
+    before = change.old.get("tags", {})
+    after = change.new.get("tags", {})
     if removed := [key for key in before if key not in after]:
         aws.call("elbv2", "remove_tags", ResourceArns=[arn], TagKeys=removed)
     if changed := {key: value for key, value in after.items() if before.get(key) != value}:

@@ -15,7 +15,8 @@ from quorate_lab.provider.verified_clients import AwsClients
 class LoadBalancer(Elbv2Row):
     token = "aws:lb/loadBalancer:LoadBalancer"
     page = PAGE + "lb"
-    kind, noun = "load_balancer", "LoadBalancer"
+    kind = "load_balancer"
+    noun = "LoadBalancer"
     properties: ClassVar = {
         "name": Property(Shape.TEXT, computed=True, replaces="aws_lb schema: name is ForceNew"),
         "loadBalancerType": Property(
@@ -119,7 +120,8 @@ class LoadBalancer(Elbv2Row):
 class Listener(Elbv2Row):
     token = "aws:lb/listener:Listener"
     page = PAGE + "lb_listener"
-    kind, noun = "listener", "Listener"
+    kind = "listener"
+    noun = "Listener"
     properties: ClassVar = {
         "loadBalancerArn": Property(
             Shape.TEXT, required=True, replaces="aws_lb_listener schema: load_balancer_arn is ForceNew"

@@ -33,7 +33,8 @@ def _fixed(kind: Shape, name: str, **more: Any) -> Property:
 class TargetGroup(Elbv2Row):
     token = "aws:lb/targetGroup:TargetGroup"
     page = PAGE + "lb_target_group"
-    kind, noun = "target_group", "TargetGroup"
+    kind = "target_group"
+    noun = "TargetGroup"
     properties: ClassVar = {
         "name": _fixed(Shape.TEXT, "name", computed=True),
         "vpcId": _fixed(Shape.TEXT, "vpc_id"),
@@ -179,7 +180,8 @@ class Attachment(ResourceType):
         if not inputs:
             # The official provider cannot import attachments either.
             return None
-        name, arn = inputs["autoscalingGroupName"], inputs["lbTargetGroupArn"]
+        name = inputs["autoscalingGroupName"]
+        arn = inputs["lbTargetGroupArn"]
         found = aws.call("autoscaling", "describe_auto_scaling_groups", AutoScalingGroupNames=[name])
         attached = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
         return {"autoscalingGroupName": name, "lbTargetGroupArn": arn} if attached else None

@@ -95,7 +95,8 @@ class Key(ResourceType):
             aws.call("kms", operation, KeyId=id_)
         if "policy" in change.names:
             aws.call("kms", "put_key_policy", KeyId=id_, PolicyName="default", Policy=change.new["policy"])
-        before, after = change.old.get("tags", {}), change.new.get("tags", {})
+        before = change.old.get("tags", {})
+        after = change.new.get("tags", {})
         removed = [name for name in before if name not in after]
         if removed:
             aws.call("kms", "untag_resource", KeyId=id_, TagKeys=removed)

@@ -118,7 +118,8 @@ class LogGroup(ResourceType):
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         if "retentionInDays" in change.names and not change.new.get("retentionInDays"):
             aws.call("logs", "delete_retention_policy", logGroupName=id_)
-        before, after = change.old.get("tags", {}), change.new.get("tags", {})
+        before = change.old.get("tags", {})
+        after = change.new.get("tags", {})
         if removed := [key for key in before if key not in after]:
             aws.call("logs", "untag_resource", resourceArn=self._arn(aws, id_), tagKeys=removed)
         if after and "tags" in change.names:

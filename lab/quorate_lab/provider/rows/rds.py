@@ -52,7 +52,8 @@ def _tags(aws: AwsClients, arn: str) -> Values:
 
 
 def _retag(aws: AwsClients, resource: str, change: InputChange) -> None:
-    arn, tags = aws.arn("rds", resource), change.new.get("tags", {})
+    arn = aws.arn("rds", resource)
+    tags = change.new.get("tags", {})
     if removed := [key for key in change.old.get("tags", {}) if key not in tags]:
         aws.call("rds", "remove_tags_from_resource", ResourceName=arn, TagKeys=removed)
     if tags and "tags" in change.names:
@@ -293,10 +294,8 @@ class Instance(ResourceType):
         return [entry["DbiResourceId"] for entry in found["DBInstances"]] if found else []
 
     def _modify(self, aws: AwsClients, id_: str, values: Values) -> None:
-        found, arguments = (
-            self._describe(aws, id_),
-            pick(values, EngineVersion="engineVersion", **_MUTABLE, **_AFTER_RESTORE),
-        )
+        found = self._describe(aws, id_)
+        arguments = pick(values, EngineVersion="engineVersion", **_MUTABLE, **_AFTER_RESTORE)
         # As in the official provider, storage that has grown beyond the input is not a difference.
         arguments["AllocatedStorage"] = max(arguments.get("AllocatedStorage", 0), found["AllocatedStorage"])
         aws.call(

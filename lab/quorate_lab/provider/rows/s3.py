@@ -61,7 +61,8 @@ class Bucket(ResourceType):
     name_property = "bucket"
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
-        name, location = inputs["bucket"], {"CreateBucketConfiguration": {"LocationConstraint": aws.region}}
+        name = inputs["bucket"]
+        location = {"CreateBucketConfiguration": {"LocationConstraint": aws.region}}
         aws.call("s3", "create_bucket", Bucket=name, **({} if aws.region == "us-east-1" else location))
         return Created(name, {"arn": f"arn:{aws.partition}:s3:::{name}"})
 

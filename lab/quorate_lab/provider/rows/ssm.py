@@ -62,7 +62,8 @@ class Parameter(ResourceType):
     @staticmethod
     def _outputs(aws: AwsClients, name: str, found: dict[str, Any]) -> Values:
         arn = aws.arn("ssm", f"parameter/{name.removeprefix('/')}")
-        version, tier = found["Version"], found.get("Tier", "Standard")
+        version = found["Version"]
+        tier = found.get("Tier", "Standard")
         return {"arn": arn, "version": version, "tier": tier, "dataType": "text", "hasValueWo": True}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
@@ -99,7 +100,8 @@ class Parameter(ResourceType):
             unchanged = {"description", "keyId"} - set(change.names)
             arguments = self._put({name: value for name, value in new.items() if name not in unchanged})
             outputs = self._outputs(aws, id_, aws.call("ssm", "put_parameter", **arguments, Overwrite=True))
-        before, after = change.old.get("tags", {}), change.new.get("tags", {})
+        before = change.old.get("tags", {})
+        after = change.new.get("tags", {})
         target = {"ResourceType": "Parameter", "ResourceId": id_}
         removed = [name for name in before if name not in after]
         if removed:

@@ -54,7 +54,8 @@ _PARTIQL = {
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
     """Return the IAM permissions that a DynamoDB call needs, or None if it is not supported."""
-    action, parameters = call.action, call.parameters
+    action = call.action
+    parameters = call.parameters
     if action in _ITEM:
         return [_items(call, action, call.text("TableName"), [parameters.get(_ITEM[action])])]
     if action in _TABLE:

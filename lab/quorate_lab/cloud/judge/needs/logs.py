@@ -10,7 +10,8 @@ _ACTIONS = frozenset({"CreateLogStream", "FilterLogEvents", "GetLogEvents", "Put
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
     """Return the IAM permissions that a CloudWatch Logs call needs, or None if it is not supported."""
-    group, stream = call.text("logGroupName"), call.text("logStreamName") or ""
+    group = call.text("logGroupName")
+    stream = call.text("logStreamName") or ""
     if call.action in _ACTIONS and group:
         return [call.needs(call.name, call.arn("logs", f"log-group:{group}:log-stream:{stream}"))]
     return None

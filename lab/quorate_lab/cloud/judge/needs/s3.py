@@ -26,7 +26,8 @@ _KEY_USES = {"GetObject": "Decrypt", "PutObject": "GenerateDataKey"}
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
     """Return the IAM permissions that an S3 call needs, or None if it is not supported."""
-    permission, name = _PERMISSIONS.get(call.action), call.text("Bucket")
+    permission = _PERMISSIONS.get(call.action)
+    name = call.text("Bucket")
     if permission is None or name is None:
         return None
     if call.text("VersionId"):

@@ -11,7 +11,8 @@ _KEYS = {"sts:RoleSessionName": "RoleSessionName", "sts:ExternalId": "ExternalId
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
     """Return the IAM permissions that an STS call needs, or None if it is not supported."""
-    arn, parameters = call.text("RoleArn"), {name.partition(".")[0] for name in call.parameters}
+    arn = call.text("RoleArn")
+    parameters = {name.partition(".")[0] for name in call.parameters}
     # The lab cannot restrict a session to a session policy.
     if call.action != "AssumeRole" or arn is None or parameters & {"Policy", "PolicyArns"}:
         return None
