@@ -39,6 +39,27 @@ PRODUCT_PATHS = tuple(
 # looking through them for garbage takes a fifth of the time of a test on the lab's cloud.
 gc.set_threshold(10_000, 10, 10)
 
+# Pytest shows the values of a failed `assert` only in test files, conftest files and these modules.
+pytest.register_assert_rewrite(
+    "tests.lab.cluster.autoscaling",
+    "tests.lab.cluster.broken_engine",
+    "tests.lab.cluster.host_calls",
+    "tests.lab.cluster.pinned_shop",
+    "tests.lab.cluster.pool_cluster",
+    "tests.lab.project_steps",
+    "tests.unit.agent.model.upgrade_steps",
+    "tests.unit.agent.steward.drain.fake_cluster",
+    "tests.unit.agent.steward.jobs.job_steward",
+    "tests.unit.agent.steward.volumes.command_steps",
+    "tests.unit.components.provisioned.instance_account",
+    "tests.unit.components.provisioned.user_project",
+    "tests.unit.components.vpc.reachability",
+    "tests.unit.operations.app.database.managed_databases",
+    "tests.unit.operations.cluster.moto_commands",
+    "tests.unit.operations.cluster.pools.roll_checks",
+    "tests.unit.operations.deploy.release_steps",
+)
+
 # A lab would otherwise build and pull with this machine's own Docker.
 os.environ["QUORATE_LAB_OFFLINE"] = "1"
 

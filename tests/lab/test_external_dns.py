@@ -10,8 +10,7 @@ from quorate_lab.lab import Lab
 from ..package import conftest as package
 from ..package.lab_project import LabProject, write_application
 from .https.trust import trust_certificate
-from .test_grow import merge
-from .test_up import kill_when, tasks
+from .project_steps import kill_when, merge, tasks
 from .waiting import eventually
 
 pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]

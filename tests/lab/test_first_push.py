@@ -20,8 +20,8 @@ from ..package import conftest as package
 from ..package.installation import SYSTEM_PYTHON, Installation, run, uv
 from ..package.lab_project import LabProject, lab_project, write_application
 from ..package.tutorial import commands
-from .app.test_workflow import recorded
-from .test_grow import merge
+from .cloud_records import recorded
+from .project_steps import merge
 
 pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
 workspace = package.workspace

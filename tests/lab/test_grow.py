@@ -16,18 +16,10 @@ from ..package.installation import CHECKOUT
 from ..package.lab_project import LabProject, write_application
 from ..package.tutorial import commands
 from .https.trust import trust_certificate
-from .test_up import URL, lose_a_zone
+from .project_steps import URL, lose_a_zone, merge
 
 pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
 workspace, wheel, from_wheel = package.workspace, package.wheel, package.from_wheel
-
-
-def merge(file, path, keys):
-    section = document = yaml.safe_load(file.read_text())
-    for name in path:
-        section = section[name]
-    section |= keys
-    file.write_text(yaml.safe_dump(document))
 
 
 def lasting(lab):

@@ -1,30 +1,20 @@
 """Two commands take a repository to HTTPS in the lab, with an installed wheel and the small size."""
 
 import json
-import shlex
-import subprocess
-import time
-from pathlib import Path
 
 import pytest
 
 from quorate_lab.hosts import sweep
 from quorate_lab.hosts.registry import ADDRESS
 from quorate_lab.lab import Lab
-from quorate_lab.outside.outside_client import OutsideClient
-from quorate_lab.outside.steady_load import SteadyLoad
 
 from ..package import conftest as package
 from ..package.lab_project import LabProject, write_application
 from ..package.tutorial import commands
-from . import engine_api
-from .cluster.conftest import Witness
-from .https.trust import trust_certificate
-from .waiting import eventually
+from .project_steps import URL, kill_when, lose_a_zone, tasks
 
 pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
 workspace, wheel, from_wheel = package.workspace, package.wheel, package.from_wheel
-URL = "https://shop.example.com"
 
 
 def test_up_survives_a_kill_at_each_step_and_the_small_size_survives_a_zone(from_wheel, tmp_path):
@@ -61,38 +51,7 @@ def test_up_survives_a_kill_at_each_step_and_the_small_size_survives_a_zone(from
         lab.down()
 
 
-def kill_when(shop, command, has_started):
-    with subprocess.Popen(shlex.split(command), cwd=shop.root, env=shop.installation.environment) as process:
-        try:
-            eventually(lambda: process.poll() is not None or has_started(), 900)
-            assert process.poll() is None
-        finally:
-            process.kill()
-
-
-def tasks(lab, stack):
-    return engine_api.ask(Witness(lab).manager(), "/tasks", label=[f"com.docker.stack.namespace={stack}"])
-
-
 def identities(lab):
     return {host.instance_id for host in lab.hosts()} | {
         task["ID"] for task in tasks(lab, "shop") + tasks(lab, "quorate-ingress")
     }
-
-
-def lose_a_zone(shop, lab, scratch):
-    """Requests may fail until health checks notice the outage, but the other zones never stop serving."""
-    running = [task for task in tasks(lab, "shop") if task["Status"]["State"] == "running"]
-    web = next(task for task in running if "/web" in task["Spec"]["ContainerSpec"]["Image"])
-    zone = engine_api.ask(Witness(lab).manager(), f"/nodes/{web['NodeID']}")["Spec"]["Labels"]["quorate.zone"]
-    trusted = Path(trust_certificate(lab, scratch)[1]).read_text()
-    with SteadyLoad(OutsideClient(lab.names), f"{URL}/", 5, certificates=trusted) as load:
-        shop.quorate(f"lab zone down {zone}")
-        lost = time.time()
-        for _ in range(6):
-            served = load.tally().answers.total()
-            time.sleep(15)
-            assert load.tally().answers.total() > served
-    print(load.tally())
-    assert all(failure.sent_at < lost + 60 for failure in load.tally().failures), load.tally()
-    shop.quorate(f"lab zone up {zone}")

@@ -6,9 +6,8 @@ from quorate_transcripts.steps import Run, Scenario, Show
 # Lab nodes cannot pull the official image, so use the one that the stack's test builds.
 _PUSH_POSTGRES = """
 from quorate_lab.lab import Lab
-from lab.cluster.postgres import push_postgres
-from lab.examples.test_postgres import START
-print(push_postgres(Lab().hosts()[0].docker_host, "postgres", START, ["psql", "pg_isready"]))
+from lab.cluster.postgres import OFFICIAL_START, push_postgres
+print(push_postgres(Lab().hosts()[0].docker_host, "postgres", OFFICIAL_START, ["psql", "pg_isready"]))
 """
 _DEPLOY = "quorate cluster deploy shop compose.yaml --content-names"
 

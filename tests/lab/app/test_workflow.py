@@ -3,7 +3,6 @@
 import json
 import shlex
 from dataclasses import replace
-from urllib.request import urlopen
 
 import pytest
 import yaml
@@ -12,6 +11,7 @@ from quorate.operations.github.workflows import Workflow, workflow_files
 from quorate_lab.clients import REGION
 
 from ...github_tokens import GITHUB, assume
+from ..cloud_records import recorded
 from ..cluster.conftest import Witness
 from ..cluster.operator_user import CLUSTER, operator_of
 from .conftest import CONFIG
@@ -39,11 +39,6 @@ UNCOUNTED = {
     # Needed only for expired revisions, and if the first lookup of the nodes fails.
     *("ecr:BatchDeleteImage", "autoscaling:DescribeAutoScalingGroups"),
 }
-
-
-def recorded(lab, kind):
-    with urlopen(f"{lab.endpoint}/quorate-lab/{kind}") as response:
-        return json.load(response)[kind]
 
 
 def run_job(developer):

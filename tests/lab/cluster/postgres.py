@@ -28,6 +28,17 @@ exec busybox su -s /bin/sh nobody -c '
     exec /pg/postgres -k /tmp -h 127.0.0.1 -c shared_buffers=8MB -c recovery_init_sync_method=syncfs'
 """
 """Like the official image, this initializes an empty volume, so a blank volume shows as lost rows."""
+OFFICIAL_START = f"""
+busybox chown nobody {DATA} && busybox chmod 700 {DATA}
+exec busybox su -s /bin/sh nobody -c '
+    export PGDATA={DATA}
+    if [ ! -e $PGDATA/PG_VERSION ]; then
+        /pg/initdb -U postgres --no-locale --wal-segsize=1 --pwfile=$POSTGRES_PASSWORD_FILE || exit
+        echo "host all all all scram-sha-256" >>$PGDATA/pg_hba.conf
+    fi
+    exec /pg/postgres -k /tmp -h 0.0.0.0 -c shared_buffers=8MB'
+"""
+"""The part of the official image's entrypoint that the example relies on."""
 
 
 def push_postgres(engine, name="postgres", start=START, clients=()):

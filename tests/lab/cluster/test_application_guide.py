@@ -12,11 +12,10 @@ from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
 from .. import debian_13, engine_api
-from ..examples.test_postgres import START
 from ..outages.operations_page import Operator
 from .conftest import Witness, folder
 from .operator_user import CLUSTER
-from .postgres import push_postgres
+from .postgres import OFFICIAL_START, push_postgres
 
 pytestmark = pytest.mark.part("everyday")
 STACK = ROOT / "tests/lab/cluster/shop_stack.yaml"
@@ -60,7 +59,9 @@ class Shell:
             "no_proxy": "127.0.0.1",
             "QUORATE_CLUSTER": CLUSTER,
             "WEB_IMAGE": cluster.push_image(),
-            "POSTGRES_IMAGE": push_postgres(cluster.manager(), "postgres", START, ["psql", "pg_isready"]),
+            "POSTGRES_IMAGE": push_postgres(
+                cluster.manager(), "postgres", OFFICIAL_START, ["psql", "pg_isready"]
+            ),
         }
         self.directory = directory
         (directory / "compose.yaml").write_text(STACK.read_text())

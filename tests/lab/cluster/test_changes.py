@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import json
-import threading
-from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
-from typing import NamedTuple
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import pytest
 
@@ -15,9 +12,9 @@ from quorate.errors import QuorateError
 from quorate_lab.lab import Lab
 from quorate_lab.status import zone_of
 
-from .. import engine_api
 from ..waiting import eventually
 from .conftest import Witness, folder
+from .member_polls import members_seen, polling
 
 THREE = {"quorate:managers": "3"}
 ACCEPTED = {"quorate:acceptExposure": "true"}
@@ -121,53 +118,6 @@ def test_a_warm_instance_has_its_images_and_joins_when_the_pool_grows(witness: W
     assert image in witness.docker(str(host.docker_host), "images", "--format", "{{.Repository}}")
     # The warm pool is refilled.
     assert eventually(lambda: (new := warm_instances()) and instance not in new)
-
-
-@contextmanager
-def polling(poll: Callable[[], None], pause: float) -> Iterator[None]:
-    """Call `poll` every `pause` seconds until the block ends."""
-    done = threading.Event()
-
-    def repeat() -> None:
-        while not done.wait(pause):
-            poll()
-
-    with ThreadPoolExecutor(1) as pool:
-        future = pool.submit(repeat)
-        try:
-            yield
-        finally:
-            done.set()
-            future.result()
-
-
-class MembersPoll(NamedTuple):
-    """The managers at one poll. `changing` counts nodes that are joining or leaving Raft."""
-
-    members: int
-    reachable: int
-    changing: int
-
-    @property
-    def has_quorum(self) -> bool:
-        return self.reachable > self.members // 2
-
-
-@contextmanager
-def members_seen(engine: str) -> Iterator[list[MembersPoll]]:
-    """Poll the engine's list of managers until the block ends, and collect the results."""
-    polls: list[MembersPoll] = []
-
-    def poll() -> None:
-        with suppress(OSError, AssertionError):  # during an election
-            nodes = engine_api.ask(engine, "/nodes")
-            members = [node["ManagerStatus"] for node in nodes if node.get("ManagerStatus")]
-            reachable = sum(member["Reachability"] == "reachable" for member in members)
-            changing = sum((n["Spec"]["Role"] == "manager") != bool(n.get("ManagerStatus")) for n in nodes)
-            polls.append(MembersPoll(len(members), reachable, changing))
-
-    with polling(poll, 0.05):
-        yield polls
 
 
 def test_shrinking_from_five_to_three_managers_removes_one_at_a_time_with_quorum(witness: Witness):

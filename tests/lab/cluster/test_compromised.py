@@ -5,42 +5,19 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-from pathlib import Path
 from typing import Any
 from urllib.request import urlopen
 
 import pytest
 
-from quorate_lab.daemon.running_lab import AWS_PORT
-from quorate_lab.hosts.fabric import AWS_ADDRESS
-
 from ..waiting import eventually
 from .conftest import Witness
 from .escalations import POOL, TABLE, TOKEN, escalation_calls, hook, item, own_report
-
-ATTEMPTS = Path(__file__).with_name("attempt_calls.py")
+from .host_calls import attempt
 
 
 def taken_over(shared: Witness, role: str) -> Any:
     return next(host for host in shared.lab.hosts() if host.role == role)
-
-
-def attempt(shared: Witness, host: Any, attempts: list[list[Any]]) -> dict[str, str]:
-    """Make the calls inside the host with its own credentials, and return each outcome."""
-    argv, environment = shared.lab.exec_argv(
-        host.name, [sys.executable, "-c", ATTEMPTS.read_text(), f"http://{AWS_ADDRESS}:{AWS_PORT}"]
-    )
-    result = subprocess.run(
-        argv,
-        env=environment,
-        input=json.dumps(attempts),
-        capture_output=True,
-        text=True,
-        timeout=120,
-        check=False,
-    )
-    assert result.returncode == 0, result.stderr
-    return dict(json.loads(result.stdout))
 
 
 def calls(operation: str) -> str:

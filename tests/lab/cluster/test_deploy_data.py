@@ -8,7 +8,7 @@ import pytest
 
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 
-from .test_pins import running_shop
+from .pinned_shop import running_shop
 
 pytestmark = pytest.mark.part("safety")
 

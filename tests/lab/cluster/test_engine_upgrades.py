@@ -12,9 +12,9 @@ from quorate_lab.outside.outside_client import OutsideClient
 from ..ingress.ingress_lab import IngressSite
 from ..ingress.steps_under_load import under_load
 from ..waiting import eventually
+from .broken_engine import break_engine
 from .operator_user import REPOSITORY
 from .released_agents import install_released_agent
-from .test_operators import break_engine
 from .upgrading import NEWEST, OLDEST, aged_cluster
 
 pytestmark = pytest.mark.part("upgrade")

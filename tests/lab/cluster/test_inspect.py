@@ -12,7 +12,7 @@ from ..waiting import eventually
 from .conftest import IMAGE, Witness, folder
 from .deploying import Deployer
 from .operator_user import CLUSTER, operator_of
-from .test_pool_operations import Pool
+from .pool_cluster import PoolCluster
 
 pytestmark = [pytest.mark.part("everyday"), pytest.mark.timeout(600)]
 
@@ -43,7 +43,7 @@ def pool(tmp_path_factory):
             )
             result = deployer.deploy(file, "--timeout", "120")
             assert result.code == 0, result.said
-            yield Pool(witness, operator)
+            yield PoolCluster(witness, operator)
 
 
 def document(pool, command):

@@ -8,9 +8,9 @@ from quorate.swarm.cloud.inventory_store import decode
 
 from ..example_stacks import wait_running
 from ..waiting import eventually
+from .autoscaling import POOL, size, with_pools
 from .conftest import Witness
 from .operator_user import operator_of
-from .test_scaled_pools import POOL, size, with_pools
 
 pytestmark = pytest.mark.part("safety")
 

@@ -21,9 +21,9 @@ from ..outages.operations_page import Operator
 from ..waiting import eventually
 from .conftest import folder
 from .database_cluster import SERVICE, VOLUME, database_cluster
+from .local_volume_files import ADD_FILES, LOCAL
 from .operator_user import CLUSTER
 from .postgres import DATA, Connection
-from .test_volume_commands import ADD_FILES, LOCAL
 
 pytestmark = pytest.mark.part("everyday")
 

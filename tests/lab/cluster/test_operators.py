@@ -5,7 +5,6 @@ from __future__ import annotations
 import itertools
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -21,6 +20,7 @@ from botocore.exceptions import ClientError
 from quorate_lab.pulumi_engine import Action
 
 from ..waiting import eventually
+from .broken_engine import break_engine
 from .conftest import Witness
 from .operator_user import CLUSTER, REPOSITORY, Operator
 
@@ -49,19 +49,6 @@ result = run_task("scale", pool="general", size=size, cluster=cluster, say=print
 sys.exit(result["exit_code"])
 """
 """Runs the scale playbook task, and kills itself with SIGKILL after a given number of write calls."""
-
-
-def break_engine(image: Path) -> None:
-    """Make an image's engine fail to start, and shorten join's wait for it from minutes to seconds."""
-    engine, agent = image / "usr/local/sbin/dockerd", image / "opt/quorate/quorate"
-    engine.parent.mkdir(parents=True)
-    engine.write_text("#!/bin/sh\nsleep 1; exit 1\n")
-    engine.chmod(0o755)
-    shutil.copytree(REPOSITORY / "infra/quorate", agent, ignore=shutil.ignore_patterns("__pycache__"))
-    join = agent / "agent/join/__main__.py"
-    shortened = join.read_text().replace("ENGINE_SECONDS = 180.0", "ENGINE_SECONDS = 3.0")
-    assert shortened != join.read_text()
-    join.write_text(shortened)
 
 
 def test_the_operator_iam_policy_is_enough_to_read_status_and_drain_a_worker(

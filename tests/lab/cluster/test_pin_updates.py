@@ -8,7 +8,7 @@ import pytest
 
 from ..engine_api import ask
 from ..waiting import eventually
-from .test_pins import DB, PIN, running_shop
+from .pinned_shop import DB, PIN, running_shop
 
 pytestmark = pytest.mark.part("safety")
 

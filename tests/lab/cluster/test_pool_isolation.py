@@ -17,7 +17,7 @@ from quorate_lab.lab import Lab
 from ..waiting import eventually
 from .conftest import Witness, folder
 from .escalations import TABLE, TOKEN, hook, item
-from .test_compromised import attempt
+from .host_calls import attempt
 
 pytestmark = pytest.mark.part("account")
 

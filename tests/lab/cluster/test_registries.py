@@ -15,7 +15,7 @@ from quorate_lab.hosts.fabric import REGISTRY_ADDRESS
 from quorate_lab.lab import Lab
 
 from ...certificates import self_signed
-from ...unit.settings.schema.test_engine import BAD_LOG_OPTIONS, GOOD_LOG_OPTIONS
+from ...unit.settings.schema.log_options import BAD_LOG_OPTIONS, GOOD_LOG_OPTIONS
 from .. import engine_api
 from ..docker_cli import run_docker
 from ..waiting import eventually

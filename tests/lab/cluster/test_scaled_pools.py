@@ -8,7 +8,6 @@ from collections import Counter
 from functools import partial
 from itertools import groupby
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -20,13 +19,12 @@ from ..apache_bench import run_ab
 from ..example_stacks import deploy_ingress, deploy_stack, wait_running
 from ..timers import shorten_timers
 from ..waiting import eventually
+from .autoscaling import POOL, recording, replicas, scaling, size, with_pools
 from .conftest import Witness
 from .operator_user import CLUSTER, operator_of
-from .test_scaled_services import recording, replicas, scaling
 
 pytestmark = pytest.mark.part("autoscaling")
 
-POOL = {"min": 1, "max": 6, "instanceTypes": ["t3.small"], "autoscale": True, "unneededSeconds": 10}
 # Every lab host reports the machine's CPUs, so capacity is limited to one task per node instead.
 ONE_PER_NODE = """
 version: "3.8"
@@ -41,16 +39,6 @@ services:
         quorate.scale.max: "4"
         quorate.scale.down-window: 30s
 """
-
-
-def with_pools(*pools: dict[str, Any]) -> dict[str, str]:
-    return {"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": json.dumps(pools)}
-
-
-def size(cluster: Witness, pool: str) -> tuple[int, int]:
-    """Return the group's desired capacity and instance count, according to AWS."""
-    group = cluster.groups()[f"{CLUSTER}-worker-{pool}"]
-    return group["DesiredCapacity"], len(group["Instances"])
 
 
 def test_a_pool_scales_from_two_to_four_nodes_and_back_without_a_failed_request(

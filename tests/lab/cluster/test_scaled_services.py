@@ -3,26 +3,21 @@
 from __future__ import annotations
 
 import json
-import signal
-import subprocess
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 
 from quorate_lab.lab import Lab
 
-from .. import engine_api
 from ..agent.cluster import BackgroundLoop
 from ..apache_bench import run_ab
 from ..example_stacks import deploy_ingress, deploy_stack, wait_running
 from ..waiting import eventually
+from .autoscaling import recording, replicas, scaling
 from .conftest import Witness
-from .operator_user import CLUSTER, REPOSITORY, Operator, operator_of
+from .operator_user import Operator, operator_of
 
 SMALL = {
     "quorate:managers": "1",
@@ -43,18 +38,6 @@ services:
         quorate.scale.max: "{MAX_REPLICAS}"
         quorate.scale.down-window: 45s
 """
-
-
-def replicas(engine: str, service: str) -> int:
-    return int(engine_api.ask(engine, f"/services/{service}")["Spec"]["Mode"]["Replicated"]["Replicas"])
-
-
-def scaling(operator: Operator) -> dict[str, Any]:
-    result = operator.cluster("status", "--scaling", "--json")
-    assert result.returncode == 0, result.stderr
-    report = json.loads(result.stdout)["scaling"]
-    assert report, "the leader has not reported yet"
-    return report
 
 
 def test_scaling_status_shows_a_restored_count_and_an_invalid_scale_label(
@@ -82,18 +65,6 @@ def test_scaling_status_shows_a_restored_count_and_an_invalid_scale_label(
         assert replicas(engine, "mistyped") == 1
     finally:
         shared.docker(engine, "service", "rm", "scaled", "mistyped", check=False)
-
-
-@contextmanager
-def recording(operator: Operator, file: Path) -> Iterator[None]:
-    """Runs `scaling --record` until the block ends, and then presses Ctrl-C."""
-    command = [REPOSITORY / "scripts/cluster", "scaling", "--record", file, "--cluster", CLUSTER]
-    with subprocess.Popen(["env", "--default-signal=INT", *command], env=operator.environment) as process:
-        try:
-            yield
-        finally:
-            process.send_signal(signal.SIGINT)
-    assert process.returncode == 130
 
 
 @pytest.mark.part("autoscaling")

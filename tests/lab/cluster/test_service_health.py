@@ -12,7 +12,7 @@ from ..waiting import eventually
 from .conftest import Witness, folder
 from .deploying import Deployer
 from .operator_user import operator_of
-from .test_pool_operations import Pool
+from .pool_cluster import PoolCluster
 
 pytestmark = pytest.mark.part("aging")
 
@@ -34,7 +34,7 @@ def pool():
         witness = Witness(Lab(directory))
         witness.lab.up(CONFIG)
         with operator_of(witness, witness.lab.deploy(CONFIG)["operatorPolicy"]) as operator:
-            yield Pool(witness, operator)
+            yield PoolCluster(witness, operator)
 
 
 @pytest.fixture

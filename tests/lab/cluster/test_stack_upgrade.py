@@ -7,8 +7,8 @@ from quorate_lab.pulumi_engine import Action
 
 from ...recorded_stacks import provision
 from .conftest import Witness, folder
+from .member_polls import members_seen
 from .released_agents import install_released_agent
-from .test_changes import members_seen
 
 RECORDED_IMAGE = "ami-785db401"
 

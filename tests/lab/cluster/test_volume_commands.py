@@ -9,25 +9,13 @@ from quorate.contract.durable_volumes import TAG_DATA_OF
 
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
+from .local_volume_files import ADD_FILES, LOCAL
 from .postgres import DATA, push_postgres
 from .released_agents import install_released_agent
 
 pytestmark = pytest.mark.part("volumes")
 
 ZONES = ["use1-az2", "use1-az4"]
-LOCAL = f"/var/lib/docker/volumes/{VOLUME}/_data"
-ADD_FILES = """
-import os, sys
-os.mkdir(extra := sys.argv[1] + "/extra", 0o750)
-with open(f"{extra}/file", "w") as file:
-    file.write(sys.argv[2])
-os.link(f"{extra}/file", f"{extra}/hard")
-os.symlink("file", f"{extra}/soft")
-os.setxattr(f"{extra}/file", "user.origin", b"test")
-os.chown(f"{extra}/file", 1234, 5678)
-os.chown(extra, 65534, 65534)
-os.chmod(f"{extra}/file", 0o2644)
-"""
 
 
 class Killed(Exception):

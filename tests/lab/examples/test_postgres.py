@@ -11,7 +11,7 @@ from quorate.swarm.state.services import constraints_of
 from .. import engine_api
 from ..cluster.database_cluster import SERVICE, database_cluster
 from ..cluster.deploying import STACK
-from ..cluster.postgres import DATA, push_postgres
+from ..cluster.postgres import OFFICIAL_START, push_postgres
 from ..docker_cli import docker
 from ..example_stacks import EXAMPLES, deploy_stack, running_tasks
 from ..waiting import eventually
@@ -20,17 +20,6 @@ pytestmark = pytest.mark.part("volumes")
 
 FIRST, SECOND = "use1-az1", "use1-az2"
 """The lab's Auto Scaling breaks ties in favor of the first zone, so the volume goes into the second."""
-START = f"""
-busybox chown nobody {DATA} && busybox chmod 700 {DATA}
-exec busybox su -s /bin/sh nobody -c '
-    export PGDATA={DATA}
-    if [ ! -e $PGDATA/PG_VERSION ]; then
-        /pg/initdb -U postgres --no-locale --wal-segsize=1 --pwfile=$POSTGRES_PASSWORD_FILE || exit
-        echo "host all all all scram-sha-256" >>$PGDATA/pg_hba.conf
-    fi
-    exec /pg/postgres -k /tmp -h 0.0.0.0 -c shared_buffers=8MB'
-"""
-"""The part of the official image's entrypoint that the example relies on."""
 
 
 def workers(cluster):
@@ -59,7 +48,7 @@ def test_the_postgres_example_keeps_its_volume_through_scale_in_roll_and_termina
     zones = [FIRST, SECOND]
     with database_cluster(tmp_path, pool={"zones": zones}) as cluster:
         engine, compose = cluster.manager(), str(EXAMPLES / "postgres/compose.yaml")
-        image = push_postgres(engine, "official-postgres", START, ["psql", "pg_isready"])
+        image = push_postgres(engine, "official-postgres", OFFICIAL_START, ["psql", "pg_isready"])
         monkeypatch.setenv("POSTGRES_IMAGE", image)
         monkeypatch.setenv("DB_SIZE", "2")
         (password := tmp_path / "password").write_text("example")

@@ -3,9 +3,7 @@
 import json
 import subprocess
 import time
-from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
-from urllib.request import Request, urlopen
 
 import pytest
 
@@ -17,7 +15,8 @@ from ..cluster.operator_user import CLUSTER
 from ..cluster.upgrading import NEWEST, aged_cluster
 from ..outages.conftest import ZONES
 from ..waiting import eventually
-from .test_alert_rules import RULES
+from .alert_rules import RULES
+from .zone_capacity import without_capacity
 
 pytestmark = [pytest.mark.part("monitoring"), pytest.mark.timeout(1800)]
 MANAGER_MISSING = {"quorum-at-risk", "survival-goal"}
@@ -73,16 +72,6 @@ def alarms(site):
     site.alarms.set_delays(short=True)
     site.alarms.become()
     return site.alarms
-
-
-@contextmanager
-def without_capacity(site, zone):
-    url = f"{site.lab.endpoint}/quorate-lab/zones/{zone}"
-    urlopen(Request(url, method="PUT")).close()
-    try:
-        yield
-    finally:
-        urlopen(Request(url, method="DELETE")).close()
 
 
 def test_losing_a_zone_and_then_quorum_raises_alarms_that_clear_after_recovery(site, alarms):

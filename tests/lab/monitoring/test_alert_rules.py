@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-from pathlib import Path
 
 import pytest
 
@@ -10,8 +9,9 @@ from quorate.contract.metrics import Metric
 from quorate.settings import Settings
 from quorate.settings.alarms import alarms_of
 
+from .alert_rules import RULES
+
 pytestmark = pytest.mark.part("monitoring")
-RULES = Path(__file__).parents[3] / "examples/prometheus-alerts.yml"
 STACK = {"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678", "backup": True}
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 ALARMS = alarms_of(Settings.model_validate(STACK | {"workers": [POOL], "durableVolumes": True}))

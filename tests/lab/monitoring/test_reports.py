@@ -16,7 +16,7 @@ from ..cluster.conftest import folder
 from ..cluster.operator_user import CLUSTER, operator_of
 from ..outages.conftest import ZONES, OutageWitness
 from ..waiting import eventually
-from .test_alarms import without_capacity
+from .zone_capacity import without_capacity
 
 pytestmark = [pytest.mark.part("safety"), pytest.mark.timeout(900)]
 POOL = {"name": "general", "min": 0, "max": 1, "instanceTypes": ["t3.small"], "zones": [ZONES[0]]}

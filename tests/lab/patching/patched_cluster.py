@@ -13,11 +13,11 @@ from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ...github_tokens import GITHUB, assume
+from ..cluster.broken_engine import break_engine
 from ..cluster.conftest import folder
 from ..cluster.database_cluster import ZONE
 from ..cluster.operator_user import CLUSTER, Operator
 from ..cluster.postgres import DATA, RecordingClient, push_postgres
-from ..cluster.test_operators import break_engine
 from ..cluster.upgrading import UpgradeSite
 from ..ingress.ingress_lab import IngressSite
 from ..ingress.steps_under_load import TIMEOUT

@@ -14,7 +14,7 @@ from quorate.operations.app.routes.ingress_specs import node_services, router_se
 from quorate_lab.cloud.metric_filters import matches
 from quorate_lab.hosts.example_images import example_rootfs
 
-from ...unit.operations.app.routes.test_routes import HTTPS
+from ...unit.operations.app.routes.routed_site import HTTPS
 from ..https.stand_in_images import haproxy_rootfs
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair

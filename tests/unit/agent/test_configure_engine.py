@@ -22,7 +22,7 @@ from quorate.agent.metadata import Metadata
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Failed
 
-from .test_metadata import FACTS, Service, service
+from .fake_metadata import FACTS, MetadataService, service
 
 __all__ = ["service"]
 
@@ -43,7 +43,7 @@ def node(tmp_path: Path) -> Environment:
 
 
 @pytest.fixture
-def boot(node: Environment, service: Service, monkeypatch: pytest.MonkeyPatch) -> Boot:
+def boot(node: Environment, service: MetadataService, monkeypatch: pytest.MonkeyPatch) -> Boot:
     """Configure the node from user data with these keys, and return all files in /etc/docker."""
     monkeypatch.setitem(FACTS, RANGES, "10.20.0.0/16\n100.64.0.0/16")
 

@@ -12,7 +12,7 @@ from quorate.contract.durable_volumes import DurableVolume, Role, VolumeRegistry
 from quorate.contract.volume_options import VolumeOptions
 
 from .conftest import ACCOUNT, changed, run
-from .test_pin_volumes import plan_of, templates_of
+from .stack_inputs import plan_of, templates_of
 
 KEY = f"arn:aws:kms:us-east-1:{ACCOUNT}:key/{'0' * 36}"
 POOL = {"name": "general", "min": 1, "max": 1}

@@ -7,7 +7,7 @@ import pytest
 from quorate.settings.parsing import parse
 from quorate.settings.problems import SettingsRefused
 
-from ..settings.schema.test_backup import BASE
+from ..settings.schema.base_config import BASE
 
 GROUP = "aws:cloudwatch/logGroup:LogGroup"
 APPEND = ["logs:CreateLogStream", "logs:PutLogEvents"]

@@ -9,24 +9,11 @@ from quorate.settings import Region, Settings
 from quorate.settings.schema.fields import model_within
 
 from .conftest import ACCOUNT, ZONES, Answers, changed, run
+from .own_program import TRIAL, deployed
 
 REGION = Region("us-east-1", "aws", ACCOUNT, {zone: name for name, zone in ZONES.items()})
 POOL = {"name": "web", "min": 1, "max": 2, "instance_types": ["t3.small"]}
-TRIAL = {
-    "zones": ["use1-az1"],
-    "image": "ami-12345678",
-    "managers": 1,
-    "survive": "none",
-    "managers_schedulable": True,
-}
 UNSAFE = TRIAL | {"zones": ["use1-az1", "use1-az2"], "layout": [3, 2], "survive": "zone"}
-
-
-def deployed(program, outputs=None, config=None):
-    stack, error = run(config or {}, program=program, project="shop", answers=Answers(outputs=outputs))
-    if error:
-        raise error
-    return stack
 
 
 def urns(stack):

@@ -13,7 +13,7 @@ from quorate.contract.user_data import read_user_data
 from quorate.settings.validation.service_roles import LONGEST_POLICY
 
 from .conftest import ACCOUNT
-from .test_own_program import TRIAL, deployed
+from .own_program import TRIAL, deployed
 
 ROLE, POLICY = "aws:iam/role:Role", "aws:iam/rolePolicy:RolePolicy"
 ATTACHMENT = "aws:iam/rolePolicyAttachment:RolePolicyAttachment"

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from .test_pin_volumes import plan_of, templates_of
+from .stack_inputs import plan_of, templates_of
 
 CERTIFICATE = "arn:aws:acm:us-east-1:123456789012:certificate/00000000-0000-0000-0000-000000000000"
 HTTPS = {"name": "https", "port": 443, "protocol": "tls", "certificate": CERTIFICATE}

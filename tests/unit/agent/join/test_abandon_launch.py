@@ -19,7 +19,7 @@ from quorate.errors import EXIT_UNKNOWN, Failed, Unknown
 from quorate.swarm.docker.client import Membership
 from quorate.swarm.state.snapshot import Claim
 
-from .test_init_claim import MANAGER
+from .manager_user_data import MANAGER
 
 OURS = Claim("READY", cluster_id="ours", addresses=("10.0.0.2:2377",))
 NO_FILES = Environment("", "", Path(), Path("/nonexistent"), Path("/nonexistent"))

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
-from pathlib import Path
 from typing import Any, cast
 from unittest.mock import patch
 
@@ -26,16 +25,13 @@ from quorate.agent.join.init_claim import CLAIM_SECONDS
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.plan import Plan, PlannedSlot
-from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import EngineRefused, Membership
 from quorate.swarm.retry import Backoff
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance
 
 from ..scenes import plan_of, whole
-
-CONTRACT = Path(__file__).resolve().parents[3] / "contract"
-MANAGER = read_user_data((CONTRACT / "reader_1/user_data_manager.json").read_bytes())
+from .manager_user_data import MANAGER
 
 
 class Killed(BaseException):

@@ -20,7 +20,7 @@ from quorate.swarm.cloud.errors import Absent
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
 
 from ..scenes import plan_of, whole
-from .test_init_claim import MANAGER
+from .manager_user_data import MANAGER
 
 OWN, OTHER = PlannedSlot(str(MANAGER.slot), "z", MANAGER.group), PlannedSlot("manager-z-2", "z", "other")
 READY = Claim("READY", cluster_id="ours", addresses=("10.0.0.2:2377",))

@@ -24,7 +24,7 @@ from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
 
 from ..scenes import plan_of, whole
-from .test_init_claim import MANAGER
+from .manager_user_data import MANAGER
 
 CLAIM = Claim("READY", cluster_id="ours", addresses=("10.0.0.1:2377", "10.0.0.2:2377"))
 SLOT = PlannedSlot(str(MANAGER.slot), "z", MANAGER.group)

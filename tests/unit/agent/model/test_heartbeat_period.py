@@ -6,7 +6,7 @@ from itertools import groupby
 
 import pytest
 
-from .test_upgrades import FOLLOWER
+from .upgrade_steps import FOLLOWER
 from .world import World
 
 SECOND = 10**9

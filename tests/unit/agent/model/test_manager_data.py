@@ -13,7 +13,7 @@ from quorate.swarm.rules.termination import Assessment
 
 from . import cloud
 from .processes import Violation
-from .test_upgrades import FOLLOWER, LAST_FOLLOWER, report, run_until
+from .upgrade_steps import FOLLOWER, LAST_FOLLOWER, report, run_until
 from .world import World
 
 HOOK_SECONDS = 200.0

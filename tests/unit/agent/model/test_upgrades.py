@@ -8,14 +8,12 @@ import pytest
 
 from quorate.agent.steward.membership import check_voters, mixed_engines
 from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, BackupConfig, BackupStatus
-from quorate.contract.reports import read_report
 from quorate.swarm.cloud.dynamodb import TableItems
 
 from .processes import Violation
 from .raft import NEW_ENGINE, OLD_ENGINE
+from .upgrade_steps import FOLLOWER, LAST_FOLLOWER, report, run_until, voters
 from .world import World
-
-FOLLOWER, LAST_FOLLOWER = "manager-use1-az2-1", "manager-use1-az4-1"
 
 
 @pytest.fixture
@@ -36,27 +34,8 @@ def start():
         yield start
 
 
-def voters(world):
-    return {node.instance for node in world.cluster().members() if node.has_log}
-
-
-def report(world):
-    return read_report(world.cloud.table["report"]["document"]["S"])
-
-
 def put(world, item, document):
     world.cloud.table[item] = {"id": {"S": item}, "document": {"S": document}}
-
-
-def run_until(world, condition=lambda answer: answer.finished, *, full=True):
-    for _ in range(1000):
-        world.pass_by(1.0)
-        assert not full or len(voters(world)) >= len(world.slots)
-        assert sum(not world.cloud.instances[voter].stays for voter in voters(world)) <= 2 - full
-        requests = TableItems(world.cloud.table).requests()
-        if requests.answer and requests.answer.request == requests.request.id and condition(requests.answer):
-            return requests.answer
-    pytest.fail(f"timed out: {requests.answer}")
 
 
 def assert_upgraded(world):

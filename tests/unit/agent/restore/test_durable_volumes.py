@@ -4,8 +4,8 @@ import pytest
 
 from quorate.contract.volume_options import DRIVER
 
+from .held_services import restore, spec, start
 from .scheduler import Scheduler
-from .test_hold import restore, spec, start
 
 
 def durable(source, replicas=1):

@@ -4,26 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.agent.restore.hold import SchedulingHold
 from quorate.agent.restore.steadiness import HOLD_SECONDS, STARTUP_SECONDS, STEADY_SECONDS, Steadiness
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_INSTANCE
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, constraints_of
 
+from .held_services import restore, spec, start
 from .scheduler import Scheduler
-
-OWN = {"Constraints": ["node.role==worker"]}
-
-
-def spec(name, volume=None, replicas=1, **labels):
-    mounts = [] if volume is None else [{"Type": "volume", "Source": volume, "Target": "/data"}]
-    template = {"ContainerSpec": {"Mounts": mounts}, "Placement": OWN}
-    return {
-        "Name": name,
-        "Labels": labels,
-        "Mode": {"Replicated": {"Replicas": replicas}},
-        "TaskTemplate": template,
-    }
 
 
 def pinned(node):
@@ -33,25 +20,6 @@ def pinned(node):
 @pytest.fixture
 def swarm():
     return Scheduler("a", "b", "c")
-
-
-def start(swarm, survivors="abc", reported=None):
-    hold = SchedulingHold(swarm, "manager", lambda: None, lambda: swarm.now, swarm.sleep)
-    hold.begin({f"i-{node}" for node in survivors})
-    for node in survivors:
-        hold.admit(f"i-{node}", node, {}, (reported or {}).get(node, ()))
-    hold.place_stateful_tasks()
-    hold.release()
-    return hold
-
-
-def restore(swarm, *arguments, **options):
-    hold = start(swarm, *arguments, **options)
-    while not hold.await_steady_tasks():
-        pass
-    hold.release_stateful_tasks()
-    hold.check_placement()
-    return sorted(hold.warnings)
 
 
 def test_a_restore_keeps_a_task_on_its_node_while_it_waits_for_a_dependency(swarm):

@@ -19,7 +19,7 @@ from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Wor
 from quorate.swarm.state.snapshot import Node
 
 from ..scenes import snapshot_of, whole
-from .test_observe import HealthyCluster
+from .healthy_cluster import HealthyCluster
 
 
 @dataclass

@@ -22,8 +22,8 @@ from quorate.swarm.state.swarm_spec import SwarmSpec
 
 from ..scenes import changed, snapshot_of, whole
 from .autoscale.played_pools import Fleet, PlayedPools
-from .autoscale.test_volume_nodes import in_zone_a
-from .volumes.test_moves import forced, moved, running
+from .autoscale.volume_cluster import in_zone_a
+from .volumes.move_steps import forced, moved, running
 from .volumes.world import UNRESPONSIVE
 
 HOLD = DrillHold("d1", "a drill of zone b is in progress")

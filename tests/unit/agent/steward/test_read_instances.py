@@ -17,7 +17,7 @@ from quorate.swarm.state.inventories import Inventories, NodeInventory, Replicas
 from quorate.swarm.state.snapshot import Node
 
 from ..model.cloud import ZONES
-from .test_observe import HealthyCluster
+from .healthy_cluster import HealthyCluster
 
 MANAGERS = {f"i-0{number}" for number in range(1, 6)}
 PROBES = {"i-06", "i-07", "i-08"}  # the first worker of each zone

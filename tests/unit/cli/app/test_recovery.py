@@ -8,7 +8,7 @@ from quorate.errors import Unknown
 from quorate.operations.app import release
 
 from ....memory_swarm.cluster import IMAGE, service
-from .test_releases import CRASH, DATA, migrated
+from ...operations.app.release_services import CRASH, DATA, migrated
 
 pytestmark = pytest.mark.slow
 

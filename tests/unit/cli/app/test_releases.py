@@ -6,16 +6,9 @@ import pytest
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.site import routed
+from ...operations.app.release_services import CRASH, DATA, migrated
 
 pytestmark = pytest.mark.slow
-
-MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
-CRASH = "echo no module named redis >&2;" + "echo in the supervisor >&2;" * 60 + "exit 3"
-DATA = {"volumes": {"data": {"driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/"}}}}
-
-
-def migrated(version, web="sleep 99999", migrate="true"):
-    return {"migrate": service(version, migrate), "web": service(version, web, depends_on=MIGRATED)}
 
 
 def test_a_failed_release_prints_its_log_and_restores_the_previous_one(shop):

@@ -8,7 +8,7 @@ from quorate.cli.cluster import restore
 from quorate.contract.restore import RestoreFailed
 from quorate.operations.cluster.restore import client, run
 
-from ...operations.cluster.restore.test_restore_zone_outage import HEALTHY, Region
+from ...operations.cluster.restore.outage_region import HEALTHY, OutageRegion
 
 ARGUMENTS = ["latest", "--from=old-bucket", "--source-is-down"]
 
@@ -19,7 +19,7 @@ class Submitted(Exception):
 
 @pytest.fixture(autouse=True)
 def _restorable_cluster(monkeypatch):
-    region = Region("new")
+    region = OutageRegion("new")
     store = region.store("old-bucket")
     store.manifest("latest").configure_mock(at=0, counts={}, restarted_services=())
     region.store, region.restore_request = lambda _: store, lambda: None

@@ -8,7 +8,9 @@ import pytest
 from quorate.cli import image
 from quorate.errors import Failed
 
-from .test_image_commands import boots, project, register  # noqa: F401
+from .image_project import boots, project, register
+
+__all__ = ["project"]
 
 
 def test_image_unpublish_removes_only_the_given_clusters_parameter_labels(capsys):

@@ -1,7 +1,6 @@
 """`quorate up` shows every consequence before it asks, and deletes data only with `--allow`."""
 
 import json
-import os
 import signal
 import time
 from contextlib import suppress
@@ -24,16 +23,11 @@ from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
 
 from ....lab.waiting import eventually
-from .test_down import create_data, create_group, tags
-from .test_up import publish
+from .account_resources import build, create_data, create_group, publish, resource
 
 slow = pytest.mark.slow
 CLUSTER, PARAMETER = "shop-trial", "/quorate/images/manager"
 FILES, GROUP = "aws:efs/fileSystem:FileSystem", "aws:autoscaling/group:Group"
-
-
-def resource(kind, name):
-    return {"type": kind, "id": name, "urn": f"urn:pulumi:trial::shop::{kind}::{name}", "inputs": {}}
 
 
 def preview(*steps, warnings=()):
@@ -56,18 +50,6 @@ def attempt(*argv):
     """Run `up`, whose end does not matter: no node ever joins here, and a refusal may be right."""
     with suppress(QuorateError):
         up.run([*argv, "--timeout=1"])
-
-
-def build(operator, **labels):
-    """Register an AMI and its manifest, as a build does."""
-    ec2 = operator.client("ec2")
-    source = {"SourceImageId": "ami-785db401", "SourceRegion": "us-east-1"}
-    built = ec2.copy_image(Name=os.urandom(4).hex(), **source)["ImageId"]
-    ec2.create_tags(Resources=[built], Tags=tags(image="manager", **labels))
-    Path(".images").mkdir(exist_ok=True)
-    manifest = {"schema": 1, "role": "manager", "amis": {"us-east-1": built}}
-    Path(".images/ami-manager.json").write_text(json.dumps(manifest))
-    return built
 
 
 def test_up_shows_the_programs_warnings_before_it_asks(operator, capsys):

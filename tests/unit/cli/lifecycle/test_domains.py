@@ -17,8 +17,7 @@ from quorate_lab.cli.dns import set_record
 from quorate_lab.cloud import dns_server
 from quorate_lab.cloud.faults import Fault
 
-from .test_down import tags
-from .test_up import publish
+from .account_resources import publish, tags
 
 slow = pytest.mark.slow
 

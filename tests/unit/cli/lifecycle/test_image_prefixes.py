@@ -7,7 +7,7 @@ import pytest
 from quorate.cli import image
 from quorate.operations.image.amis import ImageRegion
 
-from .test_consent import build
+from .account_resources import build
 
 
 @pytest.mark.slow

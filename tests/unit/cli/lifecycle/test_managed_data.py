@@ -23,7 +23,7 @@ from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate_lab.cloud import Fault
 
-from .test_consent import publish, resource
+from .account_resources import publish, resource
 
 
 def create_data(operator, cluster):

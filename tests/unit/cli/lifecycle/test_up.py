@@ -17,12 +17,10 @@ from quorate.operations.doctor import build_tools
 from quorate.operations.github.repository import Repository
 from quorate.operations.lifecycle.pulumi_stack import open_stack
 
+from .account_resources import publish
+
 slow = pytest.mark.slow
 NO_PROCESS = 2**22 + 1
-
-
-def publish(operator):
-    operator.client("ssm").put_parameter(Name="/quorate/images/manager", Type="String", Value="ami-785db401")
 
 
 def test_up_reports_everything_that_is_missing_and_creates_nothing(operator, capsys):

@@ -15,7 +15,7 @@ from quorate.settings import parse
 from quorate.settings.network.endpoints import interface_services
 
 from ..conftest import ROOT, changed
-from ..vpc.test_security_groups import EGRESS, NODES, WORLD, reaches
+from ..vpc.reachability import EGRESS, NODES, WORLD, reaches
 
 ENDPOINT = "aws:ec2/vpcEndpoint:VpcEndpoint"
 OURS, THEIRS = "123456789012", "210987654321"

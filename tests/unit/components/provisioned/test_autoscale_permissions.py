@@ -9,7 +9,7 @@ from typing import Any
 
 from ....provisioning.node_calls import NodeCalls
 from ....provisioning.stack import Stack
-from .test_permissions import ROOT, SMALL
+from .small_stack import ROOT, SMALL
 
 POOL = {"min": 1, "max": 3, "instanceTypes": ["t3.small"]}
 SLOT, SCALED, FIXED = (f"own-{part}" for part in ("manager-use1-az1-1", "worker-scaled", "worker-fixed"))

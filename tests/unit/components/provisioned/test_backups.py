@@ -4,7 +4,6 @@ import hashlib
 import json
 from contextlib import contextmanager
 from dataclasses import replace
-from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -27,10 +26,9 @@ from ....provisioning.node_calls import SESSION, NodeCalls
 from ....provisioning.optional_types import managed_policy
 from ....provisioning.stack import Stack
 from ...swarm.backup.samples import sample_backup
+from .small_stack import ROOT, WEB_POOL
 
-ROOT = Path(__file__).resolve().parents[4]
 SMALL = {"quorate__managers": "1", "quorate__survive": "none", "quorate__zones": '["use1-az1"]'}
-POOL = {"name": "web", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 
 
 def s3_with(cloud, key, secret, token=None):
@@ -56,7 +54,7 @@ def s3_of_user(cloud, boto, name, policy):
 def shop(tmp_path_factory, cloud, boto):
     folder = tmp_path_factory.mktemp("backups")
     stack = Stack(ROOT, folder / "state.json", cloud)
-    config = SMALL | {"quorate__cluster": "Shop_1", "quorate__workers": json.dumps([POOL])}
+    config = SMALL | {"quorate__cluster": "Shop_1", "quorate__workers": json.dumps([WEB_POOL])}
     outputs = stack.run(**config, quorate__backup="true").up()
     bucket = outputs["backup"]["bucket"]
     manager = s3_of_node(cloud, "Shop_1-manager-use1-az1-1")

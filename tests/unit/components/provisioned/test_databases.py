@@ -11,7 +11,7 @@ from quorate.contract.items import DOCUMENT, ITEM_KEY
 
 from ....provisioning.account import ENGINES, new_account
 from ....provisioning.running_cluster import delete_hooks
-from .test_file_system import TWO_ZONES, file_systems, groups, mount_targets, rules_about
+from .storage_network import TWO_ZONES, file_systems, groups, mount_targets, rules_about
 
 BASE = TWO_ZONES | {"egress": "public", "efs": True, "efsRetain": True, "efsBackups": True}
 SHOP = {"version": 17}

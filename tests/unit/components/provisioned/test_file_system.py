@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 from botocore.exceptions import ClientError
@@ -12,46 +11,13 @@ from botocore.exceptions import ClientError
 from ....existing_vpc import ForeignVpc
 from ....provisioning.account import ENGINES, Account, new_account
 from ....provisioning.running_cluster import delete_hooks
-
-SMALL = {"managers": 1, "survive": "none", "egress": "single", "workers": []}
-TWO_ZONES = {**SMALL, "zones": ["use1-az1", "use1-az2"]}
+from .storage_network import SMALL, TWO_ZONES, file_systems, groups, mount_targets, rules_about
 
 
 @pytest.fixture(params=ENGINES)
 def account(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Account]:
     with new_account(tmp_path, request.param) as made:
         yield made
-
-
-def file_systems(account: Account) -> list[dict[str, Any]]:
-    return list(account.aws("efs").describe_file_systems()["FileSystems"])
-
-
-def mount_targets(account: Account) -> dict[str, dict[str, Any]]:
-    (files,) = file_systems(account)
-    found = account.aws("efs").describe_mount_targets(FileSystemId=files["FileSystemId"])["MountTargets"]
-    return {target["AvailabilityZoneId"]: target for target in found}
-
-
-def groups(account: Account) -> dict[str, str]:
-    security_groups = account.aws("ec2").describe_security_groups()["SecurityGroups"]
-    return {group["GroupName"]: group["GroupId"] for group in security_groups}
-
-
-def rules_about(account: Account, group: str) -> set[tuple[str, str, str, int, int, str]]:
-    """Return each rule of or referring to the group, as (owner, direction, protocol, ports, peer)."""
-    rules = account.aws("ec2").describe_security_group_rules()["SecurityGroupRules"]
-    return {
-        (
-            rule["GroupId"],
-            "out" if rule["IsEgress"] else "in",
-            *(rule.get(key) for key in ("IpProtocol", "FromPort", "ToPort")),
-            other,
-        )
-        for rule in rules
-        for other in [rule.get("ReferencedGroupInfo", {}).get("GroupId") or rule.get("CidrIpv4")]
-        if group in {rule["GroupId"], other}
-    }
 
 
 def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_changes(

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -14,78 +12,16 @@ from quorate.errors import QuorateError
 
 from ....provisioning.running_cluster import delete_hooks
 from ....provisioning.stack import Stack
-
-ROOT = Path(__file__).resolve().parents[4]
-SLOT = "manager-use1-az1-1"
-POOL = {"min": 1, "max": 1, "instanceTypes": ["t3.small"]}
-SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "workers": [{"name": "plain", **POOL}]}
-
-
-def config(**keys: Any) -> dict[str, str]:
-    return {
-        f"quorate__{key}": value if isinstance(value, str) else json.dumps(value)
-        for key, value in (SMALL | keys).items()
-    }
-
-
-class Account:
-    """Inspects the stack's groups with boto3, and replaces their instances."""
-
-    def __init__(self, boto: Callable[[str], Any]) -> None:
-        self.boto, self.ec2, self.scaling = boto, boto("ec2"), boto("autoscaling")
-
-    def group(self, name: str) -> dict[str, Any]:
-        response = self.scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[f"quorate-lab-{name}"])
-        return dict(response["AutoScalingGroups"][0])
-
-    def instance(self, name: str, besides: str = "") -> dict[str, Any]:
-        """Wait until the group has exactly one instance other than `besides`, and return it."""
-
-        def alone() -> str:
-            match self.group(name)["Instances"]:
-                case [{"InstanceId": id_, "LifecycleState": "Pending:Wait" | "InService"}] if id_ != besides:
-                    return str(id_)
-            return ""
-
-        id_ = until(alone)
-        return dict(self.ec2.describe_instances(InstanceIds=[id_])["Reservations"][0]["Instances"][0])
-
-    def end_instance(self, name: str) -> str:
-        """Terminate a group's instance. Delete the hooks first, because no node exists to complete them."""
-        terminated = str(self.instance(name)["InstanceId"])
-        delete_hooks(self.boto)
-        self.ec2.terminate_instances(InstanceIds=[terminated])
-        return terminated
-
-    def failures(self, name: str) -> list[str]:
-        response = self.scaling.describe_scaling_activities(AutoScalingGroupName=f"quorate-lab-{name}")
-        return [
-            activity["StatusMessage"]
-            for activity in response["Activities"]
-            if activity["StatusCode"] == "Failed"
-        ]
-
-    def disk(self, name: str) -> tuple[Any, ...]:
-        (device,) = self.instance(name)["BlockDeviceMappings"]
-        (volume,) = self.ec2.describe_volumes(VolumeIds=[device["Ebs"]["VolumeId"]])["Volumes"]
-        return tuple(map(volume.get, ("Size", "VolumeType", "Iops", "Throughput", "Encrypted")))
-
-
-def until(found: Callable[[], Any]) -> Any:
-    deadline = time.monotonic() + 120
-    while not (result := found()):
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
-    return result
+from .instance_account import POOL, ROOT, SLOT, InstanceAccount, config, until
 
 
 @pytest.fixture
-def account(boto: Callable[[str], Any]) -> Account:
-    return Account(boto)
+def account(boto: Callable[[str], Any]) -> InstanceAccount:
+    return InstanceAccount(boto)
 
 
 @pytest.fixture
-def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
+def small(tmp_path: Path, cloud: Any, account: InstanceAccount) -> Any:
     """A stack that is not provisioned yet, and is destroyed at the end."""
     stack = Stack(ROOT, tmp_path / "state.json", cloud)
     yield stack
@@ -95,7 +31,7 @@ def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
 
 
 def test_instance_and_disk_settings_apply_to_new_instances_and_can_be_removed_again(
-    small: Stack, account: Account
+    small: Stack, account: InstanceAccount
 ) -> None:
     # given a stack with default settings, and another security group in its VPC
     ec2, vpc = account.ec2, small.run(**config()).up()["vpc"]
@@ -154,7 +90,7 @@ def test_instance_and_disk_settings_apply_to_new_instances_and_can_be_removed_ag
 
 
 def test_an_encrypted_ami_boots_once_its_kms_key_is_listed_in_the_image_keys_setting(
-    small: Stack, account: Account
+    small: Stack, account: InstanceAccount
 ) -> None:
     # given an image that was encrypted as Packer does it
     kms, ec2 = account.boto("kms"), account.ec2

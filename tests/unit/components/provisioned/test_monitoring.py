@@ -10,12 +10,12 @@ from quorate.manual import topics
 
 from ....provisioning.node_calls import NodeCalls
 from ....provisioning.stack import Stack
-from .test_backups import POOL, ROOT
+from .small_stack import ROOT, WEB_POOL
 
 CONFIG = {
     "quorate__cluster": "shop",
     "quorate__managers": "3",
-    "quorate__workers": json.dumps([POOL]),
+    "quorate__workers": json.dumps([WEB_POOL]),
     "quorate__egress": "endpoints",
     "quorate__backup": "true",
     "quorate__monitoring": "ops@example.com",

@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -16,14 +15,12 @@ import pytest
 from ....provisioning.node_calls import SESSION, NodeCalls
 from ....provisioning.optional_types import managed_policy
 from ....provisioning.stack import Stack
+from .small_stack import POOL, ROOT, SMALL
 
-ROOT = Path(__file__).resolve().parents[4]
 PROD, NEIGHBOUR = "prod", "prod-worker-eu"
 SLOT, WEB, SPOT = (f"{PROD}-{part}" for part in ("manager-use1-az1-1", "worker-web", "worker-spot"))
 OTHER_SLOT, OTHER_WEB = (f"{NEIGHBOUR}-{part}" for part in ("manager-use1-az1-1", "worker-web"))
 CLUSTER_OF = {SLOT: PROD, WEB: PROD, SPOT: PROD, OTHER_SLOT: NEIGHBOUR, OTHER_WEB: NEIGHBOUR}
-SMALL = {"quorate__managers": "1", "quorate__survive": "none", "quorate__zones": '["use1-az1"]'}
-POOL = {"min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 
 Boto = Callable[[str], Any]
 

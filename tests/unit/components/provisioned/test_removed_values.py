@@ -11,7 +11,7 @@ from quorate_lab.cloud import Cloud
 from quorate_lab.provider.rows.autoscaling import Group
 
 from ....provisioning.stack import Stack
-from .test_instances_and_disks import POOL, ROOT, SLOT, Account, config, until
+from .instance_account import POOL, ROOT, SLOT, InstanceAccount, config, until
 
 FAST = {"gib": 100, "iops": 6000, "throughput": 500}
 
@@ -29,7 +29,7 @@ def session(small, monkeypatch):
 
 
 def test_new_nodes_do_not_inherit_iops_and_throughput_from_an_earlier_disk_setting(small, session):
-    account = Account(session.client)
+    account = InstanceAccount(session.client)
     small.up(**config(disk=FAST))
     worker = account.instance("worker-plain")["InstanceId"]
 
@@ -43,7 +43,7 @@ def test_new_nodes_do_not_inherit_iops_and_throughput_from_an_earlier_disk_setti
 
 
 def test_removing_a_warm_pool_does_not_wait_for_its_termination_hooks(small, session):
-    account, pool = Account(session.client), {"name": "plain", **POOL, "max": 2}
+    account, pool = InstanceAccount(session.client), {"name": "plain", **POOL, "max": 2}
     small.up(**config(workers=[pool | {"warm": 1}]))
     until(
         lambda: [

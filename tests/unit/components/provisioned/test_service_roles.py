@@ -9,8 +9,8 @@ from botocore.exceptions import ClientError
 from ....provisioning.node_calls import NodeCalls
 from ....provisioning.optional_types import managed_policy
 from ....provisioning.stack import Stack
-from .test_permissions import POOL, ROOT, SMALL
-from .test_user_programs import HEADER, Project
+from .small_stack import POOL, ROOT, SMALL
+from .user_project import HEADER, UserProject
 
 
 @pytest.fixture(scope="module")
@@ -70,7 +70,7 @@ def test_a_service_role_is_limited_by_its_policies_the_boundary_and_the_vpc(shop
 
 
 def test_a_program_previews_and_creates_a_service_role_for_its_own_new_bucket(tmp_path, cloud, boto):
-    project = Project(tmp_path, cloud, "in process")
+    project = UserProject(tmp_path, cloud, "in process")
     project.write(
         HEADER
         + """

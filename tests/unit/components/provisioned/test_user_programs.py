@@ -3,64 +3,20 @@
 import re
 
 import pytest
-import yaml
 
-from quorate.errors import QuorateError
-from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.cloud import Cloud
 
 from ....provisioning.account import ENGINES, session
-from ....provisioning.stack import Stack
-from ....pulumi_cli.command import ROOT, PulumiCli
+from ....pulumi_cli.command import ROOT
+from .user_project import HEADER, UserProject
 
 pytestmark = pytest.mark.slow
-HEADER = """
-import pulumi
-import pulumi_aws as aws
-from quorate.components import Cluster
-SMALL = dict(zones=["use1-az1"], image="ami-785db401", managers=1, survive="none", protect=False)
-pulumi.export("cluster", pulumi.Output.secret("the user's own"))
-"""
-
-
-class Project:
-    def __init__(self, folder, cloud, engine):
-        self.cloud, self.folder, self.cli = cloud, folder, None
-        endpoints = [dict.fromkeys(AWS_SERVICES, cloud.endpoint)]
-        config = {"aws:region": "us-east-1", "shop:ami": "ami-785db401", "shop:awsEndpoints": endpoints}
-        (folder / "Pulumi.yaml").write_text("name: shop\nruntime: python\n")
-        (folder / "Pulumi.lab.yaml").write_text(yaml.safe_dump({"config": config}))
-        self.stack = Stack(folder, folder / "state.json", cloud)
-        if engine == "by the CLI":
-            self.cli = PulumiCli(folder, folder / "copy", cloud.endpoint, cloud.nonce)
-            self.folder = self.cli.directory
-
-    def write(self, program):
-        (self.folder / "__main__.py").write_text(program)
-
-    def preview(self):
-        return self.cli.plan() if self.cli else self.stack.preview()
-
-    def up(self):
-        if not self.cli:
-            return self.stack.run().up()
-        self.cli.up()
-        return self.cli.outputs()
-
-    def refusal(self, command):
-        if self.cli:
-            failed, lines = self.cli.diagnostics(command)
-            assert failed and "Traceback" not in str(lines), lines
-            return str(lines)
-        with pytest.raises(QuorateError) as error:
-            getattr(self.stack, command)()
-        return str(error.value)
 
 
 @pytest.fixture(params=ENGINES)
 def project(request, tmp_path):
     with Cloud() as cloud:
-        yield Project(tmp_path, cloud, request.param)
+        yield UserProject(tmp_path, cloud, request.param)
 
 
 def test_the_custom_pulumi_program_in_the_docs_deploys(project):

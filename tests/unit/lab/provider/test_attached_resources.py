@@ -9,7 +9,7 @@ import pytest
 
 from quorate.errors import Failed, Refused
 
-from .test_identity_resources import ROLE, allowing, role_of
+from .iam_roles import ROLE, allowing, role_of
 
 ATTACHMENT = "aws:iam/rolePolicyAttachment:RolePolicyAttachment"
 GATEWAY_ROUTE = "aws:ec2/vpcEndpointRouteTableAssociation:VpcEndpointRouteTableAssociation"

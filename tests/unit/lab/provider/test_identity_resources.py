@@ -6,7 +6,8 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-ROLE = "aws:iam/role:Role"
+from .iam_roles import ROLE, TRUST, allowing, role_of
+
 POLICY = "aws:iam/rolePolicy:RolePolicy"
 PROFILE = "aws:iam/instanceProfile:InstanceProfile"
 KEY = "aws:kms/key:Key"
@@ -14,23 +15,6 @@ ALIAS = "aws:kms/alias:Alias"
 GRANT = "aws:kms/grant:Grant"
 
 Boto = Callable[[str], Any]
-
-TRUST = {
-    "Version": "2012-10-17",
-    "Statement": [
-        {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}, "Action": "sts:AssumeRole"}
-    ],
-}
-
-
-def allowing(action: str) -> str:
-    return json.dumps(
-        {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": action, "Resource": "*"}]}
-    )
-
-
-def role_of(make: Any, name: str) -> Any:
-    return make(ROLE, name=name, assumeRolePolicy=json.dumps(TRUST), tags={"Name": name})
 
 
 def test_the_lab_provider_creates_and_updates_an_iam_role_with_its_trust_policy(

@@ -9,7 +9,7 @@ from quorate.operations.app import task_defaults
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.site import routed
-from .test_release_rules import DATA, STOP_FIRST, container
+from .release_services import DATA, STOP_FIRST, container
 
 pytestmark = pytest.mark.slow
 

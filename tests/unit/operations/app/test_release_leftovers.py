@@ -8,7 +8,9 @@ from quorate.operations.app.routes.publishing import publish_routes
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import routed
-from .database.test_databases import CONSENT, MAIN, _databases, hosts, services  # noqa: F401 - a fixture
+from .database.managed_databases import CONSENT, MAIN, _databases, hosts, services
+
+__all__ = ["_databases"]
 
 pytestmark = pytest.mark.slow
 

@@ -14,16 +14,11 @@ from quorate.operations.deploy.deploy_lock import DeployLock
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.interruptions import has_task, run_until
 from ....memory_swarm.site import BUILT, HOST, routed
+from .release_services import DATA, STOP_FIRST, container
 
 pytestmark = pytest.mark.slow
 
 CHECK = {"test": ["CMD", "true"], "interval": "2s"}
-DATA = {"volumes": {"data": {"driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/"}}}}
-STOP_FIRST = {"update_config": {"order": "stop-first"}}
-
-
-def container(shop, name):
-    return shop.swarm.service(f"shop_{name}").spec["TaskTemplate"]["ContainerSpec"]
 
 
 def test_without_rules_2_a_new_4xx_status_is_a_warning_that_names_the_key(shop, site):

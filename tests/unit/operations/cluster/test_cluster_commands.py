@@ -5,67 +5,33 @@ from __future__ import annotations
 import json
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from types import SimpleNamespace
-from typing import Any
 
 import boto3
 import pytest
-from moto import mock_aws
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import DONE, OPEN, Request, StewardAnswer
 from quorate.contract.round_trips import RoundTrips
-from quorate.errors import Failed, QuorateError, Unknown, UsageError
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations import waiting
-from quorate.operations.cluster import follow, run_playbook
-from quorate.operations.cluster.playbook_task import run_task
+from quorate.operations.cluster import follow
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 
-CLUSTER, REGION = "quorate-test", "us-east-1"
+from .moto_commands import CLUSTER, REGION, _aws, cluster
 
-
-@pytest.fixture(autouse=True)
-def _aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Provide an account that has only the cluster's empty table."""
-    for name, value in {"ACCESS_KEY_ID": "k", "SECRET_ACCESS_KEY": "s", "REGION": REGION}.items():
-        monkeypatch.setenv(f"AWS_{name}", value)
-    monkeypatch.delenv("AWS_ENDPOINT_URL", raising=False)
-    monkeypatch.setattr(follow, "TABLE_SECONDS", 0.02)
-    monkeypatch.setattr(run_playbook, "run_playbook", without_ansible)
-    with mock_aws():
-        boto3.client("dynamodb", region_name=REGION).create_table(
-            TableName=CLUSTER,
-            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
-            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
-            BillingMode="PAY_PER_REQUEST",
-        )
-        yield
-
-
-def without_ansible(
-    name: str, variables: Mapping[str, Any], *, check: bool, verbose: bool, say: Callable[[str], None]
-) -> tuple[Mapping[str, Any] | None, QuorateError | None]:
-    """Run a playbook's task in this process, where moto is. tests/lab runs the real playbooks."""
-    assert not verbose
-    options = {key: value for key, value in variables.items() if key != "level"}  # a task of its own
-    result = run_task(**run_playbook.task_options({"kind": name, **options}), check=check, say=say)
-    run = run_playbook.PlaybookRun(result=result)
-    return result, run.error(name, run_playbook.FAILED if result["failed"] else 0)
+__all__ = ["_aws"]
 
 
 def table() -> CoordinationTable:
     return CoordinationTable(Aws(REGION), CLUSTER)
-
-
-def cluster(*arguments: str) -> int:
-    return cluster_command.run([*arguments, "--cluster", CLUSTER])
 
 
 @contextmanager

@@ -14,7 +14,7 @@ from quorate.operations.cluster.pools import group_states
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.state.image_age import age_days
 
-from .test_cluster_commands import CLUSTER, REGION, _aws, cluster
+from .moto_commands import CLUSTER, REGION, _aws, cluster
 
 __all__ = ["_aws"]
 DAY = 86400

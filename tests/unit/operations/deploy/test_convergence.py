@@ -2,39 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 
 from quorate.operations.deploy.follow.convergence import Convergence, ServiceProgress, has_converged
 from quorate.swarm.state.stacks import StackState, read_stack
 
-NODES = [{"ID": "n1", "Description": {"Hostname": "ip-1"}}]
-
-
-def service(
-    name: str = "web", replicas: int = 1, update: str = "", image: str = "new", **template: Any
-) -> dict:
-    spec = {
-        "Name": name,
-        "Mode": {"Replicated": {"Replicas": replicas}},
-        "TaskTemplate": {"ContainerSpec": {"Image": image}, "Runtime": "container", **template},
-    }
-    return {"ID": name, "Spec": spec, "UpdateStatus": {"State": update}}
-
-
-def task(name: str, of: dict, state: str = "running", slot: int = 1, error: str = "", **more: Any) -> dict:
-    ended = state in {"failed", "rejected", "complete"}
-    return {
-        "ID": name,
-        "ServiceID": of["ID"],
-        "Slot": slot,
-        "NodeID": "" if state == "pending" else "n1",
-        "Spec": {key: value for key, value in of["Spec"]["TaskTemplate"].items() if key != "Runtime"},
-        "Status": {"State": state, "Err": error},
-        "DesiredState": "shutdown" if ended else "running",
-        **more,
-    }
+from .engine_objects import NODES, crashes, service, task
 
 
 class Scenario:
@@ -49,10 +22,6 @@ class Scenario:
         """Return the progress of the last service by name, given that the engine lists these tasks."""
         stack = read_stack(self.services if services is None else services, tasks, NODES)
         return self.convergence.look(stack, seconds)[-1]
-
-
-def crashes(of: dict, count: int) -> list[dict]:
-    return [task(f"t{number}", of, "failed", error="task: non-zero exit (3)") for number in range(count)]
 
 
 def test_a_deployed_service_converges_after_the_same_tasks_run_for_five_seconds() -> None:

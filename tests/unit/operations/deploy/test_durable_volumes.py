@@ -5,10 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.contract.durable_volumes import DurableVolume, Role, VolumeRegistry
+from quorate.contract.durable_volumes import Role, VolumeRegistry
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.labels import LABEL_ZONE
-from quorate.contract.volume_options import DRIVER, VolumeOptions
+from quorate.contract.volume_options import VolumeOptions
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.errors import Unknown
 from quorate.operations.deploy.check.capacity import check_capacity
@@ -25,31 +25,12 @@ from quorate.swarm.state.volume_marks import invalid_marks
 from quorate.swarm.state.volume_zone import with_volume_zone
 
 from ...agent.steward.volumes.world import PLAN, ZONE_A, ZONE_B
+from .volume_specs import IN_A, IN_B, PER_SLOT, spec_of, volume
 
-IN_A, IN_B = (f"node.labels.{LABEL_ZONE}=={zone}" for zone in (ZONE_A, ZONE_B))
-PER_SLOT = "data-{{.Task.Slot}}"
 NODES = tuple(
     NodeInfo(name, zone=zone, memory=memory, labels={LABEL_ZONE: zone})
     for name, zone, memory in (("a1", ZONE_A, 8), ("b1", ZONE_B, 4), ("b2", ZONE_B, 4))
 )
-
-
-def spec_of(name="db", source="data", *, replicas=1, options=None, constraints=(), memory=0, **settings):
-    """Return a service with one volume. `options={}` makes it a local one."""
-    mount = {"Type": "volume", "Source": source, "Target": "/data"}
-    if options != {}:
-        mount["VolumeOptions"] = {"DriverConfig": {"Name": DRIVER, "Options": options or {"size": "20"}}}
-    template = {
-        "ContainerSpec": {"Mounts": [mount]},
-        "Placement": {"Constraints": list(constraints)} if constraints else {},
-        "Resources": {"Reservations": {"MemoryBytes": memory}},
-    }
-    mode = {"Replicated": {"Replicas": replicas}}
-    return {"Name": name, "Labels": {}, "Mode": mode, "TaskTemplate": template, **settings}
-
-
-def volume(name="data", zone=ZONE_A, **changes):
-    return DurableVolume(name, name, zone, VolumeOptions(20), **changes)
 
 
 def facts_of(*volumes, local=(), operation=None):

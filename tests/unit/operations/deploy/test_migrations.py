@@ -16,7 +16,7 @@ from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, order_problems
 from quorate.swarm.state.stacks import StackState, read_stack
 
-from .test_convergence import NODES, crashes, service, task
+from .engine_objects import NODES, crashes, service, task
 
 ONCE = {"Condition": "none"}
 MIGRATE = service("migrate", RestartPolicy=ONCE)

@@ -7,7 +7,7 @@ from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.pins import pin_of, with_respelled_pin
 
 from ...agent.steward.pins.pinned_swarm import PinnedSwarm, pinned_swarm, spec_of
-from .test_pinning import PIN, plan
+from .pin_plans import PIN, plan
 
 
 def prepared(swarm, spec):

@@ -7,26 +7,14 @@ import pytest
 
 from quorate.errors import Unknown
 from quorate.operations.deploy.check.data_warnings import data_warnings
-from quorate.operations.deploy.plan.pinning import Pinning, plan_pins, read_pinning
+from quorate.operations.deploy.plan.pinning import read_pinning
 from quorate.swarm.state.pins import Pin, pin_of, with_pin
 from quorate.swarm.state.reduced_count import reduced_spec
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState
 
 from ...agent.steward.pins.pinned_swarm import PinnedSwarm, pinned_swarm, spec_of
-
-PIN = Pin("quorate.instance", "i-w1")
-
-
-def plan(swarm, *specs, pinning=None, **changes):
-    snapshot = swarm.snapshot()
-    return plan_pins(
-        swarm,
-        pinning=pinning or Pinning(snapshot.plan, snapshot.inventories.nodes, **changes),
-        specs={spec["Name"]: spec for spec in specs},
-        before=StackState(snapshot.workload.services, snapshot.workload.tasks),
-        networks={},
-    )
+from .pin_plans import PIN, plan
 
 
 def volume(name):

@@ -7,7 +7,7 @@ from quorate.contract.volume_options import parse_options
 from quorate.operations.deploy.read import cluster as cluster_readers
 
 from ....memory_swarm.cluster import service
-from .test_releases import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
+from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
 
 DURABLE = {"driver": "quorate-ebs", "driver_opts": {"size": 1}}
 JOB = {"deploy": {"mode": "replicated-job"}}

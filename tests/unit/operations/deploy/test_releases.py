@@ -15,46 +15,15 @@ from quorate.swarm.state.job_runs import run_spec
 
 from ....memory_swarm.cluster import CALLER, IMAGE, service
 from ....memory_swarm.steward import ECR, Steward
+from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
 
-MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
 FAILING_PROBE = {"Test": ["CMD-SHELL", "exit 1"], "Interval": 10**9}
 GRACEFUL = "trap 'exit 0' TERM; sleep 6; echo finished"
-NOWHERE = {"placement": {"constraints": ["node.labels.rack==new"]}}
 
 
 @pytest.fixture
 def steward(cluster, monkeypatch):
     return Steward(cluster, monkeypatch)
-
-
-def release(cluster, version, script="true", migration=None, top=None, **more):
-    migrate, web = service(version, script) | (migration or {}), service(version, depends_on=MIGRATED)
-    return cluster.file({"migrate": migrate, "web": web, **more}, **(top or {}))
-
-
-def with_database(cluster, volume, definition=None, **db):
-    migration, top = {"depends_on": ["db"]}, {"volumes": {volume: definition or {}}}
-    return release(cluster, "1", migration=migration, top=top, db=service(volumes=[f"{volume}:/data"], **db))
-
-
-def deploy(cluster, *arguments, code=0):
-    result = cluster.deploy(*arguments, "--json")
-    assert result.code == code, result.output
-    return result.document
-
-
-def interrupt(cluster, file, once):
-    """Press Ctrl-C as soon as the condition holds."""
-
-    def press():
-        if once():
-            raise KeyboardInterrupt
-
-    cluster.on_sleep.append(press)
-    result = cluster.deploy(file)
-    cluster.on_sleep.remove(press)
-    assert result.code == 130, result.output
-    return result
 
 
 def test_the_health_check_of_an_image_stops_no_migration_or_job(cluster):

@@ -9,7 +9,7 @@ from quorate.operations.deploy.read.role_token import with_token_files
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 
 from ....memory_swarm.cluster import service
-from .test_service_roles import expanded, spec
+from .role_specs import expanded, spec
 
 VARIABLE = "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"
 WANTED = with_container(expanded(spec()), {"Image": "api:2"})

@@ -3,30 +3,12 @@
 import pytest
 
 from quorate.operations.deploy.check.service_roles import check_roles
-from quorate.operations.deploy.read.specs import with_role_variables
-from quorate.operations.deploy.stack_specs import StackSpecs, container_of
+from quorate.operations.deploy.stack_specs import container_of
 from quorate.placement import NodeInfo
 
-URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:9378/uploads"
-TOKEN = "AWS_CONTAINER_AUTHORIZATION_TOKEN=quorate"
-CURRENT = {"quorate.service-roles": "1"}
-MANAGER = NodeInfo("m", "manager-1", role="manager", active=False, engine_labels=CURRENT)
-WORKER = NodeInfo("w", "web-1", labels={"quorate.pool": "web"}, engine_labels=CURRENT)
-OLD_WORKER = NodeInfo("o", "batch-1", labels={"quorate.pool": "batch"})
+from .role_specs import MANAGER, OLD_WORKER, TOKEN, URI, WORKER, expanded, spec
+
 PORT = {"Ports": [{"Protocol": "tcp", "PublishedPort": 9378, "TargetPort": 80, "PublishMode": "ingress"}]}
-
-
-def spec(role="uploads", env=(), **template):
-    return {
-        "Name": "shop_api",
-        "Labels": {} if role is None else {"quorate.aws-role": role},
-        "Mode": {"Replicated": {"Replicas": 1}},
-        "TaskTemplate": {"ContainerSpec": {"Env": list(env)}, **template},
-    }
-
-
-def expanded(given):
-    return with_role_variables(StackSpecs({"shop_api": given})).services["shop_api"]
 
 
 def check(given, nodes=(MANAGER, WORKER), roles=("uploads", "reports")):

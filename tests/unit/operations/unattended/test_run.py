@@ -22,9 +22,9 @@ from quorate.swarm.rules.refusals import service_refusals
 from quorate.swarm.state.services import Leaving
 
 from ..cluster.pools import simulated_pool
+from ..cluster.pools.global_world import GlobalWorld
+from ..cluster.pools.roll_checks import assert_restored, assert_rolled
 from ..cluster.pools.simulated_pool import NEW, OLD, ORIGINAL
-from ..cluster.pools.test_global_services import GlobalWorld
-from ..cluster.pools.test_safety import assert_restored, assert_rolled
 
 
 class PatchWorld(GlobalWorld):

@@ -5,7 +5,7 @@ import pytest
 from quorate.settings import Settings, SettingsRefused
 from quorate.settings.changes.pools import DeployedPool, check_pool_changes
 
-WEB = {"name": "web", "min": 0, "max": 3, "instance_types": ["t3.small"]}
+from .sample_pool import WEB
 
 
 def settings(**keys):

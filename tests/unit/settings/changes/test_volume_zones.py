@@ -7,7 +7,7 @@ from quorate.contract.volume_options import VolumeOptions
 from quorate.settings import DeployedStack, Settings, SettingsRefused
 from quorate.settings.changes.volume_zones import check_volume_zones
 
-from .test_pools import WEB
+from .sample_pool import WEB
 
 ZONES = ["use1-az1", "use1-az2", "use1-az4"]
 

@@ -5,11 +5,7 @@ import pytest
 from quorate.settings.parsing import parse
 from quorate.settings.problems import SettingsRefused
 
-BASE = {
-    "quorate:zones": '["use1-az1", "use1-az2", "use1-az4"]',
-    "quorate:image": "ami-12345678",
-    "quorate:managersSchedulable": "true",
-}
+from .base_config import BASE
 
 
 def backup(value):

@@ -7,7 +7,7 @@ from quorate.settings.parsing import parse
 from quorate.settings.problems import SettingsRefused
 from quorate.settings.validation.region import Region, check_alarm_topic
 
-from .test_backup import BASE
+from .base_config import BASE
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:ops"
 

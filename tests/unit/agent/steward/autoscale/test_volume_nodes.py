@@ -1,60 +1,12 @@
 """Pools get and keep a node in the zone of a durable volume, although they launch into the emptiest zone."""
 
-from dataclasses import replace
-
 import pytest
 
-from quorate.contract.durable_volumes import DurableVolume, DurableVolumesConfig, Phase, VolumeRegistry
-from quorate.contract.labels import LABEL_SURGE, LABEL_ZONE
-from quorate.contract.volume_options import DRIVER, VolumeOptions
+from quorate.contract.labels import LABEL_SURGE
 from quorate.swarm.rules.volume_surge import surge_obstacle
 
-from .played_pools import ZONES, Fleet, PlayedPools
-
-MOUNT = {"Type": "volume", "Source": "data", "VolumeOptions": {"DriverConfig": {"Name": DRIVER}}}
-
-
-class Cluster(PlayedPools):
-    """Its volume is in zone a, where the simulated Auto Scaling launches last."""
-
-    reads = 0
-
-    def snapshot(self):
-        found = super().snapshot()
-        volume = DurableVolume(
-            "key", "data", "a", VolumeOptions(1), phase=Phase.USE if self.host else Phase.FREE
-        )
-        plan = replace(found.plan, durable_volumes=DurableVolumesConfig("key"))
-        return replace(
-            found, plan=plan, volumes=VolumeRegistry(1, (volume,) if "db" in self.swarm.apps else ())
-        )
-
-    def read_holds(self, pools):
-        self.reads += 1
-        return super().read_holds(pools)
-
-    def deploy(self, **options):
-        self.swarm.deploy("db", 1, constraint=f"node.labels.{LABEL_ZONE}==a", mounts=(MOUNT,), **options)
-        self.run(5)
-
-    @property
-    def host(self):
-        app = self.swarm.apps.get("db")
-        return next((task.node for task in app.tasks if task.node and task.node.ready), None) if app else None
-
-    @property
-    def zones(self):
-        return "".join(sorted(machine.zone for machine in self.staying()))
-
-
-def in_zone_a(**fleet):
-    """Return a pool that spans three zones, with all of its nodes and the database in the first."""
-    cluster = Cluster(
-        Fleet(**{"desired": 1, "least": 1, "autoscale": False, "unneeded": 30, **fleet}, zones=("a",))
-    )
-    cluster.fleets["web"].zones = ZONES
-    cluster.deploy()
-    return cluster
+from .played_pools import Fleet
+from .volume_cluster import VolumeCluster, in_zone_a
 
 
 def assert_recovers(cluster, size=1):
@@ -82,7 +34,7 @@ def test_a_pool_grows_until_it_has_a_node_in_a_durable_volumes_zone_and_then_shr
 
 
 def test_a_pool_does_not_grow_if_the_replacement_node_is_in_the_durable_volumes_zone():
-    cluster = Cluster(Fleet(desired=3, autoscale=False))
+    cluster = VolumeCluster(Fleet(desired=3, autoscale=False))
     cluster.deploy()
     cluster.silence([cluster.host])
     assert_recovers(cluster, 3)
@@ -125,14 +77,14 @@ def test_no_node_is_launched_for_a_durable_volume_whose_zone_is_down():
 
 
 def test_no_node_is_launched_for_a_durable_volume_whose_task_fits_no_pool():
-    cluster = Cluster(Fleet(desired=1, autoscale=False))
+    cluster = VolumeCluster(Fleet(desired=1, autoscale=False))
     cluster.deploy(cpus=3)
     cluster.run(30)
     assert not cluster.calls and "no pool with nodes can run it" in cluster.warnings
 
 
 def test_no_node_is_launched_for_a_durable_volume_if_the_image_lacks_the_plugin():
-    cluster = Cluster(Fleet(desired=1, autoscale=False), Fleet("auto", desired=1, least=1))
+    cluster = VolumeCluster(Fleet(desired=1, autoscale=False), Fleet("auto", desired=1, least=1))
     for node in cluster.workers():
         node.volume_plugin = False
     cluster.deploy()
@@ -149,7 +101,7 @@ def test_scale_in_and_zone_balancing_keep_the_node_that_uses_a_durable_volume(au
 
 
 def test_a_fixed_pool_is_not_polled_while_no_task_waits_for_a_durable_volume():
-    cluster = Cluster(Fleet(desired=3, autoscale=False))
+    cluster = VolumeCluster(Fleet(desired=3, autoscale=False))
     cluster.swarm.deploy("too-large", 1, cpus=3)
     cluster.run(30)
     assert not cluster.reads

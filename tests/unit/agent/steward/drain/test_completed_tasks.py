@@ -7,8 +7,7 @@ import pytest
 from quorate.swarm.state.services import ServiceTask
 from quorate.swarm.state.task_progress import with_finished_work
 
-from .test_drain_outcomes import add_service, run_to_end
-from .test_drains import Cluster
+from .fake_cluster import DrainCluster, add_service, run_to_end
 
 HOURLY, ON_FAILURE = {"Delay": 3600 * 10**9}, {"Condition": "on-failure"}
 
@@ -38,7 +37,7 @@ def waiting(tasks):
 @pytest.mark.parametrize("names", [(), ("db",)])
 @pytest.mark.parametrize(("policy", "rewrite"), [(ON_FAILURE, lambda t: map(finished, t)), (HOURLY, waiting)])
 def test_a_rebalance_skips_finished_and_periodic_services(policy, rewrite, names):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 2, RestartPolicy=policy)
     service.tasks[1].node = "n-w1"
     show_tasks(cluster, service, rewrite)
@@ -47,7 +46,7 @@ def test_a_rebalance_skips_finished_and_periodic_services(policy, rewrite, names
 
 
 def test_a_drain_neither_moves_nor_waits_for_a_task_that_awaits_its_next_run():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 2, RestartPolicy=HOURLY)
     listed = waiting([ServiceTask(f"t{slot}", service.id, "n-w1", slot) for slot in (1, 2)])
     show_tasks(cluster, service, lambda _: listed)
@@ -60,7 +59,7 @@ def test_a_drain_neither_moves_nor_waits_for_a_task_that_awaits_its_next_run():
     [(ON_FAILURE, False, "failed"), (ON_FAILURE, True, "done"), ({"Condition": "none"}, True, "failed")],
 )
 def test_a_drain_never_updates_a_service_that_has_a_finished_replica(policy, interrupt, state):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 2, RestartPolicy=policy)
     show_tasks(cluster, service, lambda tasks: [task if task.slot == 1 else finished(task) for task in tasks])
     cluster.ask("drain", "w1", seconds=20, interrupt=interrupt)
@@ -70,7 +69,7 @@ def test_a_drain_never_updates_a_service_that_has_a_finished_replica(policy, int
 
 
 def test_a_drain_fails_promptly_if_the_replacement_of_a_stopped_task_is_rejected():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster)
     rejected = {"state": "rejected", "wanted": "ready", "error": "No such image: web", "changed": 1005}
     show_tasks(

@@ -1,7 +1,6 @@
 """Every drain ends, reports what really happened, and leaves the user's settings as the user set them."""
 
 import json
-from copy import deepcopy
 from dataclasses import replace
 
 import pytest
@@ -10,32 +9,12 @@ from quorate.contract.requests import Request, read_request
 from quorate.swarm.state.services import SwarmService, Workload, fate_on_drain
 from quorate.swarm.state.start_first import is_aborted, moved_spec, restored_spec, widened_spec
 
-from .test_drains import Cluster, forecast
-
-VOLUME = {"Type": "volume", "Source": "pgdata", "Target": "/data"}
-
-
-def add_service(cluster, replicas=1, labels=None, **template):
-    """Add the service `db` with its first task on w1."""
-    cluster.swarm.create("db", replicas)
-    service = cluster.swarm.services["s-db"]
-    service.spec["TaskTemplate"] |= template
-    service.spec["Labels"] |= labels or {}
-    service.tasks[0].node = "n-w1"
-    cluster.wanted[service.id] = deepcopy(service.spec)
-    return service
-
-
-def run_to_end(cluster):
-    while not (cluster.answer and cluster.answer.finished):
-        cluster.look()
-        assert cluster.now < 100, cluster.answer
-    return cluster.answer
+from .fake_cluster import VOLUME, DrainCluster, add_service, forecast, run_to_end
 
 
 @pytest.mark.parametrize(("cancel", "code"), [(False, "timed-out"), (True, "cancelled")])
 def test_a_drain_names_a_stuck_replacement_task_and_keeps_the_original_running(cancel, code):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 8, Placement={"Platforms": [{"OS": "linux"}]})
     service.hangs, before = True, list(service.tasks)
     cluster.ask("drain", "w1", seconds=900 if cancel else 20)
@@ -52,7 +31,7 @@ def test_a_drain_names_a_stuck_replacement_task_and_keeps_the_original_running(c
 
 
 def test_a_failed_drain_is_rolled_back_while_its_replacements_keep_restarting():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 8)
     service.hangs, before = True, list(service.tasks)
     cluster.ask("drain", "w1")
@@ -73,7 +52,7 @@ def test_a_failed_drain_is_rolled_back_while_its_replacements_keep_restarting():
 
 def halted_drain():
     """Return a cluster whose drain has just failed, its service, and two replacements on different nodes."""
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 8)
     service.hangs, service.tasks[1].node = True, "n-w1"
     cluster.ask("drain", "w1")
@@ -145,7 +124,7 @@ def test_a_rollback_leaves_a_users_halted_update_alone():
 
 @pytest.mark.parametrize("polls", [0, 1, 2])
 def test_a_drain_times_out_instead_of_treating_a_node_with_unreadable_tasks_as_empty(polls):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     cluster.ask("drain", "w1", seconds=5, at="1970-01-01T00:16:40Z")
     for _ in range(polls):
         cluster.look()
@@ -159,7 +138,7 @@ def test_a_drain_times_out_instead_of_treating_a_node_with_unreadable_tasks_as_e
 @pytest.mark.parametrize("labels", [{}, {"quorate.drain": "ignore"}])
 @pytest.mark.parametrize("policy", [{"Condition": "none"}, {"Condition": "on-failure", "MaxAttempts": 1}])
 def test_a_drain_replaces_a_task_that_swarm_would_not_restart_without_a_duplicate(policy, labels):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, labels=labels, RestartPolicy=policy)
     cluster.ask("drain", "w1", interrupt=True)
     while cluster.now < 20:
@@ -169,7 +148,7 @@ def test_a_drain_replaces_a_task_that_swarm_would_not_restart_without_a_duplicat
 
 
 def test_a_drain_fails_if_a_service_that_it_had_to_stop_does_not_start_again():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     add_service(cluster).hangs = True
     cluster.ask("drain", "w1", interrupt=True, seconds=20)
     answer = run_to_end(cluster)
@@ -177,7 +156,7 @@ def test_a_drain_fails_if_a_service_that_it_had_to_stop_does_not_start_again():
 
 
 def test_a_service_that_was_already_down_does_not_fail_a_drain():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster)
     service.hangs, service.tasks[0].starts_in = True, 1000
     cluster.ask("drain", "w1", interrupt=True, seconds=20)
@@ -185,7 +164,7 @@ def test_a_service_that_was_already_down_does_not_fail_a_drain():
 
 
 def test_a_drain_that_fails_on_one_service_keeps_its_task_and_moves_the_others():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, ContainerSpec={"Env": [7]})
     cluster.ask("drain", "w1", seconds=20)
     answer = cluster.finish()
@@ -197,7 +176,7 @@ def test_a_drain_that_fails_on_one_service_keeps_its_task_and_moves_the_others()
     ("suffix", "value"), [("", "keep"), (".order", "start_first"), (".parallel", "²"), (".paralel", "2")]
 )
 def test_a_drain_reports_an_invalid_service_label_as_invalid(suffix, value):
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = add_service(cluster, 10, {f"quorate.drain{suffix}": value})
     found = forecast(cluster, "w1")
     assert "db has an invalid label" in " ".join(found.notes) and "one replica" not in found.refused
@@ -222,12 +201,12 @@ def volume_of_type(kind):
     ],
 )
 def test_a_drain_stops_a_task_before_moving_it_only_if_its_mounts_store_data(mount, labels, fate):
-    service = add_service(Cluster(1), 3, labels, ContainerSpec={"Mounts": [mount]})
+    service = add_service(DrainCluster(1), 3, labels, ContainerSpec={"Mounts": [mount]})
     assert fate_on_drain(SwarmService("s", 1, service.spec))[0] == fate
 
 
 def test_a_drain_and_its_dry_run_warn_that_a_moved_task_gets_an_empty_volume():
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     add_service(cluster, ContainerSpec={"Mounts": [VOLUME]})
     warning = "A moved task of db starts with an empty volume: the data in volume pgdata"
     assert warning in " ".join(forecast(cluster, "w1").notes)

@@ -12,142 +12,19 @@ import pytest
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.drain import move_tasks
 from quorate.agent.steward.state.actions import (
-    Activate,
-    CompleteHook,
-    Drain,
-    Heartbeat,
-    MoveService,
-    Pause,
-    Remove,
     RestoreService,
-    WidenService,
-    WriteAnswer,
     WriteForecast,
 )
 from quorate.agent.steward.state.memory import Memory
-from quorate.contract.forecasts import DrainForecast
-from quorate.contract.requests import Request, StewardAnswer
+from quorate.contract.requests import Request
 from quorate.swarm.state import start_first
-from quorate.swarm.state.snapshot import Requests, Snapshot
-from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 
-from ...scenes import changed, snapshot_of, whole
-from ...scheduler import Scheduler
-
-WORKERS = 4
-UPDATES = (
-    None,
-    {"Parallelism": 1, "Order": "stop-first"},
-    {"Parallelism": 0},
-    {"Parallelism": 2, "Delay": 1},
-)
-
-
-class Cluster:
-    """A leader and four workers that run services."""
-
-    def __init__(self, seed: int) -> None:
-        self.scene = whole((1, 1, 1), WORKERS)
-        self.swarm = Scheduler({f"n-w{number}": "active" for number in range(1, WORKERS + 1)}, seed)
-        for number, update in enumerate(UPDATES):
-            self.swarm.create(f"web{number}", self.swarm.random.randint(2, 9), update)
-        self.wanted = {service.id: deepcopy(service.spec) for service in self.swarm.services.values()}
-        self.labels: dict[str, dict[str, str]] = {}
-        self.memory, self.now = Memory(), 0.0
-        self.request: Request | None = None
-        self.answer: StewardAnswer | None = None
-        self.check: Request | None = None
-        self.forecast: DrainForecast | None = None
-        self.instances: dict[str, dict[str, object]] = {}
-        self.ended: list[str] = []
-
-    def ask(self, kind: str, *nodes: str, **more: object) -> None:
-        self.request = Request(f"r{self.now}", kind, nodes, **more)  # type: ignore[arg-type]
-
-    def snapshot(self) -> Snapshot:
-        hosts = {
-            (name := node.removeprefix("n-")): {
-                "availability": availability,
-                "tasks": self.swarm.tasks_on(node) if availability == "drain" else None,
-                **self.instances.get(name, {}),
-            }
-            for node, availability in self.swarm.available.items()
-        }
-        found = snapshot_of(changed(self.scene, {"at": self.now, "hosts": hosts}))
-        nodes = tuple(replace(n, labels={**n.labels, **self.labels.get(n.id, {})}) for n in found.nodes)
-        requests = Requests(self.request, self.answer, self.check)
-        return replace(
-            found,
-            nodes=nodes,
-            workload=self.swarm.workload(),
-            occupancy=self.swarm.occupancy() if requests.needs_occupancy else None,
-            requests=requests,
-            utc=1000 + self.now,
-        )
-
-    def look(self) -> None:
-        """Run one pass of the leader, then advance the swarm by one tick."""
-        snapshot = self.snapshot()
-        decision = decide(snapshot, self.memory)
-        self.memory = decision.memory
-        for action in decision.actions:
-            match action:
-                case Pause(node, until):
-                    self.labels[node] = {"quorate.drain-until": str(until)}
-                    self.swarm.write_node(node, "pause")
-                case Drain(node):
-                    self.swarm.write_node(node, "drain")
-                case Activate(node):
-                    self.labels.pop(node, None)
-                    self.swarm.write_node(node, "active")
-                case MoveService(service, nodes, tasks, at_once, mode):
-                    seen = snapshot.workload.service(service)
-                    spec = moved_spec(seen, nodes, tasks, at_once=at_once, mode=mode)
-                    self.swarm.write_service(service, seen.version, spec)
-                case WidenService(service):
-                    seen = snapshot.workload.service(service)
-                    self.swarm.write_service(service, seen.version, widened_spec(seen))
-                case RestoreService(service):
-                    seen = snapshot.workload.service(service)
-                    self.swarm.write_service(service, seen.version, restored_spec(seen))
-                case WriteAnswer(answer):
-                    self.answer = answer
-                case WriteForecast(found):
-                    self.forecast, self.check = found, None
-                case Remove(node):
-                    assert self.swarm.tasks_on(node) == 0
-                    self.instances[node.removeprefix("n-")]["node"] = None
-                case CompleteHook(_, instance):
-                    self.instances[instance.removeprefix("i-")] |= {"lifecycle": None, "ec2": "terminated"}
-                    self.ended.append(instance)
-                case _:
-                    assert isinstance(action, Heartbeat), f"a drain is no reason for {action}"
-        self.now += 0.5
-        self.swarm.tick()
-
-    def short(self) -> list[str]:
-        """Return the services that run fewer tasks than the user specified."""
-        wanted = {name: spec["Mode"]["Replicated"]["Replicas"] for name, spec in self.wanted.items()}
-        return [
-            service.id for service in self.swarm.services.values() if service.running() < wanted[service.id]
-        ]
-
-    def finish(self, seconds: float = 200.0) -> StewardAnswer:
-        """Run passes until the request finishes and all specs are restored. No service may lose a task."""
-        end = self.now + seconds
-        while self.now < end:
-            self.look()
-            assert not self.short(), f"at {self.now} s: {self.answer}"
-            finished = self.answer is not None and self.request and self.answer.request == self.request.id
-            specs = {service.id: service.spec for service in self.swarm.services.values()}
-            if finished and self.answer and self.answer.finished and specs == self.wanted:
-                return self.answer
-        pytest.fail(f"not finished after {seconds} s: {self.answer}")
+from .fake_cluster import WORKERS, DrainCluster, forecast
 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_a_drain_empties_its_nodes_without_reducing_running_tasks(seed: int) -> None:
-    cluster = Cluster(seed)
+    cluster = DrainCluster(seed)
     leaving = [f"w{number}" for number in cluster.swarm.random.sample(range(1, WORKERS + 1), 1 + seed % 2)]
     cluster.ask("drain", *leaving)
     assert cluster.finish().state == "done"
@@ -159,7 +36,7 @@ def test_a_drain_empties_its_nodes_without_reducing_running_tasks(seed: int) -> 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
-    cluster = Cluster(seed)
+    cluster = DrainCluster(seed)
     cluster.ask("drain", "w1")
     for _ in range(3 + seed):
         if cluster.swarm.random.random() < 0.3:
@@ -172,7 +49,7 @@ def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
 
 @pytest.mark.parametrize("passes", range(0, 16, 2))
 def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(passes: int) -> None:
-    cluster = Cluster(passes)
+    cluster = DrainCluster(passes)
     cluster.ask("drain", "w1", "w2")
     for _ in range(1 + passes):
         cluster.look()
@@ -185,7 +62,7 @@ def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(passes: in
 
 
 def test_a_drain_that_times_out_fails_and_reactivates_its_nodes() -> None:
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     held = cluster.swarm.services["s-web0"]
     held.spec["Labels"] = {"quorate.drain": "hold"}
     cluster.wanted["s-web0"] = deepcopy(held.spec)
@@ -198,7 +75,7 @@ def test_a_drain_that_times_out_fails_and_reactivates_its_nodes() -> None:
 
 
 def test_a_drain_whose_replacement_task_fails_stops_and_reactivates_the_node() -> None:
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     service = cluster.swarm.services["s-web3"]  # which moves two tasks at a time
     service.tasks = [replace(task, node="n-w1") for task in service.tasks]
     service.crashes, count = True, service.replicas
@@ -214,7 +91,7 @@ def test_a_drain_whose_replacement_task_fails_stops_and_reactivates_the_node() -
 
 
 def test_a_paused_node_stays_paused_while_the_table_is_unavailable() -> None:
-    cluster = Cluster(3)
+    cluster = DrainCluster(3)
     cluster.ask("drain", "w1")
     cluster.look()
     without_table = replace(cluster.snapshot(), requests=None)
@@ -234,23 +111,15 @@ def test_a_paused_node_stays_paused_while_the_table_is_unavailable() -> None:
 def test_an_invalid_drain_request_is_refused_with_a_reason_and_changes_nothing(
     kind: str, nodes: tuple[str, ...], reason: str
 ) -> None:
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     cluster.ask(kind, *nodes)
     answer = cluster.finish()
     assert answer.state == "refused" and reason in answer.reason
     assert set(cluster.swarm.available.values()) == {"active"}
 
 
-def forecast(cluster: Cluster, *nodes: str, **more: object) -> DrainForecast:
-    """Return the steward's forecast for a drain, and assert that it takes no other action."""
-    cluster.check = Request("a check", "drain", nodes, **more)  # type: ignore[arg-type]
-    (action,) = decide(cluster.snapshot(), cluster.memory).actions
-    assert isinstance(action, WriteForecast)
-    return action.forecast
-
-
 def test_a_drain_dry_run_reports_the_outcome_for_every_service_on_the_nodes() -> None:
-    cluster = Cluster(2)
+    cluster = DrainCluster(2)
     for name, change in {
         "web0": {"Labels": {"quorate.drain": "hold"}},
         "web1": {"Mode": {"Replicated": {"Replicas": 1}}},
@@ -276,7 +145,7 @@ def test_a_drain_dry_run_reports_the_outcome_for_every_service_on_the_nodes() ->
 def test_a_drain_can_start_a_task_first_with_a_task_id_template_but_not_task_slot(
     template: str, fate: str
 ) -> None:
-    cluster = Cluster(2)
+    cluster = DrainCluster(2)
     service = cluster.swarm.services["s-web0"]
     service.spec["TaskTemplate"]["ContainerSpec"]["Env"] = [f"NAME={template}"]
     service.tasks[0].node = "n-w1"
@@ -284,7 +153,7 @@ def test_a_drain_can_start_a_task_first_with_a_task_id_template_but_not_task_slo
 
 
 def test_drain_and_undrain_results_report_whether_anything_changed() -> None:
-    cluster = Cluster(6)
+    cluster = DrainCluster(6)
     for kind, changed_anything in (("undrain", False), ("drain", True), ("drain", False), ("undrain", True)):
         cluster.check = Request("a check", kind, ("w1",))
         (action,) = decide(cluster.snapshot(), cluster.memory).actions
@@ -296,7 +165,7 @@ def test_drain_and_undrain_results_report_whether_anything_changed() -> None:
 
 
 def test_a_drain_dry_run_is_served_while_another_drain_is_in_progress() -> None:
-    cluster = Cluster(4)
+    cluster = DrainCluster(4)
     cluster.ask("drain", "w1")
     cluster.look()
     cluster.check = Request("a check", "drain", ("w2",))
@@ -309,7 +178,7 @@ def test_a_drain_dry_run_is_served_while_another_drain_is_in_progress() -> None:
 
 
 def test_draining_a_service_that_fits_on_no_other_node_requires_force() -> None:
-    cluster = Cluster(5)
+    cluster = DrainCluster(5)
     pinned = cluster.swarm.services["s-web0"]
     pinned.spec["TaskTemplate"] = {"Placement": {"Constraints": ["node.id==n-w1"]}}
     pinned.tasks = [replace(task, node="n-w1") for task in pinned.tasks]
@@ -324,9 +193,9 @@ def test_draining_a_service_that_fits_on_no_other_node_requires_force() -> None:
     assert (cluster.answer.state, cluster.swarm.tasks_on("n-w1")) == ("done", 0)
 
 
-def crowded(seed: int) -> Cluster:
+def crowded(seed: int) -> DrainCluster:
     """Return a cluster whose tasks all run on two workers, after the other two were drained and undrained."""
-    cluster = Cluster(seed)
+    cluster = DrainCluster(seed)
     for node in ("n-w1", "n-w2"):
         cluster.swarm.write_node(node, "drain")
     for _ in range(10):
@@ -336,7 +205,7 @@ def crowded(seed: int) -> Cluster:
     return cluster
 
 
-def unevenness(cluster: Cluster) -> int:
+def unevenness(cluster: DrainCluster) -> int:
     """Return the largest difference in one service's task count between two workers."""
     loads = [Counter(task.node for task in service.tasks) for service in cluster.swarm.services.values()]
     return max(
@@ -410,7 +279,7 @@ def test_the_drain_tests_detect_each_deliberately_broken_steward(mutant: str) ->
     """Each mutation must make a service lose a task or keep a modified spec."""
 
     def passes(seed: int) -> bool:
-        cluster = Cluster(seed)
+        cluster = DrainCluster(seed)
         cluster.ask("drain", "w1", "w2")
         try:
             for _ in range(seed):
@@ -429,7 +298,7 @@ def test_the_drain_tests_detect_each_deliberately_broken_steward(mutant: str) ->
 # Instances that AWS terminates
 
 
-def leave(cluster: Cluster, *names: str, seconds: float = 105.0, **state: object) -> None:
+def leave(cluster: DrainCluster, *names: str, seconds: float = 105.0, **state: object) -> None:
     """Run passes until these workers are empty. No service may lose a task meanwhile."""
     cluster.instances |= {name: dict(state) for name in names}
     end = cluster.now + seconds
@@ -439,7 +308,7 @@ def leave(cluster: Cluster, *names: str, seconds: float = 105.0, **state: object
         assert cluster.now < end, f"not empty after {seconds} s"
 
 
-def hold(cluster: Cluster, name: str) -> None:
+def hold(cluster: DrainCluster, name: str) -> None:
     """Put a task on this worker whose service is labelled `quorate.drain=hold`."""
     held = cluster.swarm.services["s-web0"]
     held.spec["Labels"] = {"quorate.drain": "hold"}
@@ -450,7 +319,7 @@ def hold(cluster: Cluster, name: str) -> None:
 @pytest.mark.parametrize("lifecycle", ["InService", "Terminating", "Terminating:Wait"])
 def test_an_interrupted_spot_instance_is_drained_in_time_without_downtime(seed: int, lifecycle: str) -> None:
     """The service is so large that moving its tasks one at a time would take too long."""
-    cluster = Cluster(seed)
+    cluster = DrainCluster(seed)
     cluster.scene = replace(cluster.scene, spot=True)
     cluster.swarm.create("large", 200, {"Parallelism": 1, "Order": "stop-first"})
     cluster.wanted["s-large"] = deepcopy(cluster.swarm.services["s-large"].spec)
@@ -458,14 +327,14 @@ def test_an_interrupted_spot_instance_is_drained_in_time_without_downtime(seed: 
 
 
 def test_a_stale_drain_deadline_label_is_ignored_on_a_spot_interruption() -> None:
-    cluster = Cluster(5)
+    cluster = DrainCluster(5)
     cluster.scene = replace(cluster.scene, spot=True)
     cluster.labels["n-w2"] = {"quorate.drain-until": "5"}
     leave(cluster, "w2", seconds=20.0, interrupted=True)
 
 
 def test_tasks_that_cannot_move_stop_last_but_before_the_spot_interruption_deadline() -> None:
-    cluster = Cluster(6)
+    cluster = DrainCluster(6)
     cluster.scene = replace(cluster.scene, spot=True)
     hold(cluster, "w1")
     cluster.instances["w1"] = {"interrupted": True}
@@ -486,7 +355,7 @@ def test_tasks_that_cannot_move_stop_last_but_before_the_spot_interruption_deadl
 
 
 def test_a_new_leader_keeps_the_original_spot_interruption_deadline() -> None:
-    cluster = Cluster(7)
+    cluster = DrainCluster(7)
     cluster.scene = replace(cluster.scene, spot=True)
     hold(cluster, "w1")
     cluster.instances["w1"] = {"interrupted": True}
@@ -504,7 +373,7 @@ def test_a_new_leader_keeps_the_original_spot_interruption_deadline() -> None:
 
 @pytest.mark.parametrize("seed", range(10))
 def test_tasks_of_workers_that_terminate_together_move_only_to_remaining_workers(seed: int) -> None:
-    cluster = Cluster(seed)
+    cluster = DrainCluster(seed)
     before = {task.id for service in cluster.swarm.services.values() for task in service.tasks}
     to_move = cluster.swarm.tasks_on("n-w1") + cluster.swarm.tasks_on("n-w3")
     leave(cluster, "w1", "w3", lifecycle="Terminating:Wait")
@@ -517,7 +386,7 @@ def test_tasks_of_workers_that_terminate_together_move_only_to_remaining_workers
 
 
 def test_a_terminating_instance_is_force_drained_after_the_configured_timeout() -> None:
-    cluster = Cluster(8)
+    cluster = DrainCluster(8)
     cluster.scene = replace(cluster.scene, drain_seconds=60)
     hold(cluster, "w1")
     cluster.instances["w1"] = {"lifecycle": "Terminating:Wait"}

@@ -12,13 +12,13 @@ from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.snapshot import Requests
 
 from ...scheduler import Scheduler
-from .test_drains import Cluster
+from .fake_cluster import DrainCluster
 
 STABLE = 10
 SPREAD = {"Preferences": [{"Spread": {"SpreadDescriptor": "node.labels.quorate.zone"}}]}
 
 
-class Recovered(Cluster):
+class Recovered(DrainCluster):
     """Each of the three nodes is a zone."""
 
     def __init__(self):

@@ -10,13 +10,13 @@ from quorate.agent.steward.drain.task_watch import TaskWatch
 from quorate.agent.steward.state.actions import MoveService
 from quorate.errors import Unknown
 
-from .test_drains import Cluster
+from .fake_cluster import DrainCluster
 
 
 @pytest.fixture
 def paused():
     """A snapshot in which w1 is paused for a drain, and no service is moving yet."""
-    cluster = Cluster(1)
+    cluster = DrainCluster(1)
     cluster.ask("drain", "w1")
     cluster.look()
     return cluster.snapshot()

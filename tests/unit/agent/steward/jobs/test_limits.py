@@ -9,12 +9,12 @@ from quorate.swarm.state.job_runs import RunPhase, runs_of
 from quorate.swarm.state.services import ServiceTask
 
 from ....job_swarm import HOUR, MIDNIGHT, JobSwarm, job_spec
-from .test_scheduler import Steward, request_run
+from .job_steward import JobSteward, request_run
 
 
 @pytest.fixture(params=[True, False], ids=["one leader", "new leaders"])
 def steward(request):
-    return Steward(JobSwarm(), request.param)
+    return JobSteward(JobSwarm(), request.param)
 
 
 def start(steward, spec, **task):

@@ -3,7 +3,7 @@
 from quorate.agent.steward.state.actions import Demote
 
 from ...scenes import changed
-from .test_demotion_grace import EXTEND, RESTORE, replacing, spec_with, timeline
+from .demotion_scenes import EXTEND, RESTORE, replacing, spec_with, timeline
 
 
 def test_an_unreachable_manager_does_not_wait_for_another_managers_heartbeat():

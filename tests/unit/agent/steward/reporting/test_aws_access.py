@@ -15,7 +15,7 @@ from quorate.settings.alarms import alarms_of
 from quorate.swarm.state.services import SwarmService
 
 from ...scenes import changed, snapshot_of, whole
-from .test_report import Ledger
+from .report_ledger import ReportLedger
 
 HEALTHY = snapshot_of(whole())
 WITHOUT_AWS = snapshot_of(changed(whole(), {"plan_known": False, "groups_known": False}))
@@ -26,7 +26,7 @@ ALARMS = alarms_of(
 
 class Leader:
     def __init__(self):
-        self.now, self.ledger = 0.0, Ledger()
+        self.now, self.ledger = 0.0, ReportLedger()
         self.reporter = Reporter(self.ledger, Journal("steward", quiet=True), clock=lambda: self.now)
         assert self.alarms(HEALTHY) == set()
 

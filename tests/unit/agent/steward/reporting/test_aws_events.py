@@ -16,14 +16,16 @@ from quorate.swarm.state.pool_size import failed_launch
 from quorate.swarm.state.snapshot import Group, GroupInstance
 
 from ..autoscale.played_pools import Fleet
-from ..test_monitoring import POOL, node, observed  # noqa: F401 - `node` is a fixture
-from .test_report import Ledger
+from ..monitored_node import POOL, node, observed
+from .report_ledger import ReportLedger
+
+__all__ = ["node"]
 
 START = 1_000_000
 
 
 @pytest.fixture
-def leader(node):  # noqa: F811
+def leader(node):
     node.events, node.activities = [], []
     node.monitor.journal.on_event = node.events.append
     node.aws.launch_failure.side_effect = lambda _, since: failed_launch(reversed(node.activities), since)
@@ -89,7 +91,7 @@ def test_the_leader_records_an_abandoned_roll_as_one_event(leader):
 @pytest.mark.parametrize(("silence", "blocks"), [(ABANDONED_SECONDS - 1, True), (ABANDONED_SECONDS, False)])
 def test_an_abandoned_roll_no_longer_blocks_pool_autoscaling(silence, blocks):
     roll, latest = Request("r", "roll", ("general",), renewed=START), observed()
-    scaler = PoolScaler(Ledger(), None, SimpleNamespace(read_holds=lambda _: ({}, roll)), None)
+    scaler = PoolScaler(ReportLedger(), None, SimpleNamespace(read_holds=lambda _: ({}, roll)), None)
     snapshot = replace(
         latest.snapshot, plan=replace(latest.plan, autoscaled=(Fleet().planned(),)), utc=START + silence
     )

@@ -23,7 +23,7 @@ from quorate.swarm.state.services import read_task
 from quorate.swarm.state.snapshot import Node
 
 from ...scenes import changed, snapshot_of, whole
-from .test_report import Ledger
+from .report_ledger import ReportLedger
 
 HEALTHY = snapshot_of(whole())
 DRAINED = snapshot_of(changed(whole(), {"hosts": {"w1": {"availability": "drain"}}}))
@@ -32,7 +32,7 @@ DRAINED = snapshot_of(changed(whole(), {"hosts": {"w1": {"availability": "drain"
 
 class Leader:
     def __init__(self):
-        self.now, self.ledger = 0.0, Ledger()
+        self.now, self.ledger = 0.0, ReportLedger()
         self.ledger.prove = Mock()
         self.reporter = Reporter(self.ledger, Journal("steward", quiet=True), clock=lambda: self.now)
 

@@ -17,21 +17,14 @@ from quorate.agent.steward.state.actions import (
 )
 from quorate.agent.steward.state.memory import Memory
 from quorate.contract.requests import REPLACE, Request, RollProgress, StewardAnswer
-from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
+from quorate.swarm.state.services import SwarmService, Workload
 from quorate.swarm.state.snapshot import Requests
 
 from ...scenes import changed, snapshot_of, whole
+from .service_tasks import PROXY, task
 
-PROXY = SwarmService("g", 1, {"Name": "proxy", "Mode": {"Global": {}}})
 DB = SwarmService("d", 1, {"Name": "db", "Mode": {"Replicated": {"Replicas": 1}}})
 SUCCESSOR = {"assignment": "manager-b-1", "zone": "b", "role": "manager", "reach": "reachable"}
-
-
-def task(service, host, state="running"):
-    error = "No such image" if state == "rejected" else ""
-    return ServiceTask(
-        f"{service.id}-{host}", service.id, f"n-{host}", service.replicas or 0, state, error=error
-    )
 
 
 class Replacement:

@@ -12,7 +12,7 @@ from quorate.swarm.state.services import Workload
 from quorate.swarm.state.snapshot import Requests
 
 from ...scenes import changed, snapshot_of, whole
-from .test_hand_over_services import PROXY, task
+from .service_tasks import PROXY, task
 
 
 class Probation:

@@ -9,10 +9,9 @@ from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME, Phase
 from quorate.errors import Failed
 
 from .....outage_runbook import runbook_commands
+from .command_steps import await_task, deploy, disk, printed_json, scheduled_snapshot, start_new_stack
 from .fake_aws import aws_error
 from .operator_model import Killed, Operator
-from .test_commands import deploy, disk, printed_json
-from .test_undo import await_task, scheduled_snapshot
 from .world import ZONE_A, ZONE_B, Leader
 
 ADVICE = r"`quorate cluster volume (.+?)`"
@@ -21,20 +20,6 @@ ADVICE = r"`quorate cluster volume (.+?)`"
 @pytest.fixture
 def operator(monkeypatch):
     return Operator(monkeypatch)
-
-
-def start_new_stack(world):
-    """Give all data to the cluster `old`, and start over with an empty table and no services."""
-    for found in world.aws.disks.values():
-        found.tags[TAG_DATA_OF] = "old"
-    for snapshot in world.aws.snapshots:
-        world.aws.create_tags([snapshot], [{"Key": TAG_DATA_OF, "Value": "old"}])
-    world.services.clear()
-    world.tasks.clear()
-    world.aws.items.clear()
-    world.plan = replace(world.plan, restore_from="old-backups")
-    world.leader = Leader(world)
-    world.run(3)
 
 
 def leave_detached_volume(operator):

@@ -8,8 +8,8 @@ from quorate.cli.cluster.volume.operation import VolumeCommand
 from quorate.contract.durable_volumes import TAG_DATA_OF, Phase
 from quorate.errors import Failed
 
+from .command_steps import deploy, disk, kill_at_step
 from .operator_model import Killed, Operator
-from .test_commands import deploy, disk, kill_at_step
 
 
 @pytest.fixture

@@ -7,11 +7,10 @@ import pytest
 from quorate.contract.durable_volumes import VOLUMES_ITEM
 from quorate.errors import Failed, Unknown
 
+from .command_steps import deploy, scheduled_snapshot
 from .fake_aws import aws_error
 from .operator_model import Killed, Operator
-from .test_commands import deploy
-from .test_faults import SEEDS
-from .test_undo import scheduled_snapshot
+from .seeds import SEEDS
 from .world import ZONE_A, ZONE_B
 
 COMMANDS = (

@@ -1,58 +1,22 @@
 """`quorate cluster volume`, from the command line to the model's disks."""
 
-import json
 from dataclasses import replace
 
 import pytest
 
 from quorate.contract.durable_volumes import TAG_DATA_OF, VOLUMES_ITEM, Role
-from quorate.contract.labels import LABEL_ZONE_PIN
 from quorate.contract.volume_requests import SNAPSHOT, VolumeRequest
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.swarm.state.durable_mounts import durable_mounts
 
-from .operator_model import LOCAL_ROWS, Killed, Operator
+from .command_steps import deploy, disk, existing, import_scenario, kill_at_step, printed_json
+from .operator_model import Killed, Operator
 from .world import ZONE_A, ZONE_B, Leader
 
 
 @pytest.fixture
 def operator(monkeypatch):
     return Operator(monkeypatch)
-
-
-def deploy(operator):
-    """Start `db` in ZONE_A, without a constraint of the user's, and return the world."""
-    world = operator.world
-    world.deploy()
-    world.run_until(world.host_of)
-    spec = world.services["db"].spec
-    world.update("db", {**spec, "Labels": {LABEL_ZONE_PIN: ZONE_A}})
-    world.run(2)
-    return world
-
-
-def disk(world, name="db"):
-    return world.aws.disks[world.volume(name).volume_id]
-
-
-def existing(world):
-    return [found for found in world.aws.disks.values() if found.state != "deleted"]
-
-
-def kill_at_step(operator, step, command):
-    def kill(_):
-        operation = operator.world.registry.operation
-        if operation and operation.step == step and not operation.finished:
-            raise Killed
-
-    operator.on_action = kill
-    with pytest.raises(Killed):
-        operator.run(command)
-    operator.on_action = lambda _: None
-
-
-def printed_json(capsys):
-    return json.loads(capsys.readouterr().out.splitlines()[-1])
 
 
 # Each scenario sets up the world, and returns its command and a check of the result.
@@ -147,19 +111,6 @@ def adopt_scenario(operator):
         world.run_until(world.host_of)
 
     return "adopt --from earlier --yes", check
-
-
-def import_scenario(operator, *, has_plugin=True):
-    world, source = operator.world, operator.deploy_local()
-    source.has_plugin = has_plugin
-
-    def check():
-        world.run_until(lambda: world.host_of() and world.host_of().containers)
-        assert disk(world).rows[:2] == LOCAL_ROWS and existing(world) == [disk(world)]
-        assert operator.local[source.id] == set() and bool(world.streamed) != has_plugin
-        assert durable_mounts(world.services["db"].template)[0].options == {"size": "10"}
-
-    return "import db --yes", check
 
 
 def streamed_import_scenario(operator):

@@ -1,15 +1,13 @@
 """Random faults against the real mover. `World` checks the invariants on every tick."""
 
-import os
-
 import pytest
 
 from quorate.agent.steward.volumes import attachment, draft, view
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase
 
+from .seeds import SEEDS
 from .world import UNRESPONSIVE, ZONE_A, Leader, World
 
-SEEDS = range(int(os.environ.get("QUORATE_VOLUME_SEEDS", "8")))
 NAMES = ("db", "queue")
 CALL_FAULTS = ("error", "lost response", "crash before", "crash after")
 FAULTS = ("hang", "partition", "stop", "terminate", "deploy", "remove", "leader", "aws", "table")

@@ -24,7 +24,7 @@ from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
 from quorate.swarm.cloud.errors import Denied
 
 from ...scenes import changed, snapshot_of, whole
-from ..test_observe import HealthyCluster
+from ..healthy_cluster import HealthyCluster
 from .world import PLAN, ZONE_B, Leader, World
 
 HOUR = 3600

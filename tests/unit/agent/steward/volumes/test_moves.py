@@ -13,27 +13,12 @@ from quorate.agent.steward.volumes.attachment import (
 from quorate.agent.steward.volumes.claims import find_claims
 from quorate.contract.durable_volumes import Phase, Role
 
-from .world import UNRESPONSIVE, ZONE_A, ZONE_B, World
-
-
-def running(tick=0.5):
-    world = World(tick=tick)
-    world.deploy()
-    world.run_until(world.host_of)
-    world.run(2)
-    return world, world.host_of()
-
-
-def moved(world, old, seconds=60):
-    return world.run_until(lambda: world.host_of() not in (None, old), seconds)
+from .move_steps import forced, moved, running
+from .world import UNRESPONSIVE, ZONE_A, ZONE_B
 
 
 def disk_of(world):
     return world.aws.disks[world.volume().volume_id]
-
-
-def forced(world):
-    return [event.reason for event in world.events if event.action == "forced"]
 
 
 def test_a_drain_moves_a_durable_volume_within_ten_percent_of_the_stop_and_ec2_time():

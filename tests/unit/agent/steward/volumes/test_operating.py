@@ -18,8 +18,8 @@ from quorate.contract.volume_requests import VolumeRequest
 from quorate.swarm.cloud.ebs import Ebs
 
 from ...scenes import snapshot_of, whole
+from .command_steps import start_new_stack
 from .fake_aws import aws_error
-from .test_adoption import start_new_stack
 from .world import World
 
 HOUR = 3600

@@ -8,8 +8,8 @@ from quorate.cli.cluster.volume import operation
 from quorate.contract.volume_requests import DELETE, VolumeRequest
 from quorate.operations.cluster.volumes.ownership import delete_retired
 
+from .command_steps import deploy, disk, kill_at_step
 from .operator_model import Operator
-from .test_commands import deploy, disk, kill_at_step
 from .world import UNRESPONSIVE, ZONE_B, World
 
 

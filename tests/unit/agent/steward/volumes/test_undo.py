@@ -16,28 +16,23 @@ from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 
+from .command_steps import (
+    await_task,
+    deploy,
+    disk,
+    import_scenario,
+    kill_at_step,
+    printed_json,
+    scheduled_snapshot,
+)
 from .fake_aws import aws_error
 from .operator_model import Operator
-from .test_commands import deploy, disk, import_scenario, kill_at_step, printed_json
 from .world import ZONE_A, ZONE_B, Leader
 
 
 @pytest.fixture
 def operator(monkeypatch):
     return Operator(monkeypatch)
-
-
-def scheduled_snapshot(world, source):
-    """Take a snapshot with the volume's tags, as Data Lifecycle Manager does, and return its ID."""
-    tags = [{"Key": key, "Value": value} for key, value in source.tags.items()]
-    taken = world.aws.create_snapshot(source.id, [{"Tags": tags}])
-    world.run(2)
-    return taken["SnapshotId"]
-
-
-def await_task(world):
-    world.run_until(lambda: world.host_of() and disk(world).id in world.host_of().containers)
-    world.run(1)
 
 
 def restore_once(operator):

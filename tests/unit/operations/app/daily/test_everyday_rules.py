@@ -23,7 +23,7 @@ from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
-from ....agent.steward.jobs.test_scheduler import Steward
+from ....agent.steward.jobs.job_steward import JobSteward
 from ....job_swarm import JobSwarm
 
 SHOP = Application(Path(), (), "shop", "mine")
@@ -103,7 +103,7 @@ def test_shared_and_unused_volumes_are_writable(web):
 @pytest.mark.parametrize("attached", [True, False])
 def test_the_steward_starts_a_one_off_task_and_removes_it_without_a_client(attached):
     swarm, spec = JobSwarm(), one_off(service()).spec
-    steward, name = Steward(swarm, same_leader=True), spec["Name"]
+    steward, name = JobSteward(swarm, same_leader=True), spec["Name"]
     steward.login = lambda original: original.name
     swarm.deploy(service().spec)
     swarm.deploy(spec)

@@ -5,46 +5,26 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.contract.databases import DATABASES_ITEM, LABEL_SWITCHING, ManagedDatabase, ManagedDatabases
+from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, VolumeRegistry
 from quorate.contract.volume_options import parse_options
 from quorate.errors import Failed
 from quorate.operations.app.daily.one_off_spec import plan_one_off
 
 from .....memory_swarm.cluster import service
-
-CONSENT = "--allow=database-change"
-MASTER = "the-master-password"
-MAIN, COPY = (
-    ManagedDatabase(
-        name=name, identifier=name, resource_id=f"db-{name}", host=f"{name}.test", version=17, secret="rds!db"
-    )
-    for name in ("main", "copy")
+from .managed_databases import (
+    CONSENT,
+    COPY,
+    MAIN,
+    MASTER,
+    _databases,
+    assert_refused,
+    hosts,
+    provide,
+    services,
 )
 
-
-@pytest.fixture(autouse=True)
-def _databases(shop):
-    shop.aws_secrets["rds!db"] = json.dumps({"password": MASTER})
-    provide(shop, MAIN, COPY)
-
-
-def provide(shop, *instances):
-    shop.table.write(DATABASES_ITEM, document=ManagedDatabases(instances).to_json())
-
-
-def services(database="main", web=None, **variables):
-    db = {"image": "postgres:17", "environment": {"POSTGRES_PASSWORD": "a-long-enough-password", **variables}}
-    db["x-quorate"] = {"database": database} if database else {}
-    return {"db": db, "web": (web or service()) | {"depends_on": ["db"]}}
-
-
-def hosts(shop, name="shop_db"):
-    return {
-        task.env.get("DATABASE_HOST")
-        for task in shop.swarm.tasks
-        if (task.name, task.state) == (name, "running")
-    }
+__all__ = ["_databases"]
 
 
 def interrupt(shop, condition):
@@ -54,10 +34,6 @@ def interrupt(shop, condition):
             raise KeyboardInterrupt
 
     shop.after_call.append(check)
-
-
-def assert_refused(result, code="database-change"):
-    assert result.code == 1 and code in result.output, result.output
 
 
 def test_a_service_becomes_a_relay_and_only_its_setup_has_the_master_password(shop):

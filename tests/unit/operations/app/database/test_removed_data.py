@@ -2,10 +2,11 @@
 
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
-from . import test_databases
-from .test_databases import service, services
+from .....memory_swarm.cluster import service
+from .managed_databases import _databases, assert_refused, services
 
-_databases = test_databases._databases
+__all__ = ["_databases"]
+
 EFS = {"x-quorate": {"storage": "efs"}}
 
 
@@ -55,7 +56,7 @@ def test_a_release_without_a_database_does_not_let_a_container_replace_it(shop):
     shop.succeed("remove", "--yes")
     shop.given({"web": service()})
 
-    test_databases.assert_refused(shop.release(services("")))
+    assert_refused(shop.release(services("")))
 
 
 def test_a_repeated_release_forgets_the_earlier_name(shop):

@@ -10,8 +10,9 @@ from quorate.operations.app.routes.claim_format import claim_fields, claimed_rou
 from quorate.operations.app.routes.ingress_specs import PROXY
 from quorate.operations.app.routes.router_config import router_config
 
-from .test_routes import site as site  # noqa: PLC0414
-from .test_routes import web
+from .routed_site import site, web
+
+__all__ = ["site"]
 
 WEB = Route("example.com", "shop_web", 8000, "shop")
 API = Route("example.com", "shop_api", 8000, "shop", "/api", 300)

@@ -1,85 +1,20 @@
 """Planning, publishing and verifying routes, on the in-memory swarm."""
 
-import base64
-import re
 import subprocess
 from dataclasses import replace
-from types import SimpleNamespace
 
 import pytest
 
-from quorate.cli.app.common import open_leader
-from quorate.contract.listeners import PlannedListener
 from quorate.errors import Failed
 from quorate.operations.app import routes
-from quorate.operations.app.routes import planning, verification
+from quorate.operations.app.routes import verification
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
-from .....memory_swarm.cluster import IMAGE, MemoryCluster, service
-from .....routed_release import Releases, approve
+from .....memory_swarm.cluster import service
+from .....routed_release import approve
+from .routed_site import HTTPS, site, web
 
-HTTPS = PlannedListener(
-    name="https",
-    port=443,
-    protocol="tls",
-    target=80,
-    target_group="",
-    balancer="",
-    groups=(),
-    sources=(),
-    client_address="preserve",
-    health_port=8404,
-    health_path="/health",
-    own_health=False,
-)
-
-
-class Site(Releases):
-    listeners = (HTTPS,)
-    domains = ("example.com", "*.example.com")
-
-    def plan(self, stack="shop", **services):
-        """Return the findings' codes, or else the hosts."""
-        draft = self.draft(stack, **services)
-        return [f.code for f in routes.plan_routes(draft)] or [r.host for r in routes.draft_routes(draft)]
-
-    def create(self, stack, host="shop.example.com", port="8000", **spec):
-        labels = {"com.docker.stack.namespace": stack, "quorate.host": host, "quorate.port": port}
-        spec |= {
-            "Name": f"{stack}_web",
-            "Labels": labels,
-            "TaskTemplate": {"ContainerSpec": {"Image": IMAGE}},
-        }
-        self.cluster.engine.create_service(spec)
-        self.cluster.sleep(1)
-
-    def ensure(self):
-        return routes.ensure_ingress(self.leader, self.table.plan(), print)
-
-    def destinations(self):
-        name = self.cluster.engine.service(ROUTER).template["ContainerSpec"]["Configs"][-1]["ConfigName"]
-        text = base64.b64decode(self.cluster.engine.objects("config")[name]["Spec"]["Data"]).decode()
-        return [":".join(found) for found in re.findall(r" tasks\.(\w+)\S*:(\d+)", text)]
-
-
-@pytest.fixture
-def site(tmp_path, monkeypatch):
-    cluster = MemoryCluster(tmp_path, monkeypatch)
-    with open_leader(cluster.table) as leader:
-        site = Site(leader, cluster.table, tmp_path)
-        site.cluster = cluster
-        monkeypatch.setattr(
-            cluster.table,
-            "plan",
-            lambda: SimpleNamespace(ecr_registry="", listeners=site.listeners, trusted_proxies=()),
-        )
-        monkeypatch.setattr(planning, "certificate_domains", lambda *_: site.domains)
-        yield site
-
-
-def web(host=None, port="8000", **keys):
-    labels = {key: value for key, value in {"quorate.host": host, "quorate.port": port}.items() if value}
-    return service(deploy={"labels": labels, "update_config": {"order": "start-first"}}, **keys)
+__all__ = ["site"]
 
 
 def test_a_port_alone_gets_a_host_from_the_certificate(site):

@@ -90,3 +90,8 @@ def survey(*services, zone="a", **changes):
 def nodes_with(**changes):
     """Return the nodes with changed fields, such as `a1={"state": "down"}`."""
     return tuple(replace(node, **changes.get(node.id, {})) for node in NODES)
+
+
+DOWN = {"state": "down"}
+ELECTED = {"a0": {"leader": False, "reachability": "unreachable"}, "b0": {"leader": True}}
+CUT_OFF = nodes_with(**ELECTED | {"a0": ELECTED["a0"] | DOWN, "a1": DOWN, "a2": DOWN})

@@ -7,11 +7,8 @@ import pytest
 from quorate.operations.cluster.drill.measure import Measurement, Sample
 from quorate.operations.cluster.drill.prediction import predict
 
-from .surveys import NODES, nodes_with, service, survey
+from .surveys import CUT_OFF, ELECTED, NODES, nodes_with, service, survey
 
-DOWN = {"state": "down"}
-ELECTED = {"a0": {"leader": False, "reachability": "unreachable"}, "b0": {"leader": True}}
-CUT_OFF = nodes_with(**ELECTED | {"a0": ELECTED["a0"] | DOWN, "a1": DOWN, "a2": DOWN})
 INSTANCES = [node.instance for node in NODES]
 
 

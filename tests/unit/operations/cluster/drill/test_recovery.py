@@ -11,8 +11,7 @@ from quorate.operations.cluster.drill.measure import Measurement, Sample
 from quorate.operations.cluster.drill.prediction import predict
 from quorate.operations.cluster.drill.traffic import Outcome
 
-from .surveys import NODES, service, survey
-from .test_measurement import CUT_OFF
+from .surveys import CUT_OFF, NODES, service, survey
 
 SHOP, BLOG = "https://shop.example.com/?token=secret", "https://blog.example.com/"
 WEB, ZONAL = service("web", "a1 b1"), service("metrics", "a2", Constraints=["node.labels.quorate.zone==a"])

@@ -18,13 +18,13 @@ from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.pool_size import PoolSize
 
 from ....agent.scenes import changed
-from ....agent.steward.drain.test_drains import Cluster
+from ....agent.steward.drain.fake_cluster import DrainCluster
 
 OLD, NEW = Launch("ami-old", "1"), Launch("ami-new", "2")
 ORIGINAL = ["i-w1", "i-w2", "i-w3", "i-w4"]
 
 
-class World(Cluster):
+class World(DrainCluster):
     """Four outdated workers. Whenever a command sleeps, the steward and the swarm take a step."""
 
     def __init__(self, monkeypatch):

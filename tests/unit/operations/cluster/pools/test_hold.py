@@ -13,12 +13,9 @@ from quorate.errors import Failed, UsageError
 from quorate.operations.cluster import playbook_task
 from quorate.operations.cluster.pools.scale import Scaling
 
-from ..test_cluster_commands import (
-    CLUSTER,
-    REGION,
-    _aws,  # noqa: F401 - a fixture
-    cluster,
-)
+from ..moto_commands import CLUSTER, REGION, _aws, cluster
+
+__all__ = ["_aws"]
 
 
 def make_pool(name: str, *, autoscale: bool) -> None:

@@ -1,6 +1,5 @@
 """`scale` and `roll` delete no data without consent, and leave a pool at its size when they fail."""
 
-from contextlib import contextmanager
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -11,25 +10,19 @@ from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.requests import KINDS, Request
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster.follow import RequestFailed, forecast
+from quorate.operations.cluster.follow import forecast
 from quorate.operations.cluster.pools import older_leader
 from quorate.operations.cluster.pools.roll import outdated
 from quorate.swarm.state.inventories import NodeInventory
 
-from ....agent.steward.drain.test_drain_outcomes import VOLUME, add_service, run_to_end
+from ....agent.steward.drain.fake_cluster import VOLUME, add_service, run_to_end
+from .roll_checks import assert_restored, assert_rolled, interrupt_roll, raises_code
 from .simulated_pool import NEW, ORIGINAL, World
 
 REPLICA = NodeInventory(replicated=(LocalMount(MountKind.VOLUME, "pgdata", ("db",)),))
 COMMANDS = pytest.mark.parametrize(
     "run", [World.roll, lambda world, **options: world.scale(1, **options)], ids=["roll", "scale"]
 )
-
-
-@contextmanager
-def raises_code(code, name=None):
-    with pytest.raises(RequestFailed, match=name) as refusal:
-        yield
-    assert refusal.value.code == code
 
 
 @pytest.fixture
@@ -39,16 +32,6 @@ def world(monkeypatch):
 
 def assert_untouched(world):
     assert (world.pool.writes, world.table.drains, world.table.record) == ([], [], None)
-
-
-def assert_restored(world):
-    assert (world.pool.desired, list(world.pool.members), world.table.record) == (4, ORIGINAL, None)
-    assert set(world.swarm.available.values()) == {"active"}
-
-
-def assert_rolled(world):
-    assert (world.pool.desired, list(world.pool.members.values()), world.table.record) == (4, [NEW] * 4, None)
-    assert not world.short()
 
 
 @COMMANDS
@@ -178,17 +161,6 @@ def test_repeated_rolls_to_a_bad_image_cost_a_pool_at_its_max_only_one_node(worl
     with pytest.raises(Failed, match="did not become schedulable"):
         world.roll()
     assert (world.pool.desired, list(world.pool.members)) == (4, ORIGINAL[1:])
-
-
-def interrupt_roll(world, when):
-    def press_ctrl_c():
-        if when():
-            world.on_step = lambda: None
-            raise KeyboardInterrupt
-
-    world.on_step = press_ctrl_c
-    with pytest.raises(KeyboardInterrupt):
-        world.roll()
 
 
 @pytest.mark.parametrize("largest", [4, 9])

@@ -9,7 +9,7 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.errors import Failed
 
 from ....agent.scenes import changed
-from ....agent.steward.autoscale.test_volume_nodes import MOUNT
+from ....agent.steward.autoscale.volume_cluster import MOUNT
 from .simulated_pool import NEW, Pool, World
 
 
