@@ -10,6 +10,7 @@ import signal
 import subprocess
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from itertools import takewhile
 from pathlib import Path
 
 from quorate.errors import Failed
@@ -19,6 +20,9 @@ PREFIX = re.compile(r"^(==> |--> |\s)*([\w-]+\.[\w-]+:)?")
 """The prefix of Packer's output lines: an arrow and the build name."""
 CAUSE = re.compile(r"\bmsg: |No AMI|No space|stderr:")
 OUTCOME = re.compile(r"[Ee]rror|errored|Timeout")
+_HEADING = re.compile(r"^Error: |error\(s\) occurred:$")
+_NEXT_MESSAGE = re.compile(r"Error: |Warning: |Build '|Wait completed|Builds finished|Some builds")
+_MAX_DETAIL_LINES = 12
 PATIENCE = 30.0
 """Seconds to wait for a program to exit before killing it."""
 KILLED_WITHIN = 5.0
@@ -179,6 +183,17 @@ def _reason(log: Path) -> str:
     """Return the distinct log lines that best explain a failure: causes, errors, or the last lines."""
     lines = [PREFIX.sub("", line).strip() for line in log.read_text(errors="replace").splitlines()]
     causes = [line for line in lines if CAUSE.search(line)]
-    outcomes = [line for line in lines if OUTCOME.search(line)]
+    outcomes = list(_errors(lines))
     chosen = list(dict.fromkeys(causes or outcomes or [line for line in lines if line]))
     return " | ".join(chosen[-3:])[:1500]
+
+
+def _errors(lines: Sequence[str]) -> Iterator[str]:
+    """Yield each line that reports an error, with the details that follow it if it is only a heading."""
+    for index, line in enumerate(lines):
+        if _HEADING.search(line):
+            following = lines[index + 1 : index + 1 + _MAX_DETAIL_LINES]
+            details = takewhile(lambda detail: not _NEXT_MESSAGE.match(detail), following)
+            yield " ".join([line, *(detail for detail in details if detail)])
+        elif OUTCOME.search(line):
+            yield line

@@ -50,6 +50,7 @@ def run(argv: Sequence[str]) -> int:
 def _build(arguments: argparse.Namespace) -> int:
     from quorate.operations.image.build import build_ami
     from quorate.operations.image.pin import missing_pins, update_pin
+    from quorate.operations.image.sharing import check_sharing
 
     target = select_target(arguments)
     if not target.clusters and not arguments.no_cluster:
@@ -62,6 +63,8 @@ def _build(arguments: argparse.Namespace) -> int:
     roles = list(dict.fromkeys(arguments.roles or target.roles))
     pins = [pin for pin in missing_pins(source) if pin != "ssm-agent" or not arguments.without_ssm_agent]
     shop = options.workshop(arguments)
+    # Refuse before the pins are written. A build prints the warnings itself.
+    check_sharing(source, region, shop.say if arguments.check else lambda _: None)
     shop.packer.version()
     if arguments.check:
         _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)

@@ -24,6 +24,7 @@ from quorate.operations.image.leftovers import remove_leftovers
 from quorate.operations.image.packer import Packer
 from quorate.operations.image.pin import mismatched_pins
 from quorate.operations.image.platforms import read_platform
+from quorate.operations.image.sharing import check_sharing
 from quorate.operations.image.ssm_agent import fetch_ssm_agent
 from quorate.operations.image.variables import read_list, read_variables
 from quorate.operations.programs import output_of
@@ -97,9 +98,10 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False, bui
     The bill of materials is written next to the manifest.
     """
     _require_valid_pins(shop, {"base", "engine"}, without_ssm_agent=without_ssm_agent)
+    settings = shop.packer.given("region")
+    check_sharing(shop.packer.vars_folder, settings["region"], shop.say)
     with shop.paths.one_build(AMI_BYTES):
         _require_base_ami(shop)
-        settings = shop.packer.given("region")
         network = shop.packer.environment.get("QUORATE_CALLER_CIDR") or settings.get("caller_cidr", "")
         caller = caller_network("" if network == "auto" else network, settings.get("ssh_interface", ""))
         shop.say(f"builder: allowing SSH only from {caller}")

@@ -23,6 +23,14 @@ WITH_PLUGINS = (1, 7, 0)
 """The first version that supports required_plugins and `packer init`."""
 BUILDER_MARK = "  # Replaced by current/builder.hcl if Packer supports it.\n"
 INSTALL = "Install Packer 1.6.6 or later: https://developer.hashicorp.com/packer/install"
+_STEP = re.compile(
+    r"==> [\w.-]+: ((?:Authorizing|Cancelling|Connected|Converting|Copying|Creating|Deleting|Deregistering"
+    r"|Gracefully|Launching|Modifying attributes|Prevalidating|Provisioning|Starting|Stopping|Terminating"
+    r"|Waiting)\b.*)"
+)
+"""Current plugins print details and Ansible's output with the same prefix as their steps."""
+_AMI_WAIT_SECONDS = 1800
+_POLL_DELAY_SECONDS = 2
 
 
 def find_ansible_playbook() -> Path:
@@ -123,7 +131,7 @@ class Packer:
         with tempfile.TemporaryDirectory(prefix="quorate-") as scratch:
             yield {
                 "PKR_VAR_endpoint_ec2": endpoint or "",
-                **self.environment,
+                **_without_short_waits(self.environment),
                 "CHECKPOINT_DISABLE": "1",
                 "PACKER_CACHE_DIR": str(work / "cache"),
                 "PACKER_LOG": "",
@@ -136,11 +144,25 @@ class Packer:
         return arguments + [token for name, value in given.items() for token in ("-var", f"{name}={value}")]
 
 
+def _without_short_waits(environment: Mapping[str, str]) -> dict[str, str]:
+    """Remove the polling variables if they would shorten the amazon plugin's default wait for an AMI.
+
+    The AWS SDKs read AWS_MAX_ATTEMPTS as a retry limit, but the plugin also reads it as a number of polls.
+    """
+    others = dict(environment)
+    attempts = others.pop("AWS_MAX_ATTEMPTS", "")
+    delay = others.pop("AWS_POLL_DELAY_SECONDS", "") or _POLL_DELAY_SECONDS
+    with contextlib.suppress(ValueError):
+        if not attempts or int(attempts) * int(delay) >= _AMI_WAIT_SECONDS:
+            return dict(environment)
+    return others
+
+
 def _progress(line: str) -> str | None:
     """Convert a line of Packer output to a progress message, or return None."""
     if found := re.search(r"TASK \[(.*?)\] \*", line):
         return found[1]
-    found = re.match(r"==> [\w.-]+: (?!Executing|\s)(.*)", line)
+    found = _STEP.match(line)
     return found[1] if found else None
 
 

@@ -1,8 +1,8 @@
 """Read and update Packer variable files.
 
 A source of variables is either a folder with one file per concern, like images/packer/vars, or a project's
-single file, which overrides those defaults. Only string literals and lists of them are read here; Packer
-evaluates everything else.
+single file, which overrides those defaults. Only string literals, and lists and maps of them, are read here;
+Packer evaluates everything else.
 """
 
 from __future__ import annotations
@@ -44,6 +44,16 @@ def own_variables(concern: str, source: Path) -> dict[str, str]:
 def read_list(name: str, concern: str, folder: Path | None = None) -> list[str]:
     """Return the strings of a list variable."""
     return [token[1] for token in _layered(concern, folder).get(name, []) if token[1] is not None]
+
+
+def read_map(name: str, concern: str, folder: Path | None = None) -> dict[str, str]:
+    """Return the entries of a map variable whose values are strings."""
+    tokens = _layered(concern, folder).get(name, [])
+    entries = {}
+    for key, separator, value in zip(tokens, tokens[1:], tokens[2:], strict=False):
+        if separator[0] in ("=", ":") and value[1] is not None:
+            entries[key[0].strip('"')] = value[1]
+    return entries
 
 
 def write_variables(concern: str, vars_folder: Path, values: Mapping[str, str]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from pathlib import Path
 
@@ -76,3 +77,87 @@ def test_an_image_build_prefers_a_packer_var_file_to_environment_variables() -> 
         "region"
     )
     assert given["caller_cidr"] == "10.0.0.1/32" and given["region"] != "nowhere"
+
+
+def printing(folder, output, code=0):
+    """Return a Packer that prints `output`, and saves its environment."""
+    program = folder / "packer"
+    (folder / "packer.output").write_text(output)
+    program.write_text(
+        '#!/bin/sh\n[ "$1" != version ] || { echo "Packer v1.6.6"; exit; }\n'
+        f'env >"$0.env"; cat "$0.output"; exit {code}\n'
+    )
+    program.chmod(0o755)
+    return str(program)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("setting", "reason"),
+    [
+        ('region_kms_key_ids = { "eu-west-3" = "alias/images" }', "eu-west-3 is in region_kms_key_ids"),
+        ('kms_key_id = "not a key"', '"not a key" is not a valid KMS Key Id'),
+        ('copy_to_regions = "eu-west-3"', "list of string required"),
+    ],
+)
+def test_a_failed_build_shows_the_reason_that_real_packer_gives(setting, reason, tmp_path):
+    variables = tmp_path / "image.pkrvars.hcl"
+    variables.write_text(setting + "\n")
+    environment = {
+        "PATH": os.environ["PATH"],
+        "HOME": str(tmp_path),
+        "AWS_ENDPOINT_URL": "http://127.0.0.1:1",
+        "AWS_ACCESS_KEY_ID": "unused",
+        "AWS_SECRET_ACCESS_KEY": "unused",
+    }
+    packer = Packer(vars_folder=variables, environment=environment)
+    required = dict.fromkeys(("revision", "bundle", "installed", "build", "manifest", "build_time"), "unused")
+
+    with pytest.raises(Failed, match=reason):
+        packer.build("amazon-ebs", tmp_path, {"role": "worker", **required}, print)
+
+
+def test_a_failed_build_shows_the_items_that_follow_a_count_of_errors(tmp_path):
+    output = "Build 'amazon-ebs.node' errored: 2 error(s) occurred:\n\n* no such key\n* no such region\n"
+
+    with pytest.raises(Failed, match=r"no such key.*no such region"):
+        Packer(printing(tmp_path, output, code=1)).build("qemu", tmp_path, {}, print)
+
+
+def test_the_progress_of_current_plugins_shows_only_steps(tmp_path):
+    lines = [
+        "Launching a source AWS instance...",
+        'Adding tag: "quorate:image": "worker"',
+        "Instance ID: i-0123456789abcdef0",
+        "Executing Ansible: ansible-playbook -e packer_build_name=node",
+        "TASK [engine : Install Docker Engine] *******",
+        "[WARNING]: Host 'default' is using the discovered Python interpreter",
+        "ok: [default]",
+        "changed: [default] => (item=docker)",
+        "Waiting for AMI to become ready...",
+    ]
+    output = "".join(f"==> amazon-ebs.node: {line}\n" for line in lines)
+    shown = []
+
+    Packer(printing(tmp_path, output)).build("qemu", tmp_path, {}, shown.append)
+
+    assert shown == [lines[0], "engine : Install Docker Engine", lines[-1]]
+
+
+@pytest.mark.parametrize(
+    ("variables", "is_kept"),
+    [
+        ({"AWS_MAX_ATTEMPTS": "10"}, False),
+        ({"AWS_MAX_ATTEMPTS": "many"}, False),
+        ({"AWS_MAX_ATTEMPTS": "300", "AWS_POLL_DELAY_SECONDS": "5"}, False),
+        ({"AWS_MAX_ATTEMPTS": "2000"}, True),
+        ({"AWS_MAX_ATTEMPTS": "60", "AWS_POLL_DELAY_SECONDS": "60"}, True),
+    ],
+)
+def test_the_sdk_retry_limit_can_only_lengthen_the_waits_of_packer(variables, is_kept, tmp_path):
+    environment = {"PATH": os.environ["PATH"], **variables}
+
+    Packer(printing(tmp_path, ""), environment=environment).build("qemu", tmp_path, {}, print)
+
+    received = dict(re.findall(r"^(AWS_\w+)=(.*)", (tmp_path / "packer.env").read_text(), re.M))
+    assert received == (variables if is_kept else {})
