@@ -145,6 +145,8 @@ class Answers(Mocks):
                 raise InvokeRefused("no matching RDS DB Instance found")
             case "getFileSystem":
                 raise InvokeRefused("no matching EFS File System found")
+            case "getLogGroup":
+                raise InvokeRefused("reading CloudWatch Logs Log Group: empty result")
             case "getRole":
                 return {"name": args.args["name"]}
             case "getServiceQuota":

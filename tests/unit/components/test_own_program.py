@@ -109,6 +109,16 @@ def test_the_unsafe_change_check_ignores_a_custom_pulumi_programs_own_exports():
         deployed(lambda: Cluster("green", **TRIAL), outputs)
 
 
+def test_removing_one_of_two_clusters_gives_a_warning(monkeypatch):
+    outputs = deployed(lambda: [Cluster(name, **TRIAL) for name in ("blue", "green")]).outputs
+    warnings = []
+    monkeypatch.setattr(pulumi.log, "warn", warnings.append)
+
+    deployed(lambda: Cluster("blue", **TRIAL), outputs)
+
+    assert sum("deletes cluster green" in line for line in warnings) == 1
+
+
 def test_a_stack_from_an_older_release_keeps_its_urns_in_a_custom_pulumi_program():
     before = deployed(lambda: pulumi.export("all", Cluster("blue", Settings(**TRIAL), REGION).exports))
     after = deployed(lambda: [Cluster(name, **TRIAL) for name in ("green", "blue")], before.outputs["all"])

@@ -95,6 +95,8 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         private_nodes=known.private_nodes,
         ingress_network=deployed_ingress(report),
         volumes=_read_volumes(cluster) if plan.durable_volumes else None,
+        backup_days=plan.backup.retention_days if plan.backup else 0,
+        snapshot_days=plan.durable_volumes.retention_days if plan.durable_volumes else 0,
     )
 
 

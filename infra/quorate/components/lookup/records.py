@@ -70,6 +70,9 @@ class StackRecords:
                     f"cluster {name} would replace {', '.join(removed)}: renaming a cluster terminates all "
                     "of its nodes. Restore the name, or add and remove clusters in separate updates"
                 )
+            if name == min(self._declared):  # Each declared cluster runs this function.
+                for cluster in removed:
+                    pulumi.log.warn(f"this update deletes cluster {cluster} with its nodes and their data")
             return record
 
         pulumi.export(_output_name(name), _AtProgramEnd(unless_renamed))

@@ -29,6 +29,7 @@ from quorate.components.lookup.node_user_data import read_launched_nodes, read_t
 from quorate.components.lookup.pools import read_pools
 from quorate.components.lookup.preflight import run_preflight
 from quorate.components.lookup.records import StackRecords, stack_records
+from quorate.components.lookup.stored_data import read_stored_data
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import UsageError
@@ -44,6 +45,7 @@ from quorate.settings import (
     config_namespace,
     parse,
 )
+from quorate.settings.changes.deletions import deletion_warnings
 from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.logs import plan_log_changes
 from quorate.settings.changes.pools import check_pool_changes
@@ -182,11 +184,14 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
         *ingress_network_warnings(settings, deployed.ingress_network, namespace),
     ):
         pulumi.log.warn(line)
+    databases = guard_databases(settings, deployed.zones, namespace)
+    for line in deletion_warnings(settings, read_stored_data(settings, deployed, template)):
+        pulumi.log.warn(line)
     return replace(
         deployed,
         disks=read_disks(deployed),
         awslogs_policies=logs.awslogs_policies,
-        databases=guard_databases(settings, deployed.zones, namespace),
+        databases=databases,
         kept_files=read_kept_file_system(settings.cluster) if settings.efs else None,
     )
 

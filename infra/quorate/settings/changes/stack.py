@@ -68,6 +68,10 @@ class DeployedStack:
     """Whether the previous update launched nodes without public addresses."""
     databases: DeployedDatabases = field(default_factory=DeployedDatabases)
     kept_files: KeptFileSystem | None = None
+    backup_days: int = 0
+    """The retention of swarm backups, or 0 without them."""
+    snapshot_days: int = 0
+    """The retention of the snapshots of durable volumes, or 0 without them."""
 
 
 class ExposureRefused(UsageError):

@@ -1,0 +1,64 @@
+"""Read which data a deployed stack holds. A failed lookup never stops an update."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from typing import Any
+
+import pulumi
+
+from quorate.components.lookup.invokes import Questions, wait_for_responses
+from quorate.components.lookup.records import stack_records
+from quorate.contract.cluster_names import CONTAINER_LOGS, ClusterNames
+from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.contract.file_system import creation_token
+from quorate.contract.user_data import UNSET, UserData
+from quorate.settings import DeployedStack, Settings
+from quorate.settings.changes.deletions import StoredData
+
+
+def read_stored_data(settings: Settings, deployed: DeployedStack, template: UserData | None) -> StoredData:
+    """Return the stack's data. `template` is the user data of the previous update."""
+    cluster = deployed.cluster
+    if not cluster:
+        return StoredData()
+    record = stack_records().previous.get(cluster, {})
+    file_system = record.get("efs", {}).get("id", "")
+    removes_files = bool(file_system) and not settings.efs
+    has_logs = template is not None and template.agent_log_group != UNSET
+    return StoredData(
+        file_system=file_system,
+        retains_files=removes_files and _is_retained(cluster),
+        databases=tuple(record.get("databases", ())),
+        has_logs=has_logs,
+        # Most stacks have no flow logs and need no permission for logs, so a failure is not reported.
+        has_flow_logs=settings.network is None and bool(_log_group(f"{cluster}-flow-logs", Questions())),
+        log_days=_log_days(cluster) if has_logs else 0,
+        backup_days=deployed.backup_days,
+        snapshot_days=deployed.snapshot_days,
+    )
+
+
+def _is_retained(cluster: str) -> bool:
+    """Return whether the file system is known to have the tag that `efsRetain` adds."""
+    function = "aws:efs/getFileSystem:getFileSystem"
+    request = Questions().ask("the file system", function, creationToken=creation_token(cluster))
+    file_system = wait_for_responses(request) or {}
+    return TAG_DATA_OF in (file_system.get("tags") or {})
+
+
+def _log_days(cluster: str) -> float:
+    questions = Questions()
+    group = _log_group(ClusterNames(cluster).log_group(CONTAINER_LOGS), questions)
+    if questions.unanswered:
+        pulumi.log.warn(questions.warning())
+    if not group:
+        return 0
+    # CloudWatch Logs reports no retention for events that never expire.
+    return float(group.get("retentionInDays") or math.inf)
+
+
+def _log_group(name: str, questions: Questions) -> Mapping[str, Any] | None:
+    request = questions.ask("the retention of logs", "aws:cloudwatch/getLogGroup:getLogGroup", name=name)
+    return wait_for_responses(request)

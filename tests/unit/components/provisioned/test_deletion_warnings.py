@@ -1,0 +1,49 @@
+"""The program itself warns about an update that deletes data, so plain Pulumi shows the warning."""
+
+import pytest
+
+from ....provisioning.account import new_account
+
+BARE = {"managers": 1, "survive": "none", "zones": ["use1-az1", "use1-az2"], "workers": [], "protect": False}
+
+
+def retaining(days):
+    return BARE | {
+        "efs": True,
+        "databases": {"db": {"version": 17}},
+        "flowLogs": "cloudwatch",
+        "logs": {"retention": days, "containers": False},
+        "backup": {"retention": days},
+        "durableVolumes": {"retention": days},
+    }
+
+
+@pytest.fixture(scope="module")
+def account(tmp_path_factory):
+    with new_account(tmp_path_factory.mktemp("account"), "in process") as account:
+        assert deletions(account.warned("up", **retaining("30d"))) == ""
+        yield account
+
+
+def deletions(warnings):
+    return "\n".join(line for line in warnings if line.startswith("this update"))
+
+
+def test_an_update_that_keeps_all_data_has_no_warning(account):
+    assert deletions(account.warned(**retaining("30d"))) == ""
+
+
+def test_a_shorter_retention_names_the_data_that_expires(account):
+    lines = deletions(account.warned(**retaining("7d")))
+
+    for data in ("log events", "swarm backups", "snapshots of durable volumes"):
+        assert f"{data} that are older than 7 days" in lines
+
+
+def test_removing_a_key_names_the_data_that_is_deleted(account):
+    lines = deletions(account.warned(**BARE))
+
+    for data in ("EFS file system fs-", "RDS instance of database db", "log groups", "flow logs"):
+        assert data in lines
+    assert "detaches" not in lines
+    assert "swarm backups" not in lines
