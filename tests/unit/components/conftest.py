@@ -114,7 +114,7 @@ class Answers(Mocks):
                 return {"id": "1", "item": json.dumps({"document": {"S": self._documents[item]}})}
         return self._of_account(args)
 
-    def _of_account(self, args: MockCallArgs) -> dict[str, Any]:  # noqa: PLR0911 - one for each function
+    def _of_account(self, args: MockCallArgs) -> dict[str, Any]:  # noqa: PLR0911, PLR0912 - one for each function
         """Respond as an account that meets every prerequisite, except load balancers in one zone."""
         match args.token.rpartition(":")[2]:
             case "getInstanceTypeOfferings":
