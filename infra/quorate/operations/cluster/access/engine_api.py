@@ -53,7 +53,8 @@ class EngineApi:
     def send_ahead(self, *requests: tuple[str, dict[str, str]]) -> None:
         """Send the paths and queries that this thread will read next, so that they share one round trip."""
         targets = deque(starmap(_target, requests))
-        if targets == deque(islice(self._sent, len(targets))):
+        already_sent = deque(islice(self._sent, len(targets)))
+        if targets == already_sent:
             return
         self.discard_sent()
         connection = self._connection()
@@ -74,7 +75,8 @@ class EngineApi:
         target = _target(path, query)
         was_sent = method == "GET" and self._sent and self._sent[0] == target
         try:
-            with self._receive(timeout) if was_sent else self._request(method, target, timeout) as response:
+            exchange = self._receive(timeout) if was_sent else self._request(method, target, timeout)
+            with exchange as response:
                 if response.status != HTTPStatus.OK:
                     kind = NotFound if response.status == HTTPStatus.NOT_FOUND else Unknown
                     message = json.load(response)["message"]
@@ -94,7 +96,8 @@ class EngineApi:
             if connection.sock is not None:
                 connection.sock.settimeout(timeout)
             connection.request(method, target)
-            yield (response := connection.getresponse())
+            response = connection.getresponse()
+            yield response
             reusable = response.isclosed()
         finally:
             self._release(connection, reusable=reusable)
@@ -107,11 +110,14 @@ class EngineApi:
         is_complete = False
         try:
             connection.sock.settimeout(timeout)
-            yield (response := pipeline.next_response())
-            if is_complete := response.isclosed() and not response.will_close:
+            response = pipeline.next_response()
+            yield response
+            is_complete = response.isclosed() and not response.will_close
+            if is_complete:
                 self._sent.popleft()
         finally:
-            if not (is_complete and self._sent):
+            can_continue = is_complete and self._sent
+            if not can_continue:
                 self.discard_sent()
 
     def discard_sent(self) -> None:

@@ -29,6 +29,8 @@ LONGEST_FOLDER = 78
 """In bytes. macOS limits socket paths to 103, and ssh temporarily appends 17 to its control socket."""
 END_SECONDS = 2.0
 CLOSING_SECONDS = 0.2
+_MAX_REASON_LENGTH = 200
+_MAX_LOG_LENGTH = 300
 
 
 class RemoteCommandError(Unknown):
@@ -68,13 +70,16 @@ class EngineTunnel:
     def argv(self, command: str, *, terminal: bool = False) -> list[str]:
         """Return the local command line that runs a shell command on the node."""
         options = ("-tt", "-e", "none", "-oLogLevel=ERROR") if terminal else ()
-        return [self._shared[0], *options, *self._shared[1:], command]
+        program, *arguments = self._shared
+        return [program, *options, *arguments, command]
 
     def run(self, command: str, given: bytes) -> bytes:
         """Run a shell command on the node and return its output. Raises RemoteCommandError on failure."""
         done = subprocess.run(self.argv(command), input=given, capture_output=True, check=False)
         if done.returncode:
-            text = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
+            errors = done.stderr.decode(errors="replace").strip()
+            last_line = errors.rpartition("\n")[2]
+            text = last_line[:_MAX_REASON_LENGTH]
             raise RemoteCommandError(self.node, text or f"exit code {done.returncode}")
         return done.stdout
 
@@ -106,8 +111,8 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
     """Open the shared SSH connection, and yield it with the output of the first command."""
     # `cat` exits when this process does, even if it is killed, which closes the connection.
     command = f"{first_command} 2>&1; echo {READY}; exec cat"
-    complaints = call.folder / "ssh.log"
-    with complaints.open("w") as log:
+    log_path = call.folder / "ssh.log"
+    with log_path.open("w") as log:
         ssh = subprocess.Popen(
             call.argv(["-T", "-M", "-S", str(call.folder / "ssh")], command),
             env=call.environment,
@@ -122,10 +127,13 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
     with ssh:
         try:
             output = []
-            while (line := ssh.stdout.readline()) and line.strip() != READY:
+            while line := ssh.stdout.readline():
+                if line.strip() == READY:
+                    break
                 output.append(line.strip())
             if not line:
-                reason = " ".join(complaints.read_text(errors="replace").split())[-300:] or "no error message"
+                logged = " ".join(log_path.read_text(errors="replace").split())
+                reason = logged[-_MAX_LOG_LENGTH:] or "no error message"
                 raise Unknown(f"ssh to {call.node.name} failed: {reason}")
             yield ssh, tuple(output)
         finally:

@@ -32,7 +32,8 @@ class RunningNode:
 
     @property
     def names(self) -> frozenset[str]:
-        return frozenset(filter(None, (self.name, self.instance, self.address, self.slot)))
+        names = (self.name, self.instance, self.address, self.slot)
+        return frozenset(name for name in names if name)
 
 
 def running_nodes(table: RequestTable) -> list[RunningNode]:
@@ -47,21 +48,22 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
     try:
         with translate_aws_errors("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
-            found = [
-                _read(raw)
-                for page in pages
-                for instance in page["Reservations"]
-                for raw in instance["Instances"]
-            ]
+            nodes: list[RunningNode] = []
+            for page in pages:
+                for reservation in page["Reservations"]:
+                    nodes += [_read(raw) for raw in reservation["Instances"]]
     except Unknown as error:
-        if describe_setup_error(error.__cause__ or error) or not (found := _by_zone(table, ec2, tagged)):
+        if describe_setup_error(error.__cause__ or error):
             raise
-    if not found:
+        nodes = _by_zone(table, ec2, tagged)
+        if not nodes:
+            raise
+    if not nodes:
         raise Unknown(
             f"cluster {table.cluster} has no running instances in {table.session.region_name}. "
             f"{describe_clusters(table.session)}. Check --cluster and --region"
         )
-    return sorted(found, key=lambda node: node.name)
+    return sorted(nodes, key=lambda node: node.name)
 
 
 def _by_zone(table: RequestTable, ec2: Any, tagged: Any) -> list[RunningNode]:
@@ -74,11 +76,11 @@ def _by_zone(table: RequestTable, ec2: Any, tagged: Any) -> list[RunningNode]:
         for instance in groups.paginate(Filters=[tagged]).search("AutoScalingGroups[].Instances[]"):
             if instance:
                 zones[instance["AvailabilityZone"]].append(instance["InstanceId"])
-    found = []
+    nodes = []
     for ids in zones.values():
         with suppress(Unknown):
-            found += [_read(raw) for raw in describe_instances(ec2, ids) if raw["State"]["Name"] == "running"]
-    return found
+            nodes += [_read(raw) for raw in describe_instances(ec2, ids) if raw["State"]["Name"] == "running"]
+    return nodes
 
 
 def managers_leader_first(table: RequestTable) -> list[RunningNode]:
@@ -100,19 +102,22 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
 
 def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
     """Resolve a hostname, instance ID, address or slot to exactly one node, or raise UsageError."""
-    found = [node for node in nodes if word in node.names]
-    if len(found) > 1:
-        instances = ", ".join(node.instance for node in found)
+    matches = [node for node in nodes if word in node.names]
+    if len(matches) > 1:
+        instances = ", ".join(node.instance for node in matches)
         raise UsageError(f"node {word!r} is ambiguous: it matches {instances}. Specify one instance ID")
-    if not found:
-        known = [LEADER, *(name for node in nodes for name in (node.name, node.instance, node.slot) if name)]
-        near = "".join(f" (did you mean {name!r}?)" for name in get_close_matches(word, known, n=1))
+    if not matches:
+        known = [LEADER]
+        for node in nodes:
+            known += [name for name in (node.name, node.instance, node.slot) if name]
+        similar = get_close_matches(word, known, n=1)
+        hint = f" (did you mean {similar[0]!r}?)" if similar else ""
         raise UsageError(
             f"node {word!r:.80} not found: no running instance has this hostname, ID, address or "
-            f"slot{near}. Nodes in a disrupted zone are omitted. List the nodes with "
+            f"slot{hint}. Nodes in a disrupted zone are omitted. List the nodes with "
             "`quorate cluster nodes`"
         )
-    return found[0]
+    return matches[0]
 
 
 def _read(raw: Mapping[str, Any]) -> RunningNode:

@@ -67,7 +67,8 @@ class TaskLogin:
 
 def task_name(service: str, slot: int, task_id: str) -> str:
     """Return a name such as `web.2.k3x9t0b`. The tasks of a global service have no slot."""
-    return ".".join([service, *([str(slot)] if slot else []), task_id[:_SHORT_ID]])
+    short_id = task_id[:_SHORT_ID]
+    return f"{service}.{slot}.{short_id}" if slot else f"{service}.{short_id}"
 
 
 def find_service(api: EngineApi, name: str) -> ServiceTasks:
@@ -101,9 +102,10 @@ def service_tasks(
 ) -> ServiceTasks:
     """Select the tasks of a service and its `runs` from the engine's lists of tasks and of nodes."""
     raws = [raw for raw in tasks if raw["ServiceID"] == service.id or raw["ServiceID"] in runs]
-    containers = {
-        raw["ID"]: (raw["Status"].get("ContainerStatus") or {}).get("ContainerID", "") for raw in raws
-    }
+    containers = {}
+    for raw in raws:
+        container = raw["Status"].get("ContainerStatus") or {}
+        containers[raw["ID"]] = container.get("ContainerID", "")
     nodes = {raw["ID"]: _read_node(raw) for raw in members}
     ready = frozenset(raw["ID"] for raw in members if raw["Status"]["State"] == "ready")
     return ServiceTasks(service, tuple(map(read_task, raws)), nodes, ready, containers, runs)
@@ -123,9 +125,10 @@ def _named_service(api: EngineApi, name: str) -> SwarmService:
         if found := [service for service in services if name in {service.name, service.id}]:
             return found[0]
     names = sorted(service.name for service in services)
-    close = [other for other in names if other.endswith(f"_{name}")] or get_close_matches(name, names, n=1)
-    near = f" (did you mean {close[0]!r}?)" if close else ""
-    raise ServiceNotFound(f"service {name!r:.80} not found{near}. List them with `quorate cluster services`")
+    in_stacks = [other for other in names if other.endswith(f"_{name}")]
+    similar = in_stacks or get_close_matches(name, names, n=1)
+    hint = f" (did you mean {similar[0]!r}?)" if similar else ""
+    raise ServiceNotFound(f"service {name!r:.80} not found{hint}. List them with `quorate cluster services`")
 
 
 def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> list[ServiceTask]:
@@ -141,20 +144,17 @@ def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> lis
         and found.containers[other.id]
         and found.on_ready_node(other)
     ]
-    running.sort(
-        key=lambda other: (other.wanted != "running", other.state != "running", other.slot, other.id)
-    )
+    running.sort(key=_login_order)
     if not running:
         raise Failed(
             f"service {name} has no running task. See why with `quorate cluster services` and "
             f"`quorate cluster logs {name}`"
         )
-    chosen = [
-        other
-        for other in running
-        if (task is None or _is_named(other, task))
-        and (node is None or node in {other.node, *found.nodes[other.node].names})
-    ]
+    chosen = running
+    if task is not None:
+        chosen = [other for other in chosen if _is_named(other, task)]
+    if node is not None:
+        chosen = [other for other in chosen if node == other.node or node in found.nodes[other.node].names]
     if not chosen:
         given = " ".join(
             f"{option} {value!r:.80}"
@@ -167,10 +167,19 @@ def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> lis
     return chosen
 
 
-def _is_named(task: ServiceTask, word: str) -> bool:
+def _login_order(task: ServiceTask) -> tuple[bool, bool, int, str]:
+    is_stopping = task.wanted != "running"
+    is_starting = task.state != "running"
+    return is_stopping, is_starting, task.slot, task.id
+
+
+def _is_named(task: ServiceTask, selector: str) -> bool:
     """Match a slot number, a full or displayed task ID, or a task name that ends with either."""
-    word = word.partition("@")[0].rpartition(".")[2]
-    return (task.slot > 0 and word == str(task.slot)) or (len(word) >= _SHORT_ID and task.id.startswith(word))
+    without_node = selector.partition("@")[0]
+    suffix = without_node.rpartition(".")[2]
+    is_slot = task.slot > 0 and suffix == str(task.slot)
+    is_id = len(suffix) >= _SHORT_ID and task.id.startswith(suffix)
+    return is_slot or is_id
 
 
 @contextmanager
@@ -194,9 +203,10 @@ def task_login(
                     approve([read_service(raw) for raw in api.get("/services")])
                 found = find_service(api, service)
             chosen = choose_tasks(found, task, node)
-            if found.nodes[chosen[0].node].name == leader.node:
-                stack.push(at_leader.pop_all())
-                login = TaskLogin(leader, found.containers[chosen[0].id], found.name(chosen[0]))
+            best = chosen[0]
+            if found.nodes[best.node].name == leader.node:
+                stack.push(at_leader.pop_all())  # Keep the leader's connection open for the caller.
+                login = TaskLogin(leader, found.containers[best.id], found.name(best))
         yield login or _first_login(table, found, chosen, stack)
 
 

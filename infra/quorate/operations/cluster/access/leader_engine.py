@@ -44,11 +44,12 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
     require_ssh()
     with ExitStack() as stack:
         for _ in polls(PAUSE_SECONDS, patience):
-            if not isinstance(found := _try_managers(table, stack), str):
-                yield found
+            tunnel_or_problem = _try_managers(table, stack)
+            if not isinstance(tunnel_or_problem, str):
+                yield tunnel_or_problem
                 return
     raise Unknown(
-        f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({found}). "
+        f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({tunnel_or_problem}). "
         "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a leader"
     )
 
@@ -71,5 +72,6 @@ def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
                 return tunnel
         text = " ".join(tunnel.first_output)[:300] or "nothing"
         problem = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} reports: {text}"
+        # Next, try the leader that this manager has named.
         waiting.sort(key=lambda other: other.name not in leaders)
     return problem

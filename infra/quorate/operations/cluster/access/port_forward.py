@@ -20,6 +20,7 @@ from quorate.swarm import port_relay
 from quorate.swarm.volume_copy import PYTHON
 
 LOOPBACK = "127.0.0.1"
+_MAX_REASON_LENGTH = 200
 _MAX_CONNECTIONS = 60
 """Each takes one of the 64 sessions that a node's sshd allows on a login. Further clients wait."""
 
@@ -34,8 +35,11 @@ def listen(local_port: int | None, port: int) -> socket.socket:
     except OSError as error:
         if local_port is None:
             return listen(0, port)
-        reason = "is already in use" if error.errno == errno.EADDRINUSE else "needs root privileges"
-        if error.errno not in {errno.EADDRINUSE, errno.EACCES}:
+        if error.errno == errno.EADDRINUSE:
+            reason = "is already in use"
+        elif error.errno == errno.EACCES:
+            reason = "needs root privileges"
+        else:
             reason = f"cannot be opened ({error.strerror})"
         raise Failed(
             f"local port {local_port} {reason}. Choose another, or any free one with 0:{port}"
@@ -55,14 +59,20 @@ def forward(listener: socket.socket, login: TaskLogin, port: int, warn: Callable
                 argv, stdin=stream, stdout=stream, stderr=subprocess.PIPE, start_new_session=True, check=False
             )
             if done.returncode == 1:
-                reason = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
+                errors = done.stderr.decode(errors="replace").strip()
+                last_line = errors.rpartition("\n")[2]
+                reason = last_line[:_MAX_REASON_LENGTH]
                 warn(f"cannot connect to port {port} of {login.description}: {reason}")
 
     with _watch(login) as stopped, selectors.DefaultSelector() as selector:
         selector.register(stopped, selectors.EVENT_READ)
         selector.register(listener, selectors.EVENT_READ)
-        while [key.fileobj for key, _ in selector.select()] == [listener]:
-            threading.Thread(target=relay, args=(listener.accept()[0],), daemon=True).start()
+        while True:
+            readable = [key.fileobj for key, _ in selector.select()]
+            if readable != [listener]:
+                break  # The task or the login has ended.
+            client, _ = listener.accept()
+            threading.Thread(target=relay, args=(client,), daemon=True).start()
     if login.tunnel.ends_soon():
         raise Unknown(f"the connection to {login.tunnel.node} was lost. Run the command again")
     raise Failed(f"{login.description} has stopped. Run the command again to forward to another task")
@@ -94,7 +104,8 @@ def _relay_command(login: TaskLogin, port: int) -> str:
         raise Failed(f"{login.description} is not running. Run the command again")
     # Some servers listen only on one of the task's own addresses.
     networks = (container["NetworkSettings"].get("Networks") or {}).values()
-    addresses = [LOOPBACK, "::1", *filter(None, (network.get("IPAddress") for network in networks))]
+    addresses = [LOOPBACK, "::1"]
+    addresses += [network["IPAddress"] for network in networks if network.get("IPAddress")]
     source = Path(port_relay.__file__).read_text()
     pid = str(container["State"]["Pid"])
     return shlex.join(["sudo", "-n", PYTHON, "-I", "-S", "-c", source, pid, str(port), *addresses])

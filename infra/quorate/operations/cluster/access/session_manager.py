@@ -55,15 +55,19 @@ def require_plugin() -> None:
         ).stdout.strip()
     except OSError as error:
         raise Failed(f"{PLUGIN} cannot be run: {error.strerror}. Reinstall it: {INSTALL_PLUGIN}") from None
-    if (
-        not re.fullmatch(r"\d+(\.\d+)+", output)
-        or tuple(map(int, output.split("."))) <= LAST_WITHOUT_VARIABLE
-    ):
+    if not _is_supported(output):
         version = ".".join(map(str, LAST_WITHOUT_VARIABLE))
         raise Failed(
             f"{PLUGIN} has version {output!r:.40}, but must be newer than {version}: older versions expose "
             f"the session token in the process list. Upgrade it: {INSTALL_PLUGIN}"
         )
+
+
+def _is_supported(version: str) -> bool:
+    if not re.fullmatch(r"\d+(\.\d+)+", version):
+        return False
+    numbers = tuple(int(part) for part in version.split("."))
+    return numbers > LAST_WITHOUT_VARIABLE
 
 
 def start_session(session: Session, node: RunningNode, public_key: str) -> PluginCall:

@@ -51,7 +51,10 @@ class SshCall:
 
     def argv(self, options: Sequence[str], command: str = "") -> list[str]:
         """Return the ssh command line with extra options. Without `command` it opens a shell."""
-        return ["ssh", *self.options, *options, "--", self.node.instance, *([command] if command else [])]
+        argv = ["ssh", *self.options, *options, "--", self.node.instance]
+        if command:
+            argv.append(command)
+        return argv
 
 
 def require_ssh() -> None:
@@ -100,4 +103,7 @@ def run_attached(argv: Sequence[str], environment: Mapping[str, str]) -> int:
         except BaseException:
             process.terminate()
             raise
-    return code if code >= 0 else 128 - code
+    if code >= 0:
+        return code
+    signal_number = -code
+    return 128 + signal_number

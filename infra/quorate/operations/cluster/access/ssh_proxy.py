@@ -111,7 +111,10 @@ def _address_of(context: str) -> str | None:
     """Return a context's endpoint, or None if the context does not exist."""
     argv = ["docker", "context", "inspect", context]
     done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    return str(json.loads(done.stdout)[0]["Endpoints"]["docker"]["Host"]) if done.returncode == 0 else None
+    if done.returncode != 0:
+        return None
+    details = json.loads(done.stdout)[0]
+    return str(details["Endpoints"]["docker"]["Host"])
 
 
 def _folder() -> Path:
