@@ -20,6 +20,7 @@ from quorate.operations.cluster.access.find_nodes import RunningNode
 
 LEAD_SECONDS = 15.0  # from arming the nodes until the cut
 COMMAND_SECONDS = 6.0  # Arming and disarming both fit in the lead.
+_CHECK_SECONDS = 30.0
 _SKEW_SECONDS = 5.0
 _HEAD_START_SECONDS = 20.0  # longer than an engine takes to reconnect
 _NFT = "sudo -n /usr/sbin/nft"
@@ -41,23 +42,25 @@ def arm_script(
     The node still reaches `peers`, ARP, DHCP, and Amazon's metadata, time and DNS addresses. EC2's status
     checks use ARP, so Auto Scaling sees a healthy instance. `check` only lets the kernel validate the rules.
     """
-    kept = ", ".join([*(str(IPv4Address(peer)) for peer in peers), "169.254.169.0/24"])
+    peer_addresses = [str(IPv4Address(peer)) for peer in peers]
+    kept = ", ".join([*peer_addresses, "169.254.169.0/24"])
+    nft = f"{_NFT} --check" if check else _NFT
     # The node computes the delay, so a script that arrives late cannot outlast the record.
     # The kernel rounds a timeout down, and one of 0 never expires.
-    delay = (
-        "delay=1000"
-        if check
-        else f"""\
+    if check:
+        delay = "delay=1000"
+    else:
+        max_delay_ms = int((LEAD_SECONDS + _SKEW_SECONDS) * 1000)
+        delay = f"""\
 delay=$(({int(start * 1000)} - $(date +%s%3N)))
-[ "$delay" -ge 1000 ] && [ "$delay" -le {int((LEAD_SECONDS + _SKEW_SECONDS) * 1000)} ] ||
+[ "$delay" -ge 1000 ] && [ "$delay" -le {max_delay_ms} ] ||
   {{ echo "the command arrived late, or the node's clock is wrong" >&2; exit 1; }}"""
-    )
     return f"""\
 set -- $(ip -o -4 address show to {IPv4Address(address)})
 [ -n "$2" ] || {{ echo "no interface has the address {address}" >&2; exit 1; }}
 {delay}
 end=$((delay + {int(seconds * 1000)}))
-{_NFT} {"--check " if check else ""}-f - <<EOF
+{nft} -f - <<EOF
 {_DELETE}
 table inet quorate_drill {{
   set waiting {{ type ifname; flags timeout; elements = {{ "$2" timeout ${{delay}}ms }}; }}
@@ -105,7 +108,8 @@ class ZoneCut:
         for node in self._nodes:
             stack = ExitStack()
             try:
-                self._tunnels.append((stack.enter_context(engine_tunnel(self._session, node)), stack))
+                tunnel = stack.enter_context(engine_tunnel(self._session, node))
+                self._tunnels.append((tunnel, stack))
             except Unknown as error:
                 problems.append(str(error))
         return problems
@@ -119,7 +123,9 @@ class ZoneCut:
 
     def check(self, seconds: float) -> list[str]:
         """Test that every node accepts the rules, without applying them."""
-        return self._run(lambda node: arm_script(node.address, self._peers, 0.0, seconds, check=True), 30.0)
+        return self._run(
+            lambda node: arm_script(node.address, self._peers, 0.0, seconds, check=True), _CHECK_SECONDS
+        )
 
     def arm(self, start: float, seconds: float, first_back: Collection[str]) -> list[str]:
         """Schedule the cut. `start` is a Unix time by the nodes' clocks, LEAD_SECONDS from now."""
@@ -135,7 +141,8 @@ class ZoneCut:
         """Remove the rules."""
         in_doubt = self._in_doubt or len(self._tunnels) < len(self._nodes)
         problems = self._run(lambda _: DISARM_SCRIPT, COMMAND_SECONDS)
-        self.may_be_armed &= in_doubt or bool(problems)
+        if not in_doubt and not problems:
+            self.may_be_armed = False
         return problems
 
     def _run(self, script: Callable[[RunningNode], str], timeout: float) -> list[str]:
@@ -149,5 +156,6 @@ class ZoneCut:
         pool.shutdown(wait=False)
         done, late = wait(runs, timeout)
         self._in_doubt = in_doubt or bool(late)
-        failed = [str(error) for run in done if (error := run.exception())]
-        return sorted([*failed, *(f"{runs[run]} did not respond within {timeout:.0f} s" for run in late)])
+        failed = [str(run.exception()) for run in done if run.exception()]
+        silent = [f"{runs[run]} did not respond within {timeout:.0f} s" for run in late]
+        return sorted(failed + silent)

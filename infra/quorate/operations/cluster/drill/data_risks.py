@@ -27,9 +27,11 @@ def data_risks(survey: Survey) -> Iterator[str]:
         for service in survey.services:
             if not any(task.node == node.id for task in survey.tasks_of(service)):
                 continue
-            mounts = {*local_mounts(service.spec), *(m for m in anonymous if service.name in m.services)}
+            mounts = set(local_mounts(service.spec))
+            mounts.update(mount for mount in anonymous if service.name in mount.services)
             for mount in sorted(mounts):
-                if _is_only_copy(survey, service, node, mount) and not _returns(survey, service, node, mount):
+                is_only_copy = _is_only_copy(survey, service, node, mount)
+                if is_only_copy and not _gets_same_mount(survey, service, node, mount):
                     yield f"{service.name} would restart without its {mount} on {node.hostname_or_id}"
 
 
@@ -41,23 +43,25 @@ def may_share_data(survey: Survey, service: SwarmService) -> bool:
     nodes = [
         survey.cut_nodes[task.node] for task in survey.tasks_of(service) if task.node in survey.cut_nodes
     ]
-    return any(
-        _returns(survey, service, node, mount)
-        and marked_class(mount, service.spec) is not MountClass.DISPOSABLE
-        for node in nodes
-        for mount in local_mounts(service.spec)
-    )
+    for node in nodes:
+        for mount in local_mounts(service.spec):
+            if not _gets_same_mount(survey, service, node, mount):
+                continue
+            if marked_class(mount, service.spec) is not MountClass.DISPOSABLE:
+                return True
+    return False
 
 
 def _is_only_copy(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
-    found = marked_class(mount, service.spec)
+    mount_class = marked_class(mount, service.spec)
     pool = survey.plan.volumes_of(node.labels.get(LABEL_POOL))
-    if found is MountClass.REPLICATED or (found is MountClass.DATA and matches(mount.name, pool.replicated)):
+    replicated_by_pool = mount_class is MountClass.DATA and matches(mount.name, pool.replicated)
+    if mount_class is MountClass.REPLICATED or replicated_by_pool:
         return all(task.node in survey.cut_nodes for task in survey.tasks_of(service))
-    return found is MountClass.DATA and not matches(mount.name, pool.disposable)
+    return mount_class is MountClass.DATA and not matches(mount.name, pool.disposable)
 
 
-def _returns(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
+def _gets_same_mount(survey: Survey, service: SwarmService, node: Node, mount: LocalMount) -> bool:
     """Return whether the task's replacement is certain to get the same mount."""
     if mount.kind is MountKind.ANONYMOUS or ".Task.ID" in mount.name or ".Task.Name" in mount.name:
         return False

@@ -63,16 +63,20 @@ class Measurement:
         instances: Collection[str],
         unchecked: Sequence[str] = (),
     ) -> DrillResult:
-        """`outcomes` are the requests, and `instances` those that remain.
+        """Compare the drill with its prediction.
 
+        `outcomes` are the requests, and `instances` those that remain.
         `unchecked` describes what could not be measured, which never counts as a match.
         """
         requests = [SentRequest(*outcome) for outcome in outcomes]
         failures = [request.at for request in requests if request.failed]
         unrecovered = () if self.recovered_at is None else unrecovered_urls(requests, self.recovered_at)
         # Requests can fail again when the first nodes return, because Swarm then stops their tasks.
-        first_return = self.seconds - (head_start(self.seconds) if self.prediction.first_back else 0.0)
+        first_return = self.seconds
+        if self.prediction.first_back:
+            first_return -= head_start(self.seconds)
         last_failure = max((at for at in failures if at < first_return), default=None)
+        recovery_seconds = None if self.recovered_at is None else self.recovered_at - self.seconds
         return DrillResult(
             lost=f"zone {self.prediction.zone}",
             predicted=LEADER,
@@ -81,7 +85,7 @@ class Measurement:
             seconds_to_full_count=_rounded(self.full_count_at),
             failed_requests=len(failures),
             requests=len(outcomes),
-            seconds_to_recovery=_rounded(self.recovered_at and self.recovered_at - self.seconds),
+            seconds_to_recovery=_rounded(recovery_seconds),
             seconds_to_last_failure=_rounded(last_failure),
             outage_seconds=self.seconds,
             differences=(*self._differences(last_failure, instances), *unrecovered, *unchecked),
@@ -96,7 +100,9 @@ class Measurement:
             leader = next(node.hostname_or_id for node in sample.nodes if node.leader and node.id not in cut)
             self.report(f"{leader} is the leader after {sample.at:.1f} s")
         down = {node.id for node in sample.nodes if node.down} & cut
-        if down - self._seen_down and down | self._seen_down == cut:
+        newly_down = down - self._seen_down
+        all_seen_down = (down | self._seen_down) == cut
+        if newly_down and all_seen_down:
             self.report(f"the zone's nodes are down after {sample.at:.1f} s")
         self._seen_down |= down
         self.counts = _running([task for task in sample.tasks if task.node not in cut])
@@ -105,6 +111,7 @@ class Measurement:
             self.report(f"all services have their predicted counts after {sample.at:.1f} s")
 
     def _is_recovered(self, sample: Sample) -> bool:
+        # Only managers are listed as reachable, and each of them must be.
         back = {node.id for node in sample.nodes if node.ready and node.reachable == node.member}
         nodes_are_back = back >= self.survey.cut_nodes.keys() and has_leader(sample.nodes, frozenset())
         return nodes_are_back and self._reaches(sample, _running(sample.tasks), lambda effect: effect.running)
@@ -112,11 +119,14 @@ class Measurement:
     def _reaches(self, sample: Sample, counts: Counter[str], wanted: Callable[[ServiceEffect], int]) -> bool:
         """Compare the counts, allowing for a service that has been scaled in or removed since."""
         limits = {service.id: service.replicas for service in sample.services}
-        return all(
-            counts[effect.id] >= wanted(effect)
-            or ((limit := limits.get(effect.id, 0)) is not None and counts[effect.id] >= limit)
-            for effect in self.prediction.services
-        )
+        for effect in self.prediction.services:
+            required = wanted(effect)
+            limit = limits.get(effect.id, 0)
+            if limit is not None:
+                required = min(required, limit)
+            if counts[effect.id] < required:
+                return False
+        return True
 
     def _differences(self, last_failure: float | None, instances: Collection[str]) -> Iterator[str]:
         for subject, at, limit in (

@@ -32,7 +32,9 @@ class ServiceEffect:
 
 @dataclass(frozen=True)
 class Prediction:
-    """`instances` are the ones to be cut off, `managers` of which vote. `election` means that one leads.
+    """The expected effect of cutting off a zone.
+
+    `instances` are cut off, and `managers` counts the voters among them. `election` is set if one leads.
 
     `first_back` are the instances whose cut ends early, so that Swarm returns their durable volumes' tasks to
     them instead of to another node in the zone.
@@ -52,11 +54,16 @@ class Prediction:
 
     def adds_risk_to(self, confirmed: Prediction) -> bool:
         """Return whether it has other nodes, or a kind of effect that the operator has not seen."""
-        return self.instances != confirmed.instances or not self._effects <= confirmed._effects
+        return self.instances != confirmed.instances or not self._effects.issubset(confirmed._effects)
 
     @property
     def _effects(self) -> set[tuple[str, bool, bool, bool]]:
-        return {(each.id, not each.remaining, bool(each.twice), each.shares_data) for each in self.services}
+        effects = set()
+        for service in self.services:
+            goes_down = not service.remaining
+            runs_twice = bool(service.twice)
+            effects.add((service.id, goes_down, runs_twice, service.shares_data))
+        return effects
 
 
 def predict(survey: Survey) -> Prediction:
@@ -71,7 +78,7 @@ def predict(survey: Survey) -> Prediction:
     return Prediction(
         zone=survey.zone,
         instances=tuple(sorted(f"{node.instance}" for node in nodes)),
-        managers=sum(node.member for node in nodes),
+        managers=sum(1 for node in nodes if node.member),
         election=any(node.leader for node in nodes),
         services=tuple(effect for effect in effects if effect.in_zone),
         first_back=_first_back(survey),
@@ -89,7 +96,7 @@ def _first_back(survey: Survey) -> tuple[str, ...]:
 
 def _effect(survey: Survey, service: SwarmService, unschedulable: int) -> ServiceEffect:
     running = [task for task in survey.tasks_of(service) if task.state == "running"]
-    in_zone = sum(task.node in survey.cut_nodes for task in running)
+    in_zone = sum(1 for task in running if task.node in survey.cut_nodes)
     twice = 0 if service.is_global else max(0, in_zone - unschedulable)
     # A replacement that waits out a long restart delay may start too late to count.
     replaced = twice if service.restart_delay < PERIODIC_SECONDS else 0

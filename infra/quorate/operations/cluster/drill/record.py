@@ -16,7 +16,7 @@ from quorate.operations.waiting import polls
 def write_record(vantage: Vantage, drill: Drill, now: float) -> None:
     """Create or extend the record. The spec's version lets only one of two concurrent drills succeed."""
     engine = vantage.engine()
-    spec = engine.inspect_swarm()[2]
+    _, _, spec = engine.inspect_swarm()
     if other := describe_other_drill(spec.drill, now, drill.id):
         raise RequestFailed(f"the cluster is busy: {other}. Try again later", DrillCode.BUSY)
     engine.update_swarm(spec.with_drill(drill.to_json()))
@@ -26,9 +26,8 @@ def await_leader(table: RequestTable, drill: Drill) -> None:
     """Wait until the leader reports that it honours the record. Raises Unknown if it does not."""
     for _ in polls(1.0, ACCEPT_SECONDS):
         report = table.report()
-        if report and any(
-            (warning.code, warning.subject) == (DRILL, drill.id) for warning in report.warnings
-        ):
+        warnings = report.warnings if report else ()
+        if any(warning.code == DRILL and warning.subject == drill.id for warning in warnings):
             return
     raise Unknown(
         f"the leader did not confirm the drill within {ACCEPT_SECONDS:.0f} s, so nothing was cut off. "
@@ -39,7 +38,7 @@ def await_leader(table: RequestTable, drill: Drill) -> None:
 def remove_record(vantage: Vantage, drill: Drill) -> None:
     """Remove the record unless another drill has replaced it."""
     engine = vantage.engine()
-    spec = engine.inspect_swarm()[2]
+    _, _, spec = engine.inspect_swarm()
     stored = None
     with suppress(Unknown):
         stored = Drill.from_json(spec.drill or "")

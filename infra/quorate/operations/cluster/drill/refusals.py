@@ -23,6 +23,7 @@ from quorate.swarm.state.services import UPDATING
 from quorate.timestamps import format_timestamp
 
 MAX_NODES = 50  # The command keeps a session open to each, so that it can still cancel the cut.
+_MAX_SHOWN_SECONDS = 3600  # how far ahead a message places the end of another drill
 _MAX_LISTED = 10
 
 
@@ -85,10 +86,13 @@ def require_safe(survey: Survey, own_drill: str = "") -> None:
         ),
     )
     for code, find, summary, remedy in checks:
-        if found := list(find(survey)):
-            more = [f"and {len(found) - _MAX_LISTED} more"] if len(found) > _MAX_LISTED else []
-            listed = list_obstacles(summary, *map(without_control_characters, found[:_MAX_LISTED]), *more)
-            raise RequestFailed(listed + ("\n" if "\n" in listed else ". ") + remedy, code)
+        if obstacles := list(find(survey)):
+            shown = [without_control_characters(obstacle) for obstacle in obstacles[:_MAX_LISTED]]
+            if len(obstacles) > _MAX_LISTED:
+                shown.append(f"and {len(obstacles) - _MAX_LISTED} more")
+            listed = list_obstacles(summary, *shown)
+            separator = "\n" if "\n" in listed else ". "
+            raise RequestFailed(listed + separator + remedy, code)
 
 
 def describe_other_drill(record: str | None, now: float, own_drill: str) -> str:
@@ -101,12 +105,13 @@ def describe_other_drill(record: str | None, now: float, own_drill: str) -> str:
         return "the swarm has an unreadable drill record, which a current leader removes within 13 minutes"
     if drill.id == own_drill or drill.until <= now:
         return ""
-    end = format_timestamp(min(drill.until, now + 3600))
+    end = format_timestamp(min(drill.until, now + _MAX_SHOWN_SECONDS))
     return f"a drill of zone {drill.zone} by {drill.by} is in progress until {end}"
 
 
 def _other_drill(survey: Survey, own_drill: str) -> Iterator[str]:
-    yield from filter(None, [describe_other_drill(survey.drill, survey.now, own_drill)])
+    if description := describe_other_drill(survey.drill, survey.now, own_drill):
+        yield description
 
 
 def _node_problems(survey: Survey) -> Iterator[str]:
@@ -162,7 +167,8 @@ def _wrong_size(survey: Survey) -> Iterator[str]:
 
 def _old_managers(survey: Survey) -> Iterator[str]:
     """Any manager can become the leader, and a follower's agent is visible only through its sampler."""
-    for node in (node for node in survey.nodes if node.member):
+    managers = [node for node in survey.nodes if node.member]
+    for node in managers:
         document = survey.inventories.get(node.address, "")
         if not _is_valid(document):
             yield f"the agent on {node.hostname_or_id} is too old, or its quorate-sampler does not respond"

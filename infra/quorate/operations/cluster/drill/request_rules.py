@@ -13,6 +13,8 @@ MAX_SILENCE_SECONDS = 30.0
 
 
 class SentRequest(NamedTuple):
+    """A request's start time and outcome."""
+
     at: float
     failed: bool
     url: str = ""
@@ -20,13 +22,15 @@ class SentRequest(NamedTuple):
 
 def has_recovered(requests: Sequence[SentRequest], url: str, since: float) -> bool:
     """Return whether enough requests to the URL were sent since then, and the latest have all succeeded."""
-    latest = sorted(each for each in requests if each.url == url and each.at >= since)[-STEADY_REQUESTS:]
-    return len(latest) == STEADY_REQUESTS and not any(each.failed for each in latest)
+    sent = sorted(request for request in requests if request.url == url and request.at >= since)
+    latest = sent[-STEADY_REQUESTS:]
+    return len(latest) == STEADY_REQUESTS and not any(request.failed for request in latest)
 
 
 def unrecovered_urls(requests: Sequence[SentRequest], recovered_at: float) -> Iterator[str]:
     """Describe each URL that still failed after the cluster had recovered."""
-    for url in sorted({each.url for each in requests if each.failed and each.at >= recovered_at}):
+    failing = {request.url for request in requests if request.failed and request.at >= recovered_at}
+    for url in sorted(failing):
         if not has_recovered(requests, url, recovered_at):
             yield f"requests to {_describe(url)} still failed after the cluster had recovered"
 
@@ -34,10 +38,16 @@ def unrecovered_urls(requests: Sequence[SentRequest], recovered_at: float) -> It
 def unmeasured_urls(requests: Sequence[SentRequest], urls: Sequence[str], end: float) -> Iterator[str]:
     """Describe each URL that went without requests for a while, as when the sender's connection hangs."""
     for url in urls:
-        times = [0.0, *sorted(each.at for each in requests if each.url == url and each.at > 0), end]
-        first, last = max(pairwise(times), key=lambda pair: pair[1] - pair[0])
+        times = sorted(request.at for request in requests if request.url == url and request.at > 0)
+        gaps = pairwise([0.0, *times, end])
+        first, last = max(gaps, key=_duration)
         if last - first > MAX_SILENCE_SECONDS:
             yield f"no request to {_describe(url)} was measured from {first:.0f} s to {last:.0f} s"
+
+
+def _duration(period: tuple[float, float]) -> float:
+    start, end = period
+    return end - start
 
 
 def _describe(url: str) -> str:

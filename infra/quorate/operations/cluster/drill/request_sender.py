@@ -18,13 +18,16 @@ from urllib.parse import urlsplit
 
 INTERVAL_SECONDS = 0.5
 TIMEOUT_SECONDS = 5.0
+_STDOUT = 1
 
 
 def send_all(urls: list[str], rounds: int) -> None:
-    """A `tcp://` URL only opens a connection."""
-    tls = ssl.create_default_context() if any(url.lower().startswith("https") for url in urls) else None
+    """Request every URL once per round. A `tcp://` URL only opens a connection."""
+    needs_tls = any(url.lower().startswith("https") for url in urls)
+    tls = ssl.create_default_context() if needs_tls else None
     for number in range(rounds):
-        time.sleep(INTERVAL_SECONDS if number else 0)
+        if number > 0:
+            time.sleep(INTERVAL_SECONDS)
         for target, url in enumerate(urls):
             Thread(target=_send, args=(target, url, tls)).start()
 
@@ -37,16 +40,19 @@ def _send(target: int, url: str, tls: ssl.SSLContext | None) -> None:
         # Other messages can quote the URL, which may contain a token.
         problem = getattr(error, "strerror", None) or type(error).__name__
     try:
-        os.write(1, json.dumps([target, time.monotonic() - began, problem]).encode() + b"\n")
+        line = json.dumps([target, time.monotonic() - began, problem])
+        os.write(_STDOUT, f"{line}\n".encode())
     except OSError:
         os._exit(0)  # The command has ended.
 
 
 def _request(url: str, tls: ssl.SSLContext | None) -> str:
     parts = urlsplit(url)
-    port = parts.port or (443 if parts.scheme == "https" else 80)
+    default_port = 443 if parts.scheme == "https" else 80
+    port = parts.port or default_port
     addresses = socket.getaddrinfo(parts.hostname, port, socket.AF_INET, socket.SOCK_STREAM)
-    address = str(random.choice(addresses)[4][0])  # noqa: S311 - no secret
+    *_, socket_address = random.choice(addresses)  # noqa: S311 - no secret
+    address = str(socket_address[0])
     connection = HTTPConnection(address, port, timeout=TIMEOUT_SECONDS)
     try:
         connection.connect()
@@ -54,7 +60,9 @@ def _request(url: str, tls: ssl.SSLContext | None) -> str:
             return ""
         if tls and parts.scheme == "https":
             connection.sock = tls.wrap_socket(connection.sock, server_hostname=parts.hostname)
-        path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
+        path = parts.path or "/"
+        if parts.query:
+            path += f"?{parts.query}"
         connection.request("GET", path, headers={"Host": parts.netloc, "User-Agent": "quorate-drill"})
         status = connection.getresponse().status
     finally:

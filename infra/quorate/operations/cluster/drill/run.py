@@ -48,12 +48,13 @@ class DrillRun:
     """The Unix time at which the cut ends, or None while no node can be cut off."""
 
     def run(self) -> tuple[DrillResult, Measurement]:
-        """Raises a QuorateError only before the cut. Afterwards, problems are part of the result."""
+        """Run the drill. Raises a QuorateError only before the cut; later problems are part of the result."""
         nodes = self._nodes()
         drill = Drill(secrets.token_hex(8), self.confirmed.zone, 0.0, self.table.caller())
         with ZoneCut(self.table.session, nodes) as cut:
             self.report(f"logging in to {', '.join(node.name for node in nodes)}")
-            _require_none(cut.connect() or cut.check(self.seconds), "Nothing was cut off")
+            problems = cut.connect() or cut.check(self.seconds)
+            _require_none(problems, "Nothing was cut off")
             try:
                 measurement = self._prepare(drill)
                 began = self._arm(cut, drill, measurement.prediction.first_back)
@@ -67,7 +68,9 @@ class DrillRun:
 
     def _observe(self, measurement: Measurement, began: float) -> DrillResult:
         """Follow the cut that starts at the monotonic time `began`, and the recovery after it."""
-        with Traffic(self.urls, self.via, LEAD_SECONDS + self.seconds + 3 * RECOVERY_SECONDS) as traffic:
+        # The cluster and then the URLs each get RECOVERY_SECONDS to recover. The rest is a margin.
+        max_seconds = LEAD_SECONDS + self.seconds + 3 * RECOVERY_SECONDS
+        with Traffic(self.urls, self.via, max_seconds) as traffic:
             time.sleep(max(0.0, began - time.monotonic()))
             self.report(f"zone {self.confirmed.zone} is cut off until {format_timestamp(self.end)}")
             self._measure(measurement, began)
@@ -81,7 +84,8 @@ class DrillRun:
             groups = group_states(self.table.cluster, self.table.session)
         except Unknown as error:
             unchecked.append(f"cannot check whether an instance was lost: {error}")
-        return measurement.result(requests, [each for group in groups for each in group.ids], unchecked)
+        instances = [instance for group in groups for instance in group.ids]
+        return measurement.result(requests, instances, unchecked)
 
     def _await_urls(self, traffic: Traffic, recovered_at: float | None, began: float) -> list[SentRequest]:
         """Wait until every URL responds steadily again, and return the requests up to then."""

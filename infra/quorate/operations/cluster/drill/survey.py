@@ -20,6 +20,7 @@ from quorate.operations.cluster.follow import find_open
 from quorate.operations.cluster.pools.group_states import GroupState, group_states
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.placement import Occupancy
+from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
@@ -62,11 +63,11 @@ class Survey:
 
     @cached_property
     def _live_tasks(self) -> dict[str, list[ServiceTask]]:
-        found: dict[str, list[ServiceTask]] = {}
+        by_service: dict[str, list[ServiceTask]] = {}
         for task in self.tasks:
             if task.alive and task.wanted in {"ready", "running", "complete"}:
-                found.setdefault(task.service, []).append(task)
-        return found
+                by_service.setdefault(task.service, []).append(task)
+        return by_service
 
 
 def read_plan_and_report(table: RequestTable) -> tuple[Plan, Report]:
@@ -81,27 +82,31 @@ def read_plan_and_report(table: RequestTable) -> tuple[Plan, Report]:
 def find_zone(table: RequestTable, plan: Plan, report: Report, name: str) -> str:
     """Resolve a zone ID, a zone name or `leader` to one of the cluster's zone IDs, or raise UsageError."""
     zones: dict[str, str] = {zone: zone for zone in plan.zones}
-    if leader := next((manager for manager in report.managers if manager.name == report.leader), None):
+    leader = next((manager for manager in report.managers if manager.name == report.leader), None)
+    if leader:
         zones[LEADERS_ZONE] = leader.zone
     if name not in zones:
         with translate_aws_errors("ec2 DescribeAvailabilityZones"):
-            found = table.session.client("ec2", config=CALLS).describe_availability_zones()
+            response = table.session.client("ec2", config=CALLS).describe_availability_zones()
         zones |= {
-            zone["ZoneName"]: zone["ZoneId"] for zone in found["AvailabilityZones"] if zone["ZoneId"] in zones
+            zone["ZoneName"]: zone["ZoneId"]
+            for zone in response["AvailabilityZones"]
+            if zone["ZoneId"] in zones
         }
     if name not in zones:
-        near = "".join(f" (did you mean {close!r}?)" for close in get_close_matches(name, zones, n=1))
-        raise UsageError(f"invalid --zone {name!r:.60}{near}: expected one of {', '.join(zones)}")
+        similar = get_close_matches(name, zones, n=1)
+        hint = f" (did you mean {similar[0]!r}?)" if similar else ""
+        raise UsageError(f"invalid --zone {name!r:.60}{hint}: expected one of {', '.join(zones)}")
     return zones[name]
 
 
 def read_survey(table: RequestTable, vantage: Vantage, zone: str) -> Survey:
-    """Raises Unknown if AWS or the swarm does not respond."""
+    """Read the cluster's state. Raises Unknown if AWS or the swarm does not respond."""
     plan, report = read_plan_and_report(table)
     engine = vantage.engine()
     nodes = engine.nodes()
     services = engine.services()
-    asked = [node for node in nodes if node.ready and (node.member or node.labels.get(LABEL_ZONE) == zone)]
+    relevant = [node for node in nodes if node.member or node.labels.get(LABEL_ZONE) == zone]
     return Survey(
         zone=zone,
         now=vantage.now(),
@@ -112,17 +117,22 @@ def read_survey(table: RequestTable, vantage: Vantage, zone: str) -> Survey:
         services=services,
         tasks=engine.task_history([service.id for service in services]),
         occupancy=engine.occupancy(),
-        inventories=vantage.inventories(node.address for node in asked),
+        inventories=vantage.inventories(node.address for node in relevant if node.ready),
         operations=_operations(table, plan),
-        drill=engine.inspect_swarm()[2].drill,
+        drill=_drill_record(engine),
     )
+
+
+def _drill_record(engine: Engine) -> str | None:
+    _, _, spec = engine.inspect_swarm()
+    return spec.drill
 
 
 def _operations(table: RequestTable, plan: Plan) -> list[str]:
     requests = (find_open(table), table.active_roll())
-    found = [f"{request.subject} by {request.by}" for request in requests if request]
+    operations = [f"{request.subject} by {request.by}" for request in requests if request]
     registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) if plan.durable_volumes else None
     if registry and registry.operation and not registry.operation.finished:
         request = registry.operation.request
-        found.append(f"volume {request.kind} {request.name} by {request.by}")
-    return found
+        operations.append(f"volume {request.kind} {request.name} by {request.by}")
+    return operations

@@ -52,7 +52,8 @@ def choose_urls(session: Session, plan: Plan, given: Sequence[str], via: Sequenc
             f"`{traffic.command}` sent no requests: {traffic.last_error or 'no output'}. Check --via",
             DrillCode.URL,
         )
-    if given and (failed := next((outcome for outcome in traffic.outcomes if outcome.problem), None)):
+    failed = next((outcome for outcome in traffic.outcomes if outcome.problem), None)
+    if given and failed:
         raise RequestFailed(
             f"the --url on {urlsplit(failed.url).hostname} already fails: {failed.problem}. Pass one that "
             "responds with a status below 400",
@@ -63,12 +64,11 @@ def choose_urls(session: Session, plan: Plan, given: Sequence[str], via: Sequenc
 
 def _listener_urls(session: Session, plan: Plan, via: Sequence[str]) -> list[str]:
     # The lab's load balancers do not exist for this machine.
-    is_lab = urlsplit(session.client("elbv2", config=CALLS).meta.endpoint_url).hostname == "127.0.0.1"
-    listeners = [
-        listener
-        for listener in plan.listeners
-        if listener.protocol != "udp" and (via or ("0.0.0.0/0" in listener.sources and not is_lab))
-    ]
+    endpoint = session.client("elbv2", config=CALLS).meta.endpoint_url
+    is_lab = urlsplit(endpoint).hostname == "127.0.0.1"
+    listeners = [listener for listener in plan.listeners if listener.protocol != "udp"]
+    if not via:
+        listeners = [listener for listener in listeners if "0.0.0.0/0" in listener.sources and not is_lab]
     balancers = read_balancers(session, listeners).balancers
     return [
         f"tcp://{balancers[listener.balancer].dns_name}:{listener.port}"
@@ -85,7 +85,8 @@ class Traffic:
 
     def __init__(self, urls: Sequence[str], via: Sequence[str], seconds: float) -> None:
         self._urls = list(urls)
-        self._argv = [*via, "python3" if via else sys.executable, "-I", "-"]
+        python = "python3" if via else sys.executable
+        self._argv = [*via, python, "-I", "-"]
         self._rounds = 1 + math.ceil(seconds / request_sender.INTERVAL_SECONDS)
         self._sender: subprocess.Popen[bytes] | None = None
         self._reader: Thread | None = None
@@ -126,7 +127,8 @@ class Traffic:
     @property
     def has_stopped(self) -> bool:
         """Whether there are URLs, but nothing sends requests any longer."""
-        return bool(self._urls) and not (self._reader and self._reader.is_alive())
+        is_sending = self._reader is not None and self._reader.is_alive()
+        return bool(self._urls) and not is_sending
 
     def wait(self, seconds: float) -> None:
         """Wait until the last request has finished."""

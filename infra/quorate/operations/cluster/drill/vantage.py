@@ -37,7 +37,7 @@ print(json.dumps(list(ThreadPoolExecutor(16).map(fetch, sys.argv[1:]))))
 
 
 class Vantage(ExitStack):
-    """A context manager. Its methods raise Unknown if none of the managers can be reached."""
+    """A connection to a manager, as a context manager. Methods raise Unknown if no manager can be reached."""
 
     def __init__(self, session: Session, managers: Sequence[RunningNode]) -> None:
         super().__init__()
@@ -55,14 +55,17 @@ class Vantage(ExitStack):
         output = self._tunnel().run("date +%s%3N", b"").split()
         if not output or not output[-1].isdigit():
             raise Unknown(f"cannot read the clock of {self._tunnel().node}")
-        return int(output[-1]) / 1000
+        milliseconds = int(output[-1])
+        return milliseconds / 1000
 
     def inventories(self, addresses: Iterable[str]) -> dict[str, str]:
         """Return each node's unparsed inventory by address, or an empty string if it sent none."""
         wanted = sorted(set(addresses))
-        output = self._tunnel().run(shlex.join(["/usr/bin/python3", "-I", "-", *wanted]), _FETCH.encode())
+        command = shlex.join(["/usr/bin/python3", "-I", "-", *wanted])
+        output = self._tunnel().run(command, _FETCH.encode())
         try:
-            return dict(zip(wanted, json.loads(output.splitlines()[-1]), strict=True))
+            documents = json.loads(output.splitlines()[-1])
+            return dict(zip(wanted, documents, strict=True))
         except (ValueError, IndexError, TypeError) as error:
             raise Unknown(f"cannot read the nodes' inventories through {self._tunnel().node}") from error
 
