@@ -25,24 +25,26 @@ def certificate_domains(session: Session, listener: PlannedListener) -> tuple[st
     with translate_aws_errors("elbv2 DescribeLoadBalancers and DescribeListeners"):
         client = all_pages(session.client("elbv2", config=CALLS))
         (balancer,) = client.describe_load_balancers(Names=[listener.balancer])["LoadBalancers"]
-        found = client.describe_listeners(LoadBalancerArn=balancer["LoadBalancerArn"])["Listeners"]
-    certificates = {entry["Port"]: entry.get("Certificates") for entry in found}.get(listener.port)
+        listeners = client.describe_listeners(LoadBalancerArn=balancer["LoadBalancerArn"])["Listeners"]
+    by_port = {entry["Port"]: entry.get("Certificates") for entry in listeners}
+    certificates = by_port.get(listener.port)
     if not certificates:
         raise Unknown(
             f"{listener.balancer} has no TLS listener on port {listener.port}. Run `pulumi up --refresh`"
         )
     arn = certificates[0]["CertificateArn"]
-    if arn.split(":")[2] != "acm":
+    _arn, _partition, service, *_ = arn.split(":")
+    if service != "acm":
         return None
     with translate_aws_errors("acm DescribeCertificate"):
         details = session.client("acm", config=CALLS).describe_certificate(CertificateArn=arn)["Certificate"]
-    return tuple(
-        sorted(map(canonical_name, details.get("SubjectAlternativeNames") or [details["DomainName"]]))
-    )
+    domains = details.get("SubjectAlternativeNames") or [details["DomainName"]]
+    return tuple(sorted(map(canonical_name, domains)))
 
 
 def balancer_dns_name(session: Session, listener: PlannedListener) -> str:
-    """Raise Unknown if the load balancer cannot be read."""
+    """Return the DNS name of the listener's load balancer. Raises Unknown if it cannot be read."""
     with translate_aws_errors("elbv2 DescribeLoadBalancers"):
         client = all_pages(session.client("elbv2", config=CALLS))
-        return str(client.describe_load_balancers(Names=[listener.balancer])["LoadBalancers"][0]["DNSName"])
+        balancers = client.describe_load_balancers(Names=[listener.balancer])["LoadBalancers"]
+        return str(balancers[0]["DNSName"])

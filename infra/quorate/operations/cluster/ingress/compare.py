@@ -48,9 +48,8 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
             "service": (*_in_services(listener, swarm), *_in_health_service(listener, swarm)),
             "target": _in_targets(listener, targets, swarm),
         }
-        gaps += [
-            IngressGap(f"listener {listener.name}", part, text) for part in parts for text in parts[part]
-        ]
+        for part, texts in parts.items():
+            gaps += [IngressGap(f"listener {listener.name}", part, text) for text in texts]
     for balancer in aws.balancers.values():
         gaps += _unplanned(balancer, swarm, aws.rules)
     for port in swarm.published:
@@ -85,10 +84,10 @@ def _at_balancer(listener: PlannedListener, balancer: FoundBalancer | None) -> I
     if balancer.state != "active":
         state = f"{balancer.state}, not active"
         yield f"the load balancer {listener.balancer} is {state}. Try again in a few minutes"
-    found = balancer.forwards.get((listener.protocol, listener.port))
-    if found is None:
+    target_group = balancer.forwards.get((listener.protocol, listener.port))
+    if target_group is None:
         yield f"the load balancer does not listen on {listener.port}/{listener.protocol}. {REPAIR}"
-    elif found != listener.target_group:
+    elif target_group != listener.target_group:
         yield f"the load balancer sends {listener.port}/{listener.protocol} to another target group. {REPAIR}"
 
 
@@ -99,48 +98,59 @@ def _in_rules(
     rules: Collection[FoundRule],
 ) -> Iterator[str]:
     protocol = node_protocol(listener)
-    own = [rule for rule in rules if rule.group in balancer.groups]
+    inbound = [rule for rule in rules if rule.group in balancer.groups and not rule.outbound]
     for source in listener.sources:
-        if not any(not r.outbound and r.opens(protocol, listener.port) and r.covers(source) for r in own):
+        if not any(rule.opens(protocol, listener.port) and rule.covers(source) for rule in inbound):
             yield f"no rule lets {source} reach {listener.port}/{protocol} of the load balancer. {REPAIR}"
     # Instances in a group share their security groups. A terminated instance has none.
-    kinds = sorted({target.groups for target in targets if target.groups})
-    for kind, port in dict.fromkeys([(protocol, listener.target), ("tcp", listener.health_port)]):
-        yield from _to_nodes(balancer, kinds, rules, kind, port)
+    group_sets = sorted({target.groups for target in targets if target.groups})
+    yield from _to_nodes(balancer, group_sets, rules, protocol, listener.target)
+    if (protocol, listener.target) != ("tcp", listener.health_port):
+        yield from _to_nodes(balancer, group_sets, rules, "tcp", listener.health_port)
 
 
 def _to_nodes(
     balancer: FoundBalancer,
-    kinds: Collection[Collection[str]],
+    group_sets: Collection[Collection[str]],
     rules: Collection[FoundRule],
-    kind: str,
+    protocol: str,
     port: int,
 ) -> Iterator[str]:
-    """Check one port between the load balancer and the nodes, whose sets of security groups are `kinds`."""
-    leaving = [
-        rule for rule in rules if rule.group in balancer.groups and rule.outbound and rule.opens(kind, port)
+    """Check one port between the load balancer and the nodes, given their sets of security groups."""
+    outbound = [
+        rule
+        for rule in rules
+        if rule.group in balancer.groups and rule.outbound and rule.opens(protocol, port)
     ]
-    arriving = [rule for rule in rules if not rule.outbound and rule.opens(kind, port)]
-    at_nodes = [[rule for rule in arriving if rule.group in groups] for groups in kinds]
-    if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
-        yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
-    if not all(any(rule.peer in balancer.groups for rule in node_rules) for node_rules in at_nodes):
-        yield f"no rule lets the nodes accept {port}/{kind} from the load balancer. {REPAIR}"
-    direct = {
-        (rule.group, rule.peer) for node_rules in at_nodes for rule in node_rules if rule.names_addresses
-    }
+    inbound = [rule for rule in rules if not rule.outbound and rule.opens(protocol, port)]
+    can_send = True
+    can_receive = True
+    direct: set[tuple[str, str]] = set()
+    for groups in group_sets:
+        node_rules = [rule for rule in inbound if rule.group in groups]
+        if not any(rule.names_addresses or rule.peer in groups for rule in outbound):
+            can_send = False
+        if not any(rule.peer in balancer.groups for rule in node_rules):
+            can_receive = False
+        direct.update((rule.group, rule.peer) for rule in node_rules if rule.names_addresses)
+    if not can_send:
+        yield f"no rule lets the load balancer send to {port}/{protocol} of the nodes. {REPAIR}"
+    if not can_receive:
+        yield f"no rule lets the nodes accept {port}/{protocol} from the load balancer. {REPAIR}"
     for group, peer in sorted(direct):
-        yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
+        yield f"{group} lets {peer} reach {port}/{protocol} of the nodes directly. Revoke that rule"
 
 
 def _in_services(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
     serving = [port for port in swarm.published if port.serves(listener)]
     wanted = f"{listener.target}/{node_protocol(listener)}"
     if not serving:
-        near = [
-            f"{p.service} has {p.port}/{p.protocol}" for p in swarm.published if p.port == listener.target
+        other_protocols = [
+            f"{other.service} has {other.port}/{other.protocol}"
+            for other in swarm.published
+            if other.port == listener.target
         ]
-        yield f"no service publishes {'; '.join([wanted, *near])}. Deploy one that does"
+        yield f"no service publishes {'; '.join([wanted, *other_protocols])}. Deploy one that does"
     for port in serving:
         if port.service in swarm.without_tasks:
             yield (
@@ -189,7 +199,8 @@ def _in_targets(
         yield f"no target is healthy{new}. See `docker service ls`"
     elif any(port.answers_checks(listener) and (port.mesh or port.is_global) for port in swarm.published):
         # Where only some nodes run a task, the others are meant to fail the check.
-        for target in (registered[instance] for instance in expected if instance in registered):
+        expected_targets = [registered[instance] for instance in expected if instance in registered]
+        for target in expected_targets:
             if target.state not in {HEALTHY, INITIAL}:
                 yield f"{target.instance} is {target.state} ({target.reason}). Check the tasks on that node"
 
@@ -209,17 +220,17 @@ def _unplanned(
     for rule in rules:
         if rule.outbound or rule.group not in balancer.groups:
             continue
-        meant = any(
-            (rule.protocol, list(rule.ports[:2])) == (node_protocol(listener), [listener.port])
-            and rule.peer in listener.sources
-            for listener in swarm.listeners
-        )
-        if not meant:
+        if not any(_is_rule_of(listener, rule) for listener in swarm.listeners):
             text = (
                 f"{rule.group} lets {rule.peer} reach {_ports(rule)}, which matches no listener. Revoke the "
                 "rule"
             )
             yield IngressGap(about, "rule", text)
+
+
+def _is_rule_of(listener: PlannedListener, rule: FoundRule) -> bool:
+    opens_only_its_port = len(rule.ports) == 1 and listener.port in rule.ports
+    return rule.protocol == node_protocol(listener) and opens_only_its_port and rule.peer in listener.sources
 
 
 def _ports(rule: FoundRule) -> str:

@@ -99,7 +99,9 @@ def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> Aw
         for arn, listed in health.items()
     }
     groups = {group for balancer in balancers.values() for group in balancer.groups}
-    groups |= {group for listed in targets.values() for entry in listed for group in entry.groups}
+    for group_targets in targets.values():
+        for target in group_targets:
+            groups.update(target.groups)
     with translate_aws_errors("ec2 DescribeSecurityGroupRules"):
         rules = _filtered(ec2, "describe_security_group_rules", "group-id", groups, "SecurityGroupRules")
     return AwsIngress(balancers, targets, tuple(map(_rule, rules)))
@@ -113,16 +115,20 @@ def _balancer(client: Any, name: str) -> FoundBalancer | None:
             return None
         raise
     pages = client.get_paginator("describe_listeners").paginate(LoadBalancerArn=raw["LoadBalancerArn"])
-    forwards = {
-        (listener["Protocol"].lower(), listener["Port"]): next(
-            (action["TargetGroupArn"] for action in listener["DefaultActions"] if "TargetGroupArn" in action),
-            "",
-        )
-        for page in pages
-        for listener in page["Listeners"]
-    }
+    forwards = {}
+    for page in pages:
+        for listener in page["Listeners"]:
+            protocol = listener["Protocol"].lower()
+            forwards[protocol, listener["Port"]] = _target_group(listener)
     groups = tuple(raw.get("SecurityGroups", ()))
     return FoundBalancer(name, raw["DNSName"], raw["State"]["Code"], groups, forwards)
+
+
+def _target_group(listener: Mapping[str, Any]) -> str:
+    for action in listener["DefaultActions"]:
+        if "TargetGroupArn" in action:
+            return str(action["TargetGroupArn"])
+    return ""
 
 
 def _health(client: Any, target_group: str) -> list[Any] | None:
@@ -137,14 +143,12 @@ def _health(client: Any, target_group: str) -> list[Any] | None:
 def _filtered(ec2: Any, operation: str, name: str, values: Iterable[str], key: str) -> list[Any]:
     """Return the entries under `key` of a filtered query, which tolerates deleted resources."""
     wanted = sorted(values)
-    return [
-        entry
-        for start in range(0, len(wanted), FILTER_VALUES)
-        for page in ec2.get_paginator(operation).paginate(
-            Filters=[{"Name": name, "Values": wanted[start : start + FILTER_VALUES]}]
-        )
-        for entry in page[key]
-    ]
+    entries: list[Any] = []
+    for start in range(0, len(wanted), FILTER_VALUES):
+        filters = [{"Name": name, "Values": wanted[start : start + FILTER_VALUES]}]
+        for page in ec2.get_paginator(operation).paginate(Filters=filters):
+            entries += page[key]
+    return entries
 
 
 def _target(raw: Mapping[str, Any], instance: Mapping[str, Any]) -> FoundTarget:
@@ -164,6 +168,6 @@ def _rule(raw: Mapping[str, Any]) -> FoundRule:
         raw["GroupId"],
         raw["IsEgress"],
         PROTOCOL_NAMES.get(raw["IpProtocol"], raw["IpProtocol"]),
-        range(raw.get("FromPort", 0), raw.get("ToPort", -1) + 1),
+        range(raw.get("FromPort", 0), raw.get("ToPort", -1) + 1),  # empty for a rule without ports
         peer or raw.get("ReferencedGroupInfo", {}).get("GroupId", ""),
     )
