@@ -31,7 +31,7 @@ def shipped_lines(
     """
     group = table.names.log_group(CONTAINER_LOGS)
     deadline = time.monotonic() + patience
-    own = re.compile(rf"{re.escape(service)}(-run-\d+)?")
+    service_or_run = re.compile(rf"{re.escape(service)}(-run-\d+)?")
     with translate_aws_errors(f"logs FilterLogEvents in {group}"):
         logs: Any = table.session.client("logs", config=CALLS)
         pages = logs.get_paginator("filter_log_events").paginate(
@@ -44,9 +44,10 @@ def shipped_lines(
         for page in pages:
             for event in page["events"]:
                 stream = _STREAM.fullmatch(event["logStreamName"])
-                if stream and own.fullmatch(stream["service"]):
+                if stream and service_or_run.fullmatch(stream["service"]):
                     line = LogLine(event["timestamp"] * MILLISECOND_NS, stream["task"], event["message"])
-                    yield line, task_name(stream["service"], int(stream["slot"] or 0), line.task)
+                    slot = int(stream["slot"] or 0)
+                    yield line, task_name(stream["service"], slot, line.task)
             if page.get("nextToken") and time.monotonic() > deadline:
                 raise Unknown(
                     f"the search of {group} was stopped after {patience:g} s. "

@@ -45,7 +45,8 @@ class LineStore:
         try:
             for number, line in enumerate(lines):
                 text = line.text.encode(errors="surrogatepass")
-                rows.append((line.at_ns, -number if newest_first else number, line.task, line.stream, text))
+                position = -number if newest_first else number
+                rows.append((line.at_ns, position, line.task, line.stream, text))
                 size += len(text) + len(line.task)
                 if size >= _BATCH_CHARACTERS:
                     with self._locked():
@@ -65,7 +66,8 @@ class LineStore:
         self._query("DELETE FROM lines")
 
     def count(self) -> int:
-        return int(self._query("SELECT count(*) FROM lines")[0][0])
+        (count,) = self._query("SELECT count(*) FROM lines")[0]
+        return int(count)
 
     def periods(self) -> dict[str, tuple[int, int]]:
         """Return the times of each task's oldest and newest line."""

@@ -17,9 +17,11 @@ _PREFIX = re.compile(
     rb"\S*?com\.docker\.swarm\.task\.id=(?P<task>\w+)\S* "
 )
 _HEADER_BYTES = 8
+"""A frame's header has the stream's number in its first byte, and the message's size in its last four."""
 _STDOUT = 1
 _STDERR = 2
 _ENGINE_ERROR = 3
+_STREAM_NAMES = {_STDOUT: "stdout", _STDERR: "stderr"}
 _SPLIT_BYTES = 16 * 1024
 """The engine splits a longer line into messages of this size, which share a timestamp."""
 
@@ -63,12 +65,18 @@ class SeenLines:
 
     def newest_ns(self, task: str | None = None) -> int:
         """Return the time of the newest line of a task or of all tasks, or 0."""
-        return max((at for (other, _), at in self._newest.items() if task in {None, other}), default=0)
+        if task is None:
+            return max(self._newest.values(), default=0)
+        times = (at_ns for (task_id, _), at_ns in self._newest.items() if task_id == task)
+        return max(times, default=0)
 
 
 def last(lines: list[LogLine], count: int | None) -> list[LogLine]:
     """Return the last `count` lines, or all of them for None."""
-    return lines if count is None else lines[max(len(lines) - count, 0) :]
+    if count is None:
+        return lines
+    start = max(len(lines) - count, 0)
+    return lines[start:]
 
 
 def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
@@ -82,7 +90,11 @@ def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
         text = message[prefix.end() :]
         at_ns = _second_ns(prefix["second"]) + int(prefix["fraction"])
         _, parts = unfinished.pop((task, name), (0, []))
-        parts += [text] if name else text.split(prefix[0])  # A terminal's stream repeats it in a split line.
+        if name:
+            parts.append(text)
+        else:
+            # A terminal's stream has no name, and repeats the prefix within a split line.
+            parts += text.split(prefix.group())
         if len(text) >= _SPLIT_BYTES and not text.endswith(b"\n"):
             unfinished[task, name] = at_ns, parts
         else:
@@ -94,7 +106,8 @@ def parse_stream(stream: io.BufferedIOBase) -> Iterator[LogLine]:
 def _messages(stream: io.BufferedIOBase) -> Iterator[tuple[str, bytes]]:
     """Yield each message with the name of its stream. A task with a terminal has no frames or names."""
     header = stream.read(_HEADER_BYTES)
-    if header and header[0] > _ENGINE_ERROR:
+    is_terminal = header and header[0] > _ENGINE_ERROR
+    if is_terminal:
         yield "", header + stream.readline()
         yield from (("", line) for line in stream)
         return
@@ -103,7 +116,7 @@ def _messages(stream: io.BufferedIOBase) -> Iterator[tuple[str, bytes]]:
         message = stream.read(size)
         if len(header) < _HEADER_BYTES or len(message) < size:
             raise IncompleteStream("the log stream is truncated")
-        yield {_STDOUT: "stdout", _STDERR: "stderr"}.get(header[0], ""), message
+        yield _STREAM_NAMES.get(header[0], ""), message
         header = stream.read(_HEADER_BYTES)
 
 

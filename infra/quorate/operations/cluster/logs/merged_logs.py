@@ -34,6 +34,7 @@ def follow_all(readers: Sequence[ServiceLogs]) -> Iterator[ServiceLine]:
 
     for reader in readers:
         Thread(target=forward, args=(reader,), daemon=True).start()
+    # Each reader puts None on the queue when it ends.
     for _ in readers:
         while (item := arrived.get()) is not None:
             if isinstance(item, Exception):

@@ -68,7 +68,7 @@ class SharedReads:
 def request_logs(readers: Sequence[ServiceLogs], since: float | None, tail: int | None) -> None:
     """Send the requests of all readers that share a connection, so that all take one round trip."""
     if shares := [reader.shared for reader in readers if reader.shared]:
-        since_ns = _period(shares[0].info, since)[0]
+        since_ns, _ = _period(shares[0].info, since)
         paths = (path for share in shares for path in _task_paths(share.found))
         shares[0].api.send_ahead(*(first_request(path, tail, since_ns) for path in paths))
 
@@ -76,11 +76,23 @@ def request_logs(readers: Sequence[ServiceLogs], since: float | None, tail: int 
 def _period(info: Raw, since: float | None) -> tuple[int, int]:
     """Return the start and the end in nanoseconds, by the cluster's clock, which wrote the timestamps."""
     now_ns = int(unix_time(info["SystemTime"]) * NANOSECONDS)
-    return now_ns - int(since * NANOSECONDS) if since else 0, now_ns
+    if not since:
+        return 0, now_ns
+    return now_ns - int(since * NANOSECONDS), now_ns
+
+
+def _is_within(shipped: LogLine, period: tuple[int, int]) -> bool:
+    oldest_ns, newest_ns = period
+    # CloudWatch's timestamps are whole milliseconds.
+    start_ns = oldest_ns - oldest_ns % MILLISECOND_NS
+    return start_ns <= shipped.at_ns <= newest_ns
 
 
 def _task_paths(found: ServiceTasks) -> list[str]:
-    """A service's own stream waits for lost nodes, and often stalls if it has several tasks (moby#38640)."""
+    """Return the API path of each task that can be read.
+
+    A service's own stream waits for lost nodes, and often stalls if it has several tasks (moby#38640).
+    """
     return [f"/tasks/{task.id}" for task in found.tasks if found.on_ready_node(task) and has_started(task)]
 
 
@@ -118,7 +130,9 @@ class ServiceLogs:
     def read_into(self, store: LineStore, since: float | None, tail: int | None) -> None:
         """Like `read`, but in constant memory. The result is `store.last(tail)`."""
         if self.shared:
-            self._docker_host, self._api, info = self.shared.docker_host, self.shared.api, self.shared.info
+            self._docker_host = self.shared.docker_host
+            self._api = self.shared.api
+            info = self.shared.info
         else:
             self._connect()
             self._api.send_ahead(("/info", {}), *service_requests(self.service))
@@ -179,12 +193,14 @@ class ServiceLogs:
             if self._is_closed:
                 return
             found = self._find()
-            tasks = (t for t in found.tasks if found.on_ready_node(t) and elapsed >= retry_at.get(t.id, 0))
+            reachable = filter(found.on_ready_node, found.tasks)
+            tasks = (task for task in reachable if elapsed >= retry_at.get(task.id, 0))
             logs = poller.read(self._api, tasks, _FOLLOW_CONNECTIONS)
             yield from logs.lines
             unread = [task for task in logs.unread if task.stays]
             self._warn_of_unread(found, [task for task in unread if task.id not in retry_at])
-            retry_at |= dict.fromkeys((task.id for task in logs.unread), elapsed + _SILENT_TASK_SECONDS)
+            for task in logs.unread:
+                retry_at[task.id] = elapsed + _SILENT_TASK_SECONDS
 
     def _connect(self) -> None:
         self._connection.close()
@@ -219,12 +235,11 @@ class ServiceLogs:
             store.clear()
             reachable = filter(found.on_ready_node, found.tasks)
             unread = store_tasks(self._api, store, reachable, tail=tail, since_ns=lambda _: since_ns)
-        missing = [
-            task
-            for task in lost
-            if has_started(task) and (task.alive or task.changed * NANOSECONDS >= since_ns)
-        ]
-        return unread + missing
+        for task in filter(has_started, lost):
+            ran_in_period = task.alive or task.changed * NANOSECONDS >= since_ns
+            if ran_in_period:
+                unread.append(task)
+        return unread
 
     def _add_shipped(self, store: LineStore, since_ns: int, tail: int | None, patience: float) -> None:
         """Add the lines that only CloudWatch has: those outside the period that a task's node returned."""
@@ -241,8 +256,7 @@ class ServiceLogs:
             for line, name in shipped_lines(
                 self.table, self.service, since_ns, self._started_ns, patience, with_runs=with_runs
             ):
-                oldest, newest = periods.get(line.task, (0, -1))
-                if not oldest - oldest % MILLISECOND_NS <= line.at_ns <= newest:
+                if line.task not in periods or not _is_within(line, periods[line.task]):
                     self._sources.setdefault(line.task, LineSource(name))
                     yield line
 
@@ -256,13 +270,10 @@ class ServiceLogs:
         driver = found.service.template.get("LogDriver") or {}
         name = driver.get("Name") or default
         options = driver.get("Options") or {}
+        is_cache_disabled = options.get("cache-disabled", "").lower() in {"1", "t", "true"}
         if name == "none":
             self.warn(f"{self.service} keeps no logs, because its logging driver is none. Remove `logging`")
-        elif name not in _READABLE_DRIVERS and options.get("cache-disabled", "").lower() in {
-            "1",
-            "t",
-            "true",
-        }:
+        elif name not in _READABLE_DRIVERS and is_cache_disabled:
             self.warn(
                 f"{self.service} keeps no logs on its nodes, because its logging driver {name:.80} has the "
                 "option cache-disabled. Remove that option"
@@ -273,8 +284,9 @@ class ServiceLogs:
         for task in unread:
             node = found.nodes.get(task.node)
             state = "did not respond" if found.on_ready_node(task) else "is down"
-            by_place.setdefault(f"{node.name}, which {state}" if node else "", []).append(task)
+            place = f"{node.name}, which {state}" if node else ""
+            by_place.setdefault(place, []).append(task)
         for place, tasks in sorted(by_place.items()):
             removed = counted(len({task.node for task in tasks}), "removed node")
-            subject = counted(len(tasks), "task") if tasks[1:] else found.name(tasks[0])
+            subject = counted(len(tasks), "task") if len(tasks) > 1 else found.name(tasks[0])
             self.warn(f"cannot read the output of {subject} on {place or removed}")

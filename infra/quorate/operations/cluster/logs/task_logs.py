@@ -72,7 +72,9 @@ class OutputPoller:
         wanted = [task for task in tasks if task.id not in self._complete and has_started(task)]
         # Without a tail, a node reads a task's whole log to find the start time.
         logs = read_tasks(api, wanted, tail=_POLLED_LINES, since_ns=self._resume_ns, connections=connections)
-        if max(Counter(line.task for line in logs.lines).values(), default=0) >= _POLLED_LINES:
+        line_counts = Counter(line.task for line in logs.lines)
+        may_be_truncated = any(count >= _POLLED_LINES for count in line_counts.values())
+        if may_be_truncated:
             logs = read_tasks(api, wanted, since_ns=self._resume_ns, connections=connections)
         self._complete |= {task.id for task in wanted if not task.alive and task not in logs.unread}
         return TaskLogs(list(self._seen.unseen(logs.lines)), logs.unread)
@@ -158,10 +160,12 @@ def store_lines(
         try:
             store.add(counted(stream_lines(api, path, requested, since_ns, silence)))
         finally:
-            for task in (task for task in lines if lines[task] > tail):
-                store.trim(task, tail)
+            for task, count in lines.items():
+                if count > tail:
+                    store.trim(task, tail)
         if all(lines[task] > tail or messages[task] < requested for task in lines):
             return
+        # Long lines have used up the requested messages, so start again with more.
         for task in lines:
             store.trim(task, 0)
         lines.clear()
@@ -173,19 +177,23 @@ def stream_lines(
     api: EngineApi, path: str, tail: int | None, since_ns: int, silence: float | None
 ) -> Iterator[LogLine]:
     """Yield the lines of the task or service at `path`. Without a limit on `silence`, follow it."""
-    query = _query(tail, since_ns) | ({"follow": "1"} if silence is None else {})
+    query = _query(tail, since_ns)
+    if silence is None:
+        query["follow"] = "1"
     with api.stream(f"{path}/logs", query, silence) as response:
         yield from parse_stream(response)
 
 
 def first_request(path: str, tail: int | None, since_ns: int) -> tuple[str, dict[str, str]]:
     """Return the path and the query with which `store_lines` starts."""
-    return f"{path}/logs", _query(tail and tail + 1, since_ns)
+    requested = tail + 1 if tail else tail
+    return f"{path}/logs", _query(requested, since_ns)
 
 
 def _query(tail: int | None, since_ns: int) -> dict[str, str]:
     query = dict.fromkeys(["stdout", "stderr", "timestamps", "details"], "1")
     query["tail"] = "all" if tail is None else str(tail)
     if since_ns > 0:
-        query["since"] = f"{since_ns // NANOSECONDS}.{since_ns % NANOSECONDS:09d}"
+        seconds, nanoseconds = divmod(since_ns, NANOSECONDS)
+        query["since"] = f"{seconds}.{nanoseconds:09d}"
     return query
