@@ -39,6 +39,7 @@ def check_roll(table: RequestTable, request: Request, targets: Mapping[str, Slot
     """Forecast the replacement of `targets`, which maps instance IDs to their groups."""
     report = current_report(table)
     leading = {manager.slot for manager in report.managers if manager.name == report.leader}
+    # The leader is replaced last.
     order = tuple(sorted(targets, key=lambda instance: targets[instance].pool in leading))
     result = DrainForecast(request.id, changes=order, notes=(NOTE,))
     try:
@@ -86,7 +87,8 @@ def _await_successor(table: RequestTable, old: set[str], seconds: float) -> None
     for _ in polls(POLL_SECONDS, seconds):
         report = current_report(table)
         staying = (f"{manager.name} is still a manager" for manager in report.managers if manager.name in old)
-        if not (problem := next(staying, "") or manager_problems(table, report)):
+        problem = next(staying, "") or manager_problems(table, report)
+        if not problem:
             return
     raise RequestFailed(
         f"timed out after {seconds:.0f} s: {problem}. Check `quorate cluster status`. If the image "
@@ -109,17 +111,19 @@ def _require_same_engine(table: RequestTable, request: Request, group: SlotGroup
         change += ". The leader's agent cannot change the engine safely"
         if is_older(engine, request.engine, major=True):
             raise RequestFailed(f"{change}. {AGENT_FIRST}", ReasonCode.OLD_AGENT)
-        known = engine_release(engine) and engine_release(request.engine)
-        if not (known or request.force or instance.launch.image == group.next_launch().image):
+        both_known = engine_release(engine) and engine_release(request.engine)
+        if not (both_known or request.force or instance.launch.image == group.next_launch().image):
             next_step = "If both have the same engine, run `quorate cluster roll --managers --force`"
             raise RequestFailed(f"{change}. {next_step}", ReasonCode.OLD_AGENT)
 
 
 def _require_no_data(table: RequestTable, request: Request) -> None:
-    if request.delete_volumes == () and request.interrupt:
+    may_delete_all = request.delete_volumes == ()
+    if may_delete_all and request.interrupt:
         return
     # Operators cannot read the plan, but a leader refuses to undrain managers that may not run tasks.
-    if "managersSchedulable" not in forecast(table, replace(request, kind="undrain")).refused:
+    undrain = forecast(table, replace(request, kind="undrain"))
+    if "managersSchedulable" not in undrain.refused:
         raise RequestFailed(
             "the managers may run tasks, and the leader's agent cannot list their volumes. Keep data with "
             f"`{IMPORT_COMMAND}` (see `quorate docs upgrade-notes keep-local-volumes`), then pass "

@@ -30,13 +30,13 @@ def find_node(table: RequestTable, request: Request) -> tuple[str, PoolGroup]:
             "`quorate cluster upgrade`",
             ReasonCode.OLD_LEADER,
         )
-    found = forecast(table, replace(request, id=secrets.token_hex(8), kind=REPLACE))
+    plan = forecast(table, replace(request, id=secrets.token_hex(8), kind=REPLACE))
     for group in group_states(table.cluster, table.session):
         slot, pool = table.names.slot_or_pool(group.name)
-        for instance in found.chosen.keys() & group.ids:
-            kind = SlotGroup if slot else PoolGroup
-            return instance, kind(table.cluster, table.session, str(slot or pool))
-    raise RequestFailed(found.refused or f"no group lists {request.nodes[0]!r:.80}", ReasonCode.INVALID)
+        for instance in plan.chosen.keys() & group.ids:
+            group_type = SlotGroup if slot else PoolGroup
+            return instance, group_type(table.cluster, table.session, str(slot or pool))
+    raise RequestFailed(plan.refused or f"no group lists {request.nodes[0]!r:.80}", ReasonCode.INVALID)
 
 
 def in_progress(table: RequestTable, request: Request) -> Request | None:
@@ -45,8 +45,11 @@ def in_progress(table: RequestTable, request: Request) -> Request | None:
     if active is None or active.kind != request.kind or active.cancel:
         return None
     response = table.answer()
-    names = {*active.nodes, response.roll.slot if response and response.request == active.id else ""}
-    return active if active.kind == ROLL_MANAGERS or names.issuperset(request.nodes) else None
+    slot = response.roll.slot if response and response.request == active.id else ""
+    names = {*active.nodes, slot}
+    if active.kind == ROLL_MANAGERS or names.issuperset(request.nodes):
+        return active
+    return None
 
 
 def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]) -> Request:
@@ -65,7 +68,8 @@ def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGro
         return replace(request, nodes=())
     if roll := table.active_roll():
         raise Failed(describe_blocking(roll))
-    image = next(iter(targets.values())).next_launch().image
+    first_group = next(iter(targets.values()))
+    image = first_group.next_launch().image
     return replace(request, nodes=tuple(targets), engine=image_engine(table.session, image))
 
 
@@ -80,9 +84,9 @@ def explained(table: RequestTable, answer: StewardAnswer, *, advise: bool = True
     causes: list[str] = []
     with suppress(Unknown):
         reports = table.node_reports(answer.roll.launched)
-        causes += [
-            f"{instance} reported: {node_report.failure}" for instance, node_report in reports.items()
-        ][:1]
+        failures = [f"{instance} reported: {report.failure}" for instance, report in reports.items()]
+        if failures:
+            causes.append(failures[0])
         groups = group_states(table.cluster, table.session)
         name = table.names.slot_group(answer.roll.slot)
         causes += [
@@ -91,4 +95,7 @@ def explained(table: RequestTable, answer: StewardAnswer, *, advise: bool = True
     advice = (
         f"If the image is faulty, publish a fix or run `quorate image roll-back --cluster {table.cluster}`"
     )
-    return replace(answer, reason=". ".join([answer.reason, *causes, *([advice] if advise else [])]))
+    sentences = [answer.reason, *causes]
+    if advise:
+        sentences.append(advice)
+    return replace(answer, reason=". ".join(sentences))

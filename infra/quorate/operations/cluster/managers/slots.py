@@ -34,9 +34,14 @@ class SlotGroup(PoolGroup):
 
 def outdated_managers(table: RequestTable, groups: Iterable[GroupState]) -> dict[str, SlotGroup]:
     """Return the managers with an outdated image or launch template, by instance ID."""
-    slots = (table.names.slot_or_pool(group.name)[0] for group in groups if group.ids)
-    found = (SlotGroup(table.cluster, table.session, slot) for slot in slots if slot)
-    return {instance.id: group for group in found for instance in outdated(group)}
+    managers = {}
+    for state in groups:
+        slot, _ = table.names.slot_or_pool(state.name)
+        if slot and state.ids:
+            group = SlotGroup(table.cluster, table.session, slot)
+            for instance in outdated(group):
+                managers[instance.id] = group
+    return managers
 
 
 def image_engine(session: Session, image: str) -> str:
@@ -44,9 +49,11 @@ def image_engine(session: Session, image: str) -> str:
     with translate_aws_errors("ec2 DescribeImages"):
         ec2 = all_pages(session.client("ec2", config=CALLS))
         images = ec2.describe_images(Filters=[{"Name": "image-id", "Values": [image]}])["Images"]
-    return next(
-        (tag["Value"] for image in images for tag in image.get("Tags", ()) if tag["Key"] == TAG_ENGINE), ""
-    )
+    for raw in images:
+        for tag in raw.get("Tags", ()):
+            if tag["Key"] == TAG_ENGINE:
+                return str(tag["Value"])
+    return ""
 
 
 def current_report(table: RequestTable) -> Report:
@@ -65,7 +72,8 @@ def kept_instances(report: Report) -> set[str]:
 def manager_problems(table: RequestTable, report: Report) -> str:
     """Describe why the managers are not healthy and settled, or return an empty string."""
     problems = [f"{manager.name} is unreachable" for manager in report.managers if not manager.reachable]
-    if len(report.managers) != (planned := sum(report.planned.values())):
+    planned = sum(report.planned.values())
+    if len(report.managers) != planned:
         problems.append(f"the swarm has {counted(len(report.managers), 'manager')} instead of {planned}")
     for group in group_states(table.cluster, table.session):
         slot, _ = table.names.slot_or_pool(group.name)
@@ -74,6 +82,8 @@ def manager_problems(table: RequestTable, report: Report) -> str:
         )
         kept = len(kept_instances(report).intersection(group.ids))
         # A kept instance may be all that remains of a slot that was removed.
-        if slot and (leaving > kept or not (IN_SERVICE in group.instances or (kept and not group.desired))):
+        is_removed = kept > 0 and group.desired == 0
+        lacks_instance = IN_SERVICE not in group.instances and not is_removed
+        if slot and (leaving > kept or lacks_instance):
             problems.append(f"{slot} is being replaced")
     return "; ".join(problems)

@@ -22,7 +22,8 @@ def require_consent(
     `delete_volumes` is the operator's consent: None for nothing, empty for everything, or mount names. Raises
     RequestFailed if it does not cover the data. Replicas count as data, because their health is unknown.
     """
-    if not (instances := list(instances)):
+    instances = list(instances)
+    if not instances:
         return ()
     try:
         stored = table.read_item(INVENTORY_ITEM, decode) or {}
@@ -32,9 +33,7 @@ def require_consent(
         problem = f"the stored inventories cannot be read ({error})"
     plan = table.plan()
     unknown = problem if plan and plan.managers_schedulable else ""
-    assessments = [
-        _verdict(instance, stored.get(instance), unknown, delete_volumes) for instance in instances
-    ]
+    assessments = [_assess(instance, stored.get(instance), unknown, delete_volumes) for instance in instances]
     if refused := [assessment for assessment in assessments if assessment.refused]:
         remedy = "Snapshot its disk if you need the data, then pass --delete-volumes without names"
         obstacles = (f"{assessment}. {remedy}" for assessment in refused)
@@ -48,14 +47,16 @@ def require_consent(
     )
 
 
-def _verdict(
+def _assess(
     instance: str, inventory: NodeInventory | None, unknown: str, delete_volumes: Collection[str] | None
 ) -> Assessment:
     data = (*inventory.data, *inventory.replicated) if inventory else ()
     if inventory:
         unknown = "its stored inventory is incomplete" if inventory.truncated else ""
-    if delete_volumes is None or delete_volumes:
-        if kept := [str(mount) for mount in data if mount.name not in (delete_volumes or ())]:
+    may_delete_all = delete_volumes is not None and len(delete_volumes) == 0
+    if not may_delete_all:
+        consented = delete_volumes or ()
+        if kept := [str(mount) for mount in data if mount.name not in consented]:
             return Assessment(instance, instance, Outcome.DATA, f"holds {', '.join(kept)}")
         if unknown:
             return Assessment(instance, instance, Outcome.UNKNOWN, f"may hold data: {unknown}")
