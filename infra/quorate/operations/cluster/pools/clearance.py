@@ -37,9 +37,8 @@ class Clearance:
 
     def require(self, instances: Iterable[str]) -> None:
         """Raise Failed unless this clearance is fresh and covers the instances."""
-        if missing := sorted(
-            instance for instance in instances if self.expired or instance not in self.instances
-        ):
+        missing = sorted(instance for instance in instances if self.expired or instance not in self.instances)
+        if missing:
             raise Failed(
                 f"{', '.join(missing)} may hold data: not checked for volumes within the last "
                 f"{FRESH_SECONDS:.0f} s. Run the command again"
@@ -59,5 +58,7 @@ def resize(pool: PoolGroup, found: PoolSize, count: int, clearance: Clearance | 
     Lowering it lets Auto Scaling terminate any unprotected instance, so all of them must be cleared.
     """
     if count < found.desired:
-        (clearance or Clearance(frozenset())).require(found.unprotected)
+        if clearance is None:
+            clearance = Clearance(frozenset())
+        clearance.require(found.unprotected)
     pool.set_desired(count)

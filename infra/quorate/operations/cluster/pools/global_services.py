@@ -39,7 +39,7 @@ class GlobalServices:
             return
         shown = ""
         for _ in polls(RETRY_SECONDS, self.request.seconds):
-            health = self._ask(instances)
+            health = self._read_health(instances)
             if failed := [health.failed[name] for name in self._required if name in health.failed]:
                 reason = f"a global service cannot start on a new node: {'; '.join(failed)}"
                 if not self.request.unattended:
@@ -69,10 +69,10 @@ class GlobalServices:
             )
             return ()
 
-    def _ask(self, instances: Collection[str]) -> GlobalHealth:
+    def _read_health(self, instances: Collection[str]) -> GlobalHealth:
         # The leader, and so the agent's version, can change during a roll.
-        found = request_termination_check(self.table, self.pool, self.request, instances)
-        return found.global_health or self._read_from_engine(instances)
+        check = request_termination_check(self.table, self.pool, self.request, instances)
+        return check.global_health or self._read_from_engine(instances)
 
     def _read_from_engine(self, instances: Collection[str]) -> GlobalHealth:
         swarm = older_leader.read_swarm(self.table)

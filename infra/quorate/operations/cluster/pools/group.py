@@ -118,10 +118,10 @@ class PoolGroup:
             return image
         with translate_aws_errors(f"ssm GetParameters of {name}"):
             parameters = self._session.client("ssm", config=CALLS)
-            found = parameters.get_parameters(Names=[name])["Parameters"]
-        if not found:
+            values = parameters.get_parameters(Names=[name])["Parameters"]
+        if not values:
             raise Unknown(f"the image parameter {name} of pool {self.pool} does not exist")
-        return str(found[0]["Value"])
+        return str(values[0]["Value"])
 
     def instances(self) -> tuple[PoolInstance, ...]:
         """Return the instances that are not terminating, oldest first."""
@@ -140,7 +140,8 @@ class PoolGroup:
         AWS rejects TerminateInstanceInAutoScalingGroup for these instances. They need no clearance, because
         they have never joined. One that has left the warm pool in the meantime is skipped.
         """
-        if not self.size().instances.get(instance, "Warmed").startswith("Warmed"):
+        state = self.size().instances.get(instance)
+        if state is not None and not state.startswith("Warmed"):
             return
         with translate_aws_errors(f"autoscaling SetInstanceHealth of {instance}"):
             self._client.set_instance_health(InstanceId=instance, HealthStatus="Unhealthy")
@@ -153,12 +154,13 @@ class PoolGroup:
                 instance for instance in group["Instances"] if "Terminat" not in instance["LifecycleState"]
             ]
             templates = {instance["InstanceId"]: instance.get("LaunchTemplate", {}) for instance in staying}
-            found = [
+            instances = [
                 _read_instance(raw, templates[raw["InstanceId"]], group.get("AvailabilityZones") or ())
                 for raw in self._descriptions(staying)
             ]
-            if not (missing := templates.keys() - {instance.id for instance in found}):
-                return tuple(sorted(found, key=lambda instance: (instance.since, instance.id)))
+            missing = templates.keys() - {instance.id for instance in instances}
+            if not missing:
+                return tuple(sorted(instances, key=lambda instance: (instance.since, instance.id)))
         raise Unknown(
             f"timed out after {LISTING_SECONDS:.0f} s waiting for EC2 to list {', '.join(sorted(missing))} "
             f"of pool {self.pool}. Try again"
@@ -172,19 +174,21 @@ class PoolGroup:
         """
         # The wall clock, because the monotonic clock stops while a laptop sleeps.
         if abs(time.time() - self._described_at) > _REUSE_SECONDS:
-            self._in_service, self._described_at = {}, time.time()
+            self._in_service = {}
+            self._described_at = time.time()
         ids = {instance["InstanceId"] for instance in listed}
         in_service = {
             instance["InstanceId"] for instance in listed if instance["LifecycleState"] == "InService"
         }
-        found = {instance: raw for instance, raw in self._in_service.items() if instance in in_service}
-        found |= {raw["InstanceId"]: raw for raw in describe_instances(self._ec2, sorted(ids - found.keys()))}
+        by_id = {instance: raw for instance, raw in self._in_service.items() if instance in in_service}
+        missing = sorted(ids - by_id.keys())
+        by_id |= {raw["InstanceId"]: raw for raw in describe_instances(self._ec2, missing)}
         self._in_service = {
             instance: raw
-            for instance, raw in found.items()
+            for instance, raw in by_id.items()
             if instance in in_service and raw.get("PrivateIpAddress")
         }
-        return list(found.values())
+        return list(by_id.values())
 
     def zone_ids(self) -> Mapping[str, str]:
         """Map the account's zone names to zone IDs."""
@@ -194,7 +198,8 @@ class PoolGroup:
 
     def _describe(self) -> Mapping[str, Any]:
         """Describe the group, repeating the call while the response is stale."""
-        return next(filter(self._changes.accept, (self._describe_once() for _ in RETRY.rounds())))
+        responses = (self._describe_once() for _ in RETRY.rounds())
+        return next(response for response in responses if self._changes.accept(response))
 
     def _describe_once(self) -> Mapping[str, Any]:
         with translate_aws_errors("autoscaling DescribeAutoScalingGroups"):
@@ -223,22 +228,22 @@ class PoolGroup:
         The desired capacity is decremented unless `replaced` is set or the group is at its minimum size,
         where AWS would reject the decrement.
         """
-        found = self.size()
-        if instance not in found.staying:
+        size = self.size()
+        if instance not in size.staying:
             return
-        if instance in found.protected:
+        if instance in size.protected:
             # AWS ignores the protection when an instance is terminated by ID.
             raise Failed(
                 f"{instance} is protected from scale-in. See `aws autoscaling set-instance-protection`"
             )
-        fewer = not replaced and found.above_minimum > 0
+        decrement = not replaced and size.above_minimum > 0
         with translate_aws_errors(f"autoscaling TerminateInstanceInAutoScalingGroup of {instance}"):
             self._client.terminate_instance_in_auto_scaling_group(
-                InstanceId=instance, ShouldDecrementDesiredCapacity=fewer
+                InstanceId=instance, ShouldDecrementDesiredCapacity=decrement
             )
         self._changes.terminated(instance)
-        if fewer:
-            self._changes.resized(found.desired - 1)
+        if decrement:
+            self._changes.resized(size.desired - 1)
 
     def launch_failure(self, since: datetime) -> str:
         """Return the error of the latest launch after `since`, or an empty string if it did not fail."""
@@ -263,7 +268,7 @@ def _read_instance(
 def _template(group: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return a group's launch template, which may be part of its mixed instances policy."""
     mixed = group.get("MixedInstancesPolicy")
-    found: Mapping[str, Any] = (
+    template: Mapping[str, Any] = (
         mixed["LaunchTemplate"]["LaunchTemplateSpecification"] if mixed else group["LaunchTemplate"]
     )
-    return found
+    return template

@@ -35,7 +35,8 @@ class GroupState:
     @property
     def full(self) -> bool:
         """Whether the group is at its desired capacity with all instances in service."""
-        return dict(self.instances) == ({IN_SERVICE: self.desired} if self.desired else {})
+        expected = {IN_SERVICE: self.desired} if self.desired else {}
+        return dict(self.instances) == expected
 
 
 def group_states(cluster: str, session: Session) -> tuple[GroupState, ...]:
@@ -45,9 +46,9 @@ def group_states(cluster: str, session: Session) -> tuple[GroupState, ...]:
         pages = client.get_paginator("describe_auto_scaling_groups").paginate(
             Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
         )
-        found = [_read(raw) for page in pages for raw in page["AutoScalingGroups"]]
+        groups = [_read(raw) for page in pages for raw in page["AutoScalingGroups"]]
     with translate_aws_errors("autoscaling DescribeScalingActivities"):
-        states = [group if group.full else _with_failure(client, group) for group in found]
+        states = [group if group.full else _with_failure(client, group) for group in groups]
     return tuple(sorted(states, key=lambda group: group.name))
 
 
@@ -78,5 +79,6 @@ def _with_failure(client: Any, group: GroupState) -> GroupState:
         recovered = staying >= group.desired and any(start > activity["StartTime"] for start in in_progress)
         if activity["StatusCode"] != "Failed" or recovered:
             break
-        return replace(group, failure=str(activity.get("StatusMessage") or activity.get("Description") or ""))
+        failure = activity.get("StatusMessage") or activity.get("Description") or ""
+        return replace(group, failure=str(failure))
     return group

@@ -18,12 +18,12 @@ from quorate.plurals import counted
 
 def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
     """Raise Failed if a hold is missing for an autoscaled pool, or is given for any other pool."""
-    found = require_size(pool, size)
+    current = require_size(pool, size)
     autoscaled = pool.autoscaled()
     if autoscaled and seconds is None:
-        key = "max" if size < found.desired else "min"
+        key = "max" if size < current.desired else "min"
         raise Failed(
-            f"pool {pool.pool} autoscales between {found.smallest} and {counted(found.largest, 'node')}. "
+            f"pool {pool.pool} autoscales between {current.smallest} and {counted(current.largest, 'node')}. "
             f"Pass --hold 1h to keep {counted(size, 'node')} for an hour, or set the pool's `{key}` "
             f"to {size} in the stack's configuration and run `pulumi up`"
         )
@@ -51,13 +51,13 @@ def holding(
         until = time.time() + request.seconds + (seconds or 0.0)
         table.write_hold(pool.pool, PoolHold(request.by, max(until, before.until)))
 
-    def say_and_renew(about: str, text: str) -> None:
+    def report_and_renew(about: str, text: str) -> None:
         say(about, text)
         renew()
 
     renew()
     try:
-        yield say_and_renew
+        yield report_and_renew
     except Failed:
         table.write_hold(pool.pool, before)
         raise

@@ -12,13 +12,11 @@ from quorate.operations.cluster.follow import RequestFailed
 
 def require_addresses(report: Report | None, pool: str, new_nodes: int) -> None:
     """Raise RequestFailed if a recent report shows that the ingress network cannot hold the new nodes."""
-    if (
-        report is None
-        or report.age(time.time()) > OLD_SECONDS
-        or not (report.ingress and report.ingress.size)
-    ):
+    if report is None or report.age(time.time()) > OLD_SECONDS:
         return
     ingress = report.ingress
+    if not ingress or not ingress.size:
+        return
     free = max(0, ingress.size - ingress.services - ingress.nodes)
     if new_nodes > free:
         raise RequestFailed(

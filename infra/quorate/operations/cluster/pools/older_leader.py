@@ -36,6 +36,8 @@ UPGRADE = "Upgrade the managers to the new image first"
 
 @dataclass(frozen=True)
 class SwarmState:
+    """The nodes, services and tasks that the leader's engine lists."""
+
     nodes: tuple[Node, ...]
     workload: Workload
 
@@ -53,74 +55,83 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
         refused = f"cannot list the volumes: {OLDER}, and its engine is unreachable ({error}). {UPGRADE}"
         return DrainForecast(check.id, refused, code=ReasonCode.DATA_UNKNOWN)
     specs = ServiceSpecs(swarm.workload.services, swarm.workload.tasks)
-    by_instance = {instance: _verdict(instance, swarm, specs, check, protected) for instance in check.nodes}
+    by_instance = {instance: _assess(instance, swarm, specs, check, protected) for instance in check.nodes}
     nodes = {node.instance: node for node in swarm.nodes if not node.down}
-    found = DrainForecast(
+    plan = DrainForecast(
         check.id,
         chosen={instance: nodes[instance].id if instance in nodes else "" for instance in check.nodes},
     )
     if check.kind == SCALE_IN:
         without_data = [key for key, verdict in by_instance.items() if not verdict.data]
         allowed = [key for key, verdict in by_instance.items() if verdict.allowed]
-        candidates = next((ids for ids in (without_data, allowed) if len(ids) >= check.count), check.nodes)
-        found = _ask(table, replace(check, nodes=tuple(candidates)))
+        if len(without_data) >= check.count:
+            candidates = tuple(without_data)
+        elif len(allowed) >= check.count:
+            candidates = tuple(allowed)
+        else:
+            candidates = check.nodes
+        plan = _request_forecast(table, replace(check, nodes=candidates))
     elif check.kind == ROLL:
-        found = _forecast_roll(
-            table, check, found, [nodes[instance] for instance in check.nodes if instance in nodes]
+        plan = _forecast_roll(
+            table, check, plan, [nodes[instance] for instance in check.nodes if instance in nodes]
         )
-    assessments = [by_instance[instance] for instance in found.chosen]
+    assessments = [by_instance[instance] for instance in plan.chosen]
     refusals = [
         *termination_refusals(assessments, by_instance.values(), check.delete_volumes),
-        *_unsupported(check, swarm, found, assessments),
+        *_unsupported(check, swarm, plan, assessments),
     ]
-    code, refused = summarize([*refusals, *service_refusals(check, found.services)])
+    code, refused = summarize([*refusals, *service_refusals(check, plan.services)])
     services = [service for service in swarm.workload.services if not service.is_job]
     return replace(
-        with_assessments(found, assessments),
+        with_assessments(plan, assessments),
         code=code,
-        refused=refused or found.refused,
+        refused=refused or plan.refused,
         starting=starting_services(services, swarm.workload.tasks, swarm.nodes),
         global_health=global_health(
-            swarm.workload, [nodes[instance] for instance in found.chosen if instance in nodes], time.time()
+            swarm.workload, [nodes[instance] for instance in plan.chosen if instance in nodes], time.time()
         ),
         active=tuple(
             instance
-            for instance in found.chosen
+            for instance in plan.chosen
             if instance in nodes and nodes[instance].availability == "active"
         ),
     )
 
 
-def _ask(table: RequestTable, check: Request) -> DrainForecast:
+def _request_forecast(table: RequestTable, check: Request) -> DrainForecast:
     return forecast(table, replace(check, id=secrets.token_hex(8), at=now()))
 
 
-def _verdict(
+def _assess(
     instance: str, swarm: SwarmState, specs: ServiceSpecs, check: Request, protected: Collection[str]
 ) -> Assessment:
     nodes = [node for node in swarm.nodes if node.instance == instance]
-    held = specs.classify(
-        mount for node in nodes for mount in (*specs.in_use_on(node), *specs.possibly_left_on(node))
-    )
+    mounts = []
+    for node in nodes:
+        mounts.extend([*specs.in_use_on(node), *specs.possibly_left_on(node)])
+    held = specs.classify(mounts)
     name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
     assessment = Assessment(instance, name, data=held.data, replicated=held.replicated, note=FROM_SPECS)
     if instance in protected:
         return replace(assessment, outcome=Outcome.PROTECTED, reason="is protected from scale-in")
-    kept = [str(mount) for mount in held.data if mount.name not in (check.delete_volumes or ())]
-    if kept and check.delete_volumes != ():
+    consented = check.delete_volumes or ()
+    may_delete_all = check.delete_volumes == ()
+    kept = [str(mount) for mount in held.data if mount.name not in consented]
+    if kept and not may_delete_all:
         return replace(assessment, outcome=Outcome.DATA, reason=f"holds {', '.join(kept)}")
     return assessment
 
 
 def _forecast_roll(
-    table: RequestTable, check: Request, found: DrainForecast, nodes: list[Node]
+    table: RequestTable, check: Request, plan: DrainForecast, nodes: list[Node]
 ) -> DrainForecast:
     """Forecast each drain separately. The leader cannot tell what will fit on nodes that do not exist yet."""
     services: dict[str, ServiceForecast] = {}
     notes = [f"Placement on the new nodes is not forecast, because {OLDER}"]
     for node in nodes:
-        for entry in _ask(table, replace(check, kind="drain", nodes=(node.id,))).services:
-            if entry.fate != Leaving.NOWHERE or not check.count:
+        for entry in _request_forecast(table, replace(check, kind="drain", nodes=(node.id,))).services:
+            may_fit_on_new_node = entry.fate == Leaving.NOWHERE and check.count > 0
+            if not may_fit_on_new_node:
                 before = services.get(entry.service, replace(entry, tasks=0))
                 services[entry.service] = replace(before, tasks=before.tasks + entry.tasks)
         if labels := sorted(key for key in node.labels if not key.startswith(LABEL_PREFIX)):
@@ -129,25 +140,25 @@ def _forecast_roll(
                 f"{node.hostname_or_id} has the labels {listed}: its replacement gets only the pool's"
             )
     changes = tuple(node.hostname_or_id for node in nodes)
-    return replace(found, services=tuple(services.values()), changes=changes, notes=tuple(notes))
+    return replace(plan, services=tuple(services.values()), changes=changes, notes=tuple(notes))
 
 
 def _unsupported(
-    check: Request, swarm: SwarmState, found: DrainForecast, assessments: list[Assessment]
+    check: Request, swarm: SwarmState, plan: DrainForecast, assessments: list[Assessment]
 ) -> Iterator[Refused]:
-    replicas = {mount.name for assessment in assessments for mount in assessment.replicated} - set(
-        check.delete_volumes or ()
-    )
+    replicas = {mount.name for assessment in assessments for mount in assessment.replicated}
+    replicas -= set(check.delete_volumes or ())
     if replicas:
         reason = f"{OLDER}, which cannot check their health"
         yield RequestRefused(
             ReasonCode.OLD_LEADER, "replicated volumes", ", ".join(sorted(replicas)), reason, UPGRADE
         )
-    stopped = {entry.service for entry in found.services if entry.fate in {Leaving.INTERRUPTED, Leaving.ENDS}}
-    if names := [
+    stopped = {entry.service for entry in plan.services if entry.fate in {Leaving.INTERRUPTED, Leaving.ENDS}}
+    names = [
         service.name
         for service in swarm.workload.services
         if service.limits_restarts and service.name in stopped
-    ]:
+    ]
+    if names:
         reason = f"{OLDER}, and their restart policy could leave them stopped after its drain"
         yield RequestRefused(ReasonCode.OLD_LEADER, "services", ", ".join(names), reason, UPGRADE)

@@ -24,7 +24,8 @@ class RecentChanges:
         self._listed: set[str] | None = None
 
     def resized(self, desired: int) -> None:
-        self._desired, self._resized_at = desired, time.monotonic()
+        self._desired = desired
+        self._resized_at = time.monotonic()
 
     def terminated(self, instance: str) -> None:
         self._terminated_at[instance] = time.monotonic()

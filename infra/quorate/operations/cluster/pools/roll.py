@@ -83,13 +83,16 @@ def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, .
     """
     wanted = pool.next_launch()
     instances = _named(pool, only)
-    behind = [instance for instance in instances if instance.launch != wanted or instance.zone_removed]
-    zones = Counter(instance.zone for instance in instances)
+    remaining = [instance for instance in instances if instance.launch != wanted or instance.zone_removed]
+    zone_sizes = Counter(instance.zone for instance in instances)
     order = []
-    while behind:
-        order.append(min(behind, key=lambda instance: (-zones[instance.zone], instance.zone, instance.since)))
-        behind.remove(order[-1])
-        zones[order[-1].zone] -= 1
+    while remaining:
+        chosen = min(
+            remaining, key=lambda instance: (-zone_sizes[instance.zone], instance.zone, instance.since)
+        )
+        order.append(chosen)
+        remaining.remove(chosen)
+        zone_sizes[chosen.zone] -= 1
     return tuple(order)
 
 
@@ -125,30 +128,38 @@ def outdated_by_pool(
 ) -> dict[str, tuple[str, ...]]:
     """Return the IDs of the outdated instances in the cluster's `groups`, by pool."""
     names = ClusterNames(cluster)
-    pools = [pool for group in groups if group.instances and (pool := names.slot_or_pool(group.name)[1])]
-    found = {pool: outdated(PoolGroup(cluster, session, pool)) for pool in pools}
-    return {pool: tuple(instance.id for instance in behind) for pool, behind in found.items() if behind}
+    by_pool = {}
+    for group in groups:
+        _, pool = names.slot_or_pool(group.name)
+        if not pool or not group.instances:
+            continue
+        if instances := outdated(PoolGroup(cluster, session, pool)):
+            by_pool[pool] = tuple(instance.id for instance in instances)
+    return by_pool
 
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
     """Forecast every drain and termination of a roll, without changing anything."""
     roll = record_to_resume(table, pool, resume=pace.resume)
-    behind = _due(table, pool, pace)
-    if roll is None and not behind:
+    due = _due(table, pool, pace)
+    if roll is None and not due:
         return DrainForecast("")
     # Only a roll that has excluded other work can assume that an open request is its own drain.
-    if (roll is None or is_abandoned(roll, time.time())) and (other := find_open(table)):
+    excludes_other_work = roll is not None and not is_abandoned(roll, time.time())
+    other = None if excludes_other_work else find_open(table)
+    if other:
         raise Failed(
             f"{other.subject} is in progress (started at {other.at}). Wait for it with "
             "`quorate cluster follow`"
         )
-    if not behind:
+    if not due:
         return DrainForecast("")
-    found = pool.size()
-    spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
-    plan = request_termination_check(
-        table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare
-    )
+    current = pool.size()
+    original_size = roll.count if roll else current.desired
+    spare = 0 if pace.only else max(0, current.largest - original_size)
+    if pace.most:
+        due = due[: pace.most]
+    plan = request_termination_check(table, pool, request, due, kind=ROLL, count=spare)
     return check_room_for_volumes(table, pool, request, plan) if spare else plan
 
 
@@ -182,11 +193,11 @@ def launch_canary(table: RequestTable, pool: PoolGroup, pace: Pace, request: Req
     _Roll(table, pool, pace, request, say, record, plan).launch_canary()
 
 
-def _begin(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Request:
+def _begin(table: RequestTable, pool: PoolGroup, size: int, request: Request, report: Say) -> Request:
     record = replace(
         request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size, renewed=time.time()
     )
-    begin_record(table, record, say)
+    begin_record(table, record, report)
     return record
 
 
@@ -198,16 +209,16 @@ class _Roll:
     pool: PoolGroup
     pace: Pace
     request: Request
-    say: Say
+    report: Say
     record: Request
     plan: DrainForecast
-    came: list[str] = field(default_factory=list)
-    went: list[str] = field(default_factory=list)
+    launched: list[str] = field(default_factory=list)
+    terminated: list[str] = field(default_factory=list)
     drained_earlier: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self._heartbeat = RollHeartbeat(self.table, self.record)
-        self._globals = GlobalServices(self.table, self.pool, self.request, self.say, self.plan)
+        self._globals = GlobalServices(self.table, self.pool, self.request, self.report, self.plan)
 
     def run(self, *, resumed: bool) -> Scaling:
         with self._heartbeat.running():
@@ -222,7 +233,7 @@ class _Roll:
             if resumed:
                 self._resume()
             for note in self.plan.notes:
-                self.say(self.pool.pool, note)
+                self.report(self.pool.pool, note)
             self._replace_nodes()
         except RollLost:
             raise
@@ -230,68 +241,79 @@ class _Roll:
             self.table.end_roll(self.record)
             raise
         except Failed as error:
-            self.say(self.pool.pool, f"stopping the roll: {error}")
+            self.report(self.pool.pool, f"stopping the roll: {error}")
             self._heartbeat.require_held()
-            message = ("\n" if "\n" in str(error) else ". ").join([str(error), self._roll_back()])
+            separator = "\n" if "\n" in str(error) else ". "
+            pool_state = self._roll_back()
+            message = f"{error}{separator}{pool_state}"
             self.table.end_roll(self.record)
             if isinstance(error, NotReady) and not self.request.unattended:
                 back = f"quorate image roll-back --cluster {self.pool.cluster}"
                 message += f". Publish a fixed image or run `{back}`, then roll again"
-            raise RequestFailed(message, error.code if isinstance(error, RequestFailed) else "") from error
+            code = error.code if isinstance(error, RequestFailed) else ""
+            raise RequestFailed(message, code) from error
         self.table.end_roll(self.record)
         size = self.record.count
-        return Scaling(self.pool.pool, size, size, tuple(self.came), tuple(self.went))
+        return Scaling(self.pool.pool, size, size, tuple(self.launched), tuple(self.terminated))
 
     def _resume(self) -> None:
         last = self.table.request()
-        if last and last.kind == "drain" and last.by == self.record.by and last.at >= self.record.at:
+        if last and self._is_own_drain(last):
             self.drained_earlier = [
                 instance for instance, node in self.plan.chosen.items() if node in last.nodes
             ]
         if drain := find_open(self.table):
-            self.say(self.pool.pool, f"{drain.subject} is still in progress")
-            follow(self.table, drain, lambda event: self.say(event.about, event.text))
+            self.report(self.pool.pool, f"{drain.subject} is still in progress")
+            follow(self.table, drain, lambda event: self.report(event.about, event.text))
         if self._in_place():
             # The successor of the last terminated node may still be missing.
             self._launch(self.record.count)
             self.plan = plan_roll(self.table, self.pool, self.pace, self.request)
         if self.plan.code != ReasonCode.REPLICAS_UNHEALTHY:  # Expected in mid-roll; each step waits for it.
             _require_allowed(self.pool, self.plan)
-        renew_warm(self.pool, self.request, self.say)
+        renew_warm(self.pool, self.request, self.report)
+
+    def _is_own_drain(self, request: Request) -> bool:
+        return request.kind == "drain" and request.by == self.record.by and request.at >= self.record.at
 
     def _replace_nodes(self) -> None:
         pool = self.pool
         size = self.record.count
         surge = self.pace.surge or max(1, math.ceil(size / 4))
-        before_asking = frozenset[str]()
+        existing = frozenset[str]()
         while left := self._left():
-            _wait_for_window(self.pace, pool, self.say)
-            if not self.went:
+            _wait_for_window(self.pace, pool, self.report)
+            if not self.terminated:
                 self._globals.require_on(self._replaced_earlier())
             if self._in_place():
-                if not self.went:
+                if not self.terminated:
                     self._launch(size)  # An earlier roll may have left the pool one node short.
                 reason = "only these nodes are replaced" if self.pace.only else "the pool is at its max"
-                self.say(pool.pool, f"{reason}: each node is terminated before its replacement is launched")
+                self.report(
+                    pool.pool, f"{reason}: each node is terminated before its replacement is launched"
+                )
                 leaving = left[:1]
                 self._terminate(leaving, replaced=True)
                 if new := self._launch(size):
-                    await_services(self.table, pool, new, self.request, self.say, plan=self.plan)
+                    await_services(self.table, pool, new, self.request, self.report, plan=self.plan)
             else:
                 # A resumed roll may find more spare nodes than this. It begins with a canary too.
-                found = pool.size()
-                limit = min(surge if self.went else 1, len(left), found.largest - size)
-                step = _batch_size(len(left), limit, spare=found.desired - size)
-                self._launch(max(found.desired, size + step), before_asking)
+                current = pool.size()
+                max_batch = surge if self.terminated else 1
+                limit = min(max_batch, len(left), current.largest - size)
+                step = _batch_size(len(left), limit, spare=current.desired - size)
+                self._launch(max(current.desired, size + step), existing)
                 # Choose only now, because the new nodes decide which zone is the fullest.
                 leaving = self._left()[:step]
                 self._make_room(leaving)
                 self._heartbeat.require_held()
-                before_asking = _start_next(pool, size + step + min(surge, len(left) - step))
+                next_step = min(surge, len(left) - step)
+                existing = _start_next(pool, size + step + next_step)
                 self._terminate(leaving)
-            self.went += leaving
-        if not self.pace.instances and (remaining := len(outdated(pool, self.pace.only))):
-            self.say(
+            self.terminated += leaving
+        remaining = 0 if self.pace.instances else len(outdated(pool, self.pace.only))
+        if remaining:
+            self.report(
                 pool.pool,
                 f"{counted(remaining, 'node')} still to be replaced: run the command again to continue",
             )
@@ -301,18 +323,20 @@ class _Roll:
             # nodes may span zones that the pool did not cover before.
             request = replace(self.request, accept_exposure=True)
             held = self._heartbeat.require_held
-            self.went += scale_in(self.table, pool, size, request, self.say, require_held=held).went
+            self.terminated += scale_in(self.table, pool, size, request, self.report, require_held=held).went
 
     def _make_room(self, leaving: list[str]) -> None:
         launch = partial(self._launch, bake=False)
         make_room_for_volumes(
-            self.table, self.pool, leaving, self.request, self.say, plan=self.plan, launch=launch
+            self.table, self.pool, leaving, self.request, self.report, plan=self.plan, launch=launch
         )
 
     def _left(self) -> list[str]:
         """Return the instances still to replace. One that the plan did not cover waits for the next roll."""
         due = _due(self.table, self.pool, self.pace)
-        return [instance for instance in due if instance in self.plan.chosen and instance not in self.went]
+        return [
+            instance for instance in due if instance in self.plan.chosen and instance not in self.terminated
+        ]
 
     def _replaced_earlier(self) -> list[str]:
         """Return the schedulable nodes that are up to date. An earlier roll may have failed on one."""
@@ -330,27 +354,26 @@ class _Roll:
         # Auto Scaling launches into the zone that lost a node, so a selected zone keeps its size.
         return bool(self.pace.only) or self.record.count >= self.pool.size().largest
 
-    def _launch(
-        self, size: int, before_asking: frozenset[str] = frozenset(), *, bake: bool = True
-    ) -> list[str]:
+    def _launch(self, size: int, existing: frozenset[str] = frozenset(), *, bake: bool = True) -> list[str]:
         """Bring the pool to this size, and return its new instances once they are healthy."""
         self._heartbeat.require_held()
         table = self.table
         pool = self.pool
         seconds = self.request.seconds
-        done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
+        scaling = scale_out(table, pool, size, self.request, self.report, before_asking=existing)
         spare = [instance.id for instance in pool.instances()[self.record.count :]]
         # An outdated node that joined just before the roll must be replaced too.
-        new = sorted({*done.came, *spare} - {*self.plan.chosen, *self.came})
-        self.came += new
-        await_targets(table, pool, new, seconds, self.say)
+        new = sorted({*scaling.came, *spare} - {*self.plan.chosen, *self.launched})
+        self.launched += new
+        await_targets(table, pool, new, seconds, self.report)
         self._globals.require_on(new)
-        bake_seconds = self.pace.bake_seconds if bake and new and not self.went else 0.0
-        _require_steady(table, pool, self.came, bake_seconds)
+        is_canary = bake and new and not self.terminated
+        bake_seconds = self.pace.bake_seconds if is_canary else 0.0
+        _require_steady(table, pool, self.launched, bake_seconds)
         if bake_seconds:
             self._globals.require_on(new)
         # A canary may fail its checks only once it gets connections.
-        await_targets(table, pool, self.came, seconds, self.say)
+        await_targets(table, pool, self.launched, seconds, self.report)
         return new
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
@@ -360,7 +383,7 @@ class _Roll:
             self.pool,
             leaving,
             self.request,
-            self.say,
+            self.report,
             plan=self.plan,
             replaced=replaced,
             require_held=self._heartbeat.require_held,
@@ -371,15 +394,17 @@ class _Roll:
         table = self.table
         pool = self.pool
         size = self.record.count
-        found = pool.size()
+        current = pool.size()
         states = reported_nodes(table, pool)
-        gone = ", ".join(instance for instance in self.plan.chosen if instance not in found.staying)
+        gone = ", ".join(instance for instance in self.plan.chosen if instance not in current.staying)
         old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} were kept"
-        if (record := table.roll()) is None or record.id != self.record.id:
+        record = table.roll()
+        if record is None or record.id != self.record.id:
             return f"{old}, and `quorate cluster scale` has since changed the pool's size"
-        reactivate(table, self.request, found.staying.intersection(self.drained_earlier), self.say)
-        found = pool.size()
-        if found.desired < (launched := max(size, len(found.staying))):
+        reactivate(table, self.request, current.staying.intersection(self.drained_earlier), self.report)
+        current = pool.size()
+        launched = max(size, len(current.staying))
+        if current.desired < launched:
             pool.set_desired(launched)
         try:
             cancel_launches(table, pool, self.request, floor=size)
@@ -388,7 +413,7 @@ class _Roll:
             ids.sort(key=lambda instance: (instance not in self.plan.chosen, not states.get(instance)))
             spare = dict.fromkeys(ids[size:], "")
             drain_and_terminate(
-                table, pool, spare, self.request, self.say, require_held=self._heartbeat.require_held
+                table, pool, spare, self.request, self.report, require_held=self._heartbeat.require_held
             )
         except Failed as error:
             return (
@@ -402,10 +427,11 @@ def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
     """Return the outdated instances in order. A node that was drained before an interruption goes first."""
     if pace.instances and not pace.outdated_only:
         return sorted(pool.size().staying.intersection(pace.instances))
-    behind = [instance.id for instance in outdated(pool, pace.only)]
-    behind = [instance for instance in behind if instance in (pace.instances or behind)]
-    active = reported_nodes(table, pool) if behind else {}
-    return sorted(behind, key=lambda instance: active.get(instance, True))
+    due = [instance.id for instance in outdated(pool, pace.only)]
+    if pace.instances:
+        due = [instance for instance in due if instance in pace.instances]
+    active = reported_nodes(table, pool) if due else {}
+    return sorted(due, key=lambda instance: active.get(instance, True))
 
 
 def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
@@ -418,14 +444,15 @@ def renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:
     wanted = pool.next_launch()
     requested = set[str]()
     for _ in polls(POLL_SECONDS, request.seconds):
-        if not (behind := [warm.id for warm in pool.warm_instances() if warm.launch != wanted]):
+        due = [warm.id for warm in pool.warm_instances() if warm.launch != wanted]
+        if not due:
             return
-        for instance in behind:
+        for instance in due:
             if instance not in requested:
                 pool.replace_warm(instance)
                 report(instance, "replacing this warm pool instance, which has an outdated image or template")
-        requested |= set(behind)
-    raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(behind)}")
+        requested |= set(due)
+    raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(due)}")
 
 
 def _batch_size(left: int, limit: int, *, spare: int) -> int:
@@ -434,23 +461,32 @@ def _batch_size(left: int, limit: int, *, spare: int) -> int:
     Near the pool's max, fewer spare nodes than that have been launched ahead. Using only those saves waiting
     for a launch, unless it would add a batch.
     """
-    if 0 < spare < limit and math.ceil((left - spare) / limit) < math.ceil(left / limit):
-        return spare
-    return limit
+    if not 0 < spare < limit:
+        return limit
+    batches = math.ceil(left / limit)
+    batches_with_spare_first = 1 + math.ceil((left - spare) / limit)
+    return spare if batches_with_spare_first <= batches else limit
 
 
 def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
     """Launch the next batch while old nodes drain. Return the instances that existed before."""
-    found = pool.size()
-    if (wanted := min(size, found.largest)) <= found.desired:
+    current = pool.size()
+    wanted = min(size, current.largest)
+    if wanted <= current.desired:
         return frozenset()
     pool.set_desired(wanted)
-    return found.staying
+    return current.staying
 
 
 def _wait_for_window(pace: Pace, pool: PoolGroup, report: Say) -> None:
     """Wait until the maintenance window is open. The wait can be interrupted."""
-    while pace.window and (opening := pace.window.next_opening(now := datetime.now(UTC))) > now:
+    if not pace.window:
+        return
+    while True:
+        now = datetime.now(UTC)
+        opening = pace.window.next_opening(now)
+        if opening <= now:
+            return
         report(pool.pool, f"waiting for the maintenance window at {opening:%a %Y-%m-%d %H:%M} UTC")
         time.sleep((opening - now).total_seconds())
 

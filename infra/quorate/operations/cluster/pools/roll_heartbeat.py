@@ -45,7 +45,8 @@ class RollHeartbeat:
 
     def send(self) -> None:
         """Renew the record. An abandoned roll is not revived, because other work may have begun."""
-        if self._ended or is_abandoned(self._record, now := time.time()):
+        now = time.time()
+        if self._ended or is_abandoned(self._record, now):
             return
         renewed = replace(self._record, renewed=now)
         with suppress(Unknown):  # The next heartbeat may succeed.

@@ -31,9 +31,11 @@ def record_to_resume(table: RequestTable, pool: PoolGroup, *, resume: bool) -> R
     if not resumed:
         return None
     # The autoscaler or `pulumi up` may have resized the pool since.
-    found = pool.size()
-    size = found.desired if pool.autoscaled() else min(max(roll.count, found.smallest), found.largest)
-    return replace(roll, count=size)
+    size = pool.size()
+    if pool.autoscaled():
+        return replace(roll, count=size.desired)
+    within_limits = min(max(roll.count, size.smallest), size.largest)
+    return replace(roll, count=within_limits)
 
 
 def take_over(table: RequestTable, roll: Request) -> Request:
@@ -46,7 +48,8 @@ def take_over(table: RequestTable, roll: Request) -> Request:
 
 def begin_record(table: RequestTable, record: Request, say: Say) -> None:
     """Record a new roll in place of any abandoned one. Raises Failed if another roll is in progress."""
-    if (other := table.roll()) and is_abandoned(other, time.time()):
+    other = table.roll()
+    if other and is_abandoned(other, time.time()):
         pool = abandonment_warning(other).subject
         remedy = f"quorate cluster scale {pool}={other.count}"
         say(pool, f"discarding its abandoned roll. To restore the pool's size later, run `{remedy}`")

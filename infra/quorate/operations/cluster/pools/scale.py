@@ -37,6 +37,7 @@ from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.state.pool_size import PoolSize
 
 POLL_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
+_LOW_FREE_PERCENT = 10
 MAX_FAILED = 3
 """Failed launches after which a scale-out stops. Each costs money, and the image is probably broken."""
 
@@ -62,30 +63,33 @@ class Resized(Failed):
 
 def require_size(pool: PoolGroup, size: int) -> PoolSize:
     """Return the current size. Raises Failed if the new size is outside the group's limits."""
-    found = pool.size()
-    if not found.smallest <= size <= found.largest:
-        key, limit = ("max", found.largest) if size > found.largest else ("min", found.smallest)
+    current = pool.size()
+    if not current.smallest <= size <= current.largest:
+        is_too_large = size > current.largest
+        key = "max" if is_too_large else "min"
+        limit = current.largest if is_too_large else current.smallest
         raise Failed(
             f"pool {pool.pool} cannot have {counted(size, 'node')}: its {key} is {limit}. Change the "
             f"pool's `{key}` in the stack's configuration, run `pulumi up`, and try again"
         )
-    return found
+    return current
 
 
 def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Scaling:
     """Resize the pool, overriding its desired capacity and discarding any interrupted roll."""
-    found = require_size(pool, size)
-    if size > len(found.staying):
-        require_addresses(table.report(), pool.pool, size - len(found.staying))
+    current = require_size(pool, size)
+    if size > len(current.staying):
+        require_addresses(table.report(), pool.pool, size - len(current.staying))
     plan = _plan_scale_in(table, pool, size, request)
-    if (roll := table.roll()) and roll.nodes == (pool.pool,):
+    roll = table.roll()
+    if roll and roll.nodes == (pool.pool,):
         table.end_roll(roll)
-    if size < max(found.desired, len(found.staying)):
+    if size < max(current.desired, len(current.staying)):
         return scale_in(table, pool, size, request, say, plan=plan)
-    done = scale_out(table, pool, size, request, say)
+    scaling = scale_out(table, pool, size, request, say)
     # Check all nodes, because those from an interrupted command are already schedulable.
-    await_targets(table, pool, done.came or found.staying, request.seconds, say)
-    return done
+    await_targets(table, pool, scaling.came or current.staying, request.seconds, say)
+    return scaling
 
 
 def await_targets(
@@ -99,7 +103,8 @@ def await_targets(
     shown: dict[str, str] = {}
     for _ in polls(POLL_SECONDS, seconds):
         awaited = _recent_report(table, pool).awaited
-        if not (waiting := {instance: awaited[instance] for instance in awaited if instance in wanted}):
+        waiting = {instance: reason for instance, reason in awaited.items() if instance in wanted}
+        if not waiting:
             break
         for instance, reason in waiting.items():
             if shown.get(instance) != reason:
@@ -111,7 +116,9 @@ def await_targets(
             f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} "
             f"s ({reasons}). Run `quorate cluster ingress` for details"
         )
-    if shown and (gone := sorted(shown.keys() - pool.size().staying)):
+    if not shown:
+        return
+    if gone := sorted(shown.keys() - pool.size().staying):
         raise NotReady(f"{', '.join(gone)} terminated before passing the load balancer's health checks")
 
 
@@ -130,14 +137,10 @@ def scale_out(
     `request.seconds`, MAX_FAILED failed launches or a node without an ingress address, new nodes that are
     not schedulable are terminated without replacement, and NotReady is raised.
     """
-    if other := find_open(table):
-        raise Failed(
-            f"{other.subject} is in progress (started at {other.at}). Wait for it with "
-            "`quorate cluster follow`"
-        )
+    _require_no_open_request(table)
     began = datetime.now(UTC)
     before = pool.size()
-    old = before_asking or frozenset(reported_nodes(table, pool)) & before.staying
+    old = before_asking or before.staying.intersection(reported_nodes(table, pool))
     if before.desired > size:
         # Auto Scaling must not choose a node to terminate, so only missing launches are withdrawn.
         cancel_launches(table, pool, request, floor=size)
@@ -146,44 +149,56 @@ def scale_out(
         say(pool.pool, f"scaling from {before.desired} to {counted(size, 'node')}")
     shown: set[str] = set()
     seen: set[str] = set()
-    ended: dict[str, str] = {}
+    failed: dict[str, str] = {}
     failure = ""
     for elapsed in polls(0, request.seconds):  # `_wait_for_change` sets the pace.
-        found = pool.size()
+        current = pool.size()
         states = reported_nodes(table, pool)
-        if found.desired != size:
-            raise Resized(f"another client has resized pool {pool.pool} to {counted(found.desired, 'node')}")
-        new = found.staying - old
-        arrived = {instance for instance in new if states.get(instance)}
-        for instance in sorted(arrived - shown):
+        if current.desired != size:
+            raise Resized(
+                f"another client has resized pool {pool.pool} to {counted(current.desired, 'node')}"
+            )
+        new = current.staying - old
+        schedulable = {instance for instance in new if states.get(instance)}
+        for instance in sorted(schedulable - shown):
             say(instance, "is schedulable")
-        shown |= arrived
+        shown |= schedulable
         seen |= new
-        for instance in sorted(seen - new - shown - ended.keys()):
-            ended[instance] = _reported_failure(table, instance)
-            say(instance, f"was terminated: it {ended[instance]}")
-        if len(found.staying) == size and arrived == new:
+        lost_early = seen - new - shown
+        for instance in sorted(lost_early - failed.keys()):
+            failed[instance] = _reported_failure(table, instance)
+            say(instance, f"was terminated: it {failed[instance]}")
+        if len(current.staying) == size and schedulable == new:
             return Scaling(pool.pool, before.desired, size, came=tuple(sorted(new)))
-        if len(found.staying) < size and (reason := pool.launch_failure(began)) not in {"", failure}:
+        reason = pool.launch_failure(began) if len(current.staying) < size else ""
+        if reason and reason != failure:
             failure = reason
             say(pool.pool, f"a launch failed: {reason}")
-        stranded = _stranded(table, pool, new - arrived, states)
-        if stranded or elapsed >= request.seconds or len(ended) >= MAX_FAILED:
+        stranded = _stranded(table, pool, new - schedulable, states)
+        if stranded or elapsed >= request.seconds or len(failed) >= MAX_FAILED:
             break
         _wait_for_change(table, pool, states)
-    late = sorted(new - arrived)
-    ended |= {instance: stranded.get(instance) or _reported_failure(table, instance) for instance in late}
-    reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
+    late = sorted(new - schedulable)
+    failed |= {instance: stranded.get(instance) or _reported_failure(table, instance) for instance in late}
+    reasons = [f"{instance} {reason}" for instance, reason in failed.items()]
     if failure:
         reasons.append(f"AWS reported: {failure}")
     # An instance that was launched just now and never joined has no data. Any other one may have some.
-    may_hold_data = {*shown, *states, *before.staying, *found.protected}
+    may_hold_data = {*shown, *states, *before.staying, *current.protected}
     reasons += _undo_scale_out(table, pool, request, late, may_hold_data)
     left = len(pool.size().staying)
     spent = min(elapsed, request.seconds)
     raise NotReady(
         f"pool {pool.pool} has {left} of {counted(size, 'node')} after {spent:.0f} s: {'; '.join(reasons)}"
     )
+
+
+def _require_no_open_request(table: RequestTable) -> None:
+    if other := find_open(table):
+        raise Failed(
+            f"{other.subject} is in progress (started at {other.at}). Wait for it with "
+            "`quorate cluster follow`"
+        )
 
 
 def _stranded(
@@ -212,7 +227,7 @@ def _reported_failure(table: RequestTable, instance: str) -> str:
     if report is None:
         return "did not become schedulable and reported no reason: check its console output"
     free = {"disk": report.free_disk, "inodes": report.free_inodes}
-    short = [f"free {subject}: {left}%" for subject, left in free.items() if left < 10]
+    short = [f"free {subject}: {left}%" for subject, left in free.items() if left < _LOW_FREE_PERCENT]
     return f"did not become schedulable and reported: {'; '.join([report.failure, *short])}"
 
 
@@ -266,10 +281,10 @@ def forecast_termination(
 
 def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Request) -> DrainForecast | None:
     """Return the steward's selection, or None if no termination is needed. Raises Failed on a refusal."""
-    found = pool.size()
-    if len(found.staying) <= size:
+    current = pool.size()
+    if len(current.staying) <= size:
         return None
-    plan = forecast_scale_in(table, pool, found, size, request)
+    plan = forecast_scale_in(table, pool, current, size, request)
     chosen_nodes(pool, plan)
     return plan
 
@@ -288,7 +303,9 @@ def scale_in(
     plan = plan or _plan_scale_in(table, pool, size, request)
     before = pool.size()
     cancel_launches(table, pool, request, floor=size)
-    if len(pool.size().staying) - size > (len(plan.chosen) if plan else 0):
+    excess = len(pool.size().staying) - size
+    planned = len(plan.chosen) if plan else 0
+    if excess > planned:
         # Auto Scaling has launched a missing instance since the plan was made.
         plan = _plan_scale_in(table, pool, size, request)
     if plan is None:

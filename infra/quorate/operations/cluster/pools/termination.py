@@ -35,8 +35,10 @@ def request_termination_check(
     check = replace(
         request, id=secrets.token_hex(8), kind=kind, nodes=tuple(instances), count=count, at=now()
     )
-    found = forecast(table, check)
-    return found if found.protocol >= PROTOCOL else check_for_older_leader(table, check, size.protected)
+    response = forecast(table, check)
+    if response.protocol < PROTOCOL:
+        return check_for_older_leader(table, check, size.protected)
+    return response
 
 
 def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, floor: int = 0) -> None:
@@ -45,24 +47,24 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
     If a launch succeeds at the same moment, Auto Scaling terminates an unprotected instance of its own
     choice. Raises Failed unless the termination check allows every one of them.
     """
-    found = pool.size()
-    if found.desired <= max(floor, found.launched):
+    size = pool.size()
+    if size.desired <= max(floor, size.launched):
         return
-    if (
-        found.unprotected
-        and (check := request_termination_check(table, pool, request, sorted(found.unprotected))).refused
-    ):
+    check = None
+    if size.unprotected:
+        check = request_termination_check(table, pool, request, sorted(size.unprotected))
+    if check and check.refused:
         raise RequestFailed(
             list_obstacles(
-                f"the desired size of pool {pool.pool} stays at {found.desired}, because cancelling a launch "
+                f"the desired size of pool {pool.pool} stays at {size.desired}, because cancelling a launch "
                 "can make AWS terminate any unprotected node. Protect the following nodes with `aws "
                 "autoscaling set-instance-protection`, then run `quorate cluster scale` again",
                 check.refused,
             ),
             check.code,
         )
-    clearance = Clearance(found.unprotected)
-    resize(pool, found, max(floor, pool.size().launched), clearance)
+    clearance = Clearance(size.unprotected)
+    resize(pool, size, max(floor, pool.size().launched), clearance)
 
 
 def drain_and_terminate(
@@ -91,14 +93,15 @@ def drain_and_terminate(
     cleared = plan if just_checked else None
     while left:
         cleared = cleared or _await_clearance(table, pool, left, request, say, plan=plan)
-        batch = [instance for instance in left if instance not in cleared.replicated[1:]]
+        batch = _next_batch(left, cleared)
         require_held()
         try:
             run_on_nodes(table, request, "drain", (cleared.chosen[instance] for instance in batch), say)
             # A task or a user may have created a volume, or protected an instance, during the drain.
-            later = _await_clearance(table, pool, batch, request, say, plan=plan).replicated[1:]
-            clearance = Clearance(frozenset(batch).difference(later))
-            for instance in (instance for instance in batch if instance not in later):
+            after_drain = _await_clearance(table, pool, batch, request, say, plan=plan)
+            allowed = _next_batch(batch, after_drain)
+            clearance = Clearance(frozenset(allowed))
+            for instance in allowed:
                 if clearance.expired:
                     break  # The next round asks the termination check again.
                 require_held()
@@ -107,14 +110,16 @@ def drain_and_terminate(
                 say(instance, "is being terminated")
         except Failed:
             require_held()
-            reactivate(
-                table,
-                request,
-                [instance for instance in batch if instance in left and instance in cleared.active],
-                say,
-            )
+            drained = [instance for instance in batch if instance in left and instance in cleared.active]
+            reactivate(table, request, drained, say)
             raise
         cleared = None
+
+
+def _next_batch(instances: list[str], check: DrainForecast) -> list[str]:
+    """Return the instances that may go together. At most one of them has replicated data."""
+    postponed = check.replicated[1:]
+    return [instance for instance in instances if instance not in postponed]
 
 
 def reactivate(table: RequestTable, request: Request, nodes: Iterable[str], say: Say) -> None:
@@ -128,9 +133,10 @@ def reactivate(table: RequestTable, request: Request, nodes: Iterable[str], say:
 
 def run_on_nodes(table: RequestTable, request: Request, kind: str, nodes: Iterable[str], say: Say) -> None:
     """Run a drain or an undrain to its end, and raise Failed unless it succeeds. Empty names are skipped."""
-    if names := tuple(filter(None, nodes)):
+    if names := tuple(node for node in nodes if node):
         step = replace(request, id=secrets.token_hex(8), kind=kind, nodes=names, at=now())
-        response = follow(table, submit(table, step)[0], lambda event: say(event.about, event.text))
+        active, _ = submit(table, step)
+        response = follow(table, active, lambda event: say(event.about, event.text))
         if not succeeded(response):
             raise RequestFailed(list_obstacles(f"{kind} {response.state}", response.reason), response.code)
 
@@ -161,15 +167,16 @@ def _await_clearance(
     """Repeat the terminate check until services are healthy; raise Failed on a refusal or a timeout."""
     shown = ""
     for _ in polls(RETRY_SECONDS, request.seconds):
-        found = request_termination_check(table, pool, request, instances)
-        waits = [task for name, task in found.starting.items() if plan and name not in plan.starting]
-        if terminating and found.code == ReasonCode.REPLICAS_UNHEALTHY:
-            waits.append(found.refused)
-        elif terminating and found.refused:
-            raise RequestFailed(list_obstacles("the termination was refused", found.refused), found.code)
+        check = request_termination_check(table, pool, request, instances)
+        waits = [task for name, task in check.starting.items() if plan and name not in plan.starting]
+        if terminating and check.code == ReasonCode.REPLICAS_UNHEALTHY:
+            waits.append(check.refused)
+        elif terminating and check.refused:
+            raise RequestFailed(list_obstacles("the termination was refused", check.refused), check.code)
         if not waits:
-            return found
-        if (reason := "; ".join(waits)) != shown:
+            return check
+        reason = "; ".join(waits)
+        if reason != shown:
             report(pool.pool, f"waiting: {reason}")
         shown = reason
     raise RequestFailed(f"timed out after {request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT)

@@ -27,32 +27,39 @@ class TimeWindow:
         # The window may have opened yesterday, or may not open until a week from today.
         days = [midnight + timedelta(days=day) for day in range(-1, 8)]
         openings = [day + self.opens for day in days if day.weekday() in self.days]
-        return max(now, next(opening for opening in openings if opening + self.length > now))
+        opening = next(opening for opening in openings if opening + self.length > now)
+        return max(now, opening)
 
 
 def read_time_window(words: str) -> TimeWindow:
     """Parse a maintenance window. Raises UsageError if it is invalid."""
-    found = FORM.fullmatch(words.strip())
-    days = _days(found["days"] or "mon-sun") if found else None
-    if not found or not days:
+    match = FORM.fullmatch(words.strip())
+    days = _days(match["days"] or "mon-sun") if match else None
+    if not match or not days:
         raise UsageError(f"invalid time window {words!r:.80}: expected a value such as {EXAMPLE}")
-    hours = [int(found[group]) for group in (2, 4)]
-    minutes = [int(found[group]) for group in (3, 5)]
-    if max(hours) > 23 or max(minutes) > 59:
+    _, *numbers = match.groups()
+    start_hour, start_minute, end_hour, end_minute = map(int, numbers)
+    if max(start_hour, end_hour) > 23 or max(start_minute, end_minute) > 59:
         raise UsageError(f"invalid time window {words!r:.80}: times must be between 00:00 and 23:59")
-    opens, closes = (timedelta(hours=h, minutes=m) for h, m in zip(hours, minutes, strict=True))
+    opens = timedelta(hours=start_hour, minutes=start_minute)
+    closes = timedelta(hours=end_hour, minutes=end_minute)
     # Equal start and end times mean 24 hours. An earlier end time falls on the next day.
-    length = closes - opens if closes > opens else closes - opens + timedelta(days=1)
-    return TimeWindow(days, opens, length)
+    if closes <= opens:
+        closes += timedelta(days=1)
+    return TimeWindow(days, opens, closes - opens)
 
 
 def _days(text: str) -> frozenset[int] | None:
     """Parse a list of days such as `Mon,Wed-Fri`. Return None if it is invalid."""
-    found: set[int] = set()
+    days: set[int] = set()
     for part in text.lower().split(","):
         first, _, last = part.partition("-")
-        if first not in DAYS or (last or first) not in DAYS:
+        last = last or first
+        if first not in DAYS or last not in DAYS:
             return None
-        start, end = DAYS.index(first), DAYS.index(last or first)
-        found.update((start + day) % 7 for day in range((end - start) % 7 + 1))
-    return frozenset(found)
+        day = DAYS.index(first)
+        days.add(day)
+        while DAYS[day] != last:
+            day = (day + 1) % len(DAYS)  # A range such as Sat-Mon wraps around.
+            days.add(day)
+    return frozenset(days)

@@ -35,14 +35,16 @@ def check_room_for_volumes(
     nodes = _nodes_by_zone(pool)
     largest = pool.size().largest
     for zone in sorted({instance.zone for instance in instances}):
-        leaving = [each.id for each in instances if each.zone == zone and each.id in plan.chosen]
+        leaving = [
+            instance.id for instance in instances if instance.zone == zone and instance.id in plan.chosen
+        ]
         if zone not in nodes:
             reason = _ZONE_REMOVED
         # With several nodes to replace in a zone, the successor of one can take the tasks of the next.
-        elif len(leaving) == 1 and largest < (enough := size_to_reach(zone, nodes)):
+        elif len(leaving) == 1 and largest < size_to_reach(zone, nodes):
             reason = (
                 f"may reach its max of {largest} before Auto Scaling chooses that zone. Raise `max` to "
-                f"{enough} and run `pulumi up`"
+                f"{size_to_reach(zone, nodes)} and run `pulumi up`"
             )
         else:
             continue
@@ -74,13 +76,16 @@ def make_room_for_volumes(
     size = pool.size().desired
     tasks = sum(entry.tasks for entry in stuck)
     zones = {instance.zone for instance in pool.instances() if instance.id in leaving}
+    # More than one new node for each stuck task cannot help.
     useful = {zone: count + tasks for zone, count in _nodes_by_zone(pool).items() if zone in zones}
     while stuck:
-        found = pool.size()
+        current = pool.size()
         nodes = _nodes_by_zone(pool)
         # The forecast does not say in which of these zones the tasks are.
         reasons = [
-            surge_obstacle(zone, nodes, size=size, desired=found.desired, largest=found.largest, useful=limit)
+            surge_obstacle(
+                zone, nodes, size=size, desired=current.desired, largest=current.largest, useful=limit
+            )
             for zone, limit in useful.items()
             if zone in nodes
         ]
@@ -90,7 +95,7 @@ def make_room_for_volumes(
             reason = "; or it ".join(dict.fromkeys(reasons)) or _ZONE_REMOVED
             raise RequestFailed(_cannot_move(stuck, pool, reason), ReasonCode.NO_CAPACITY)
         say(pool.pool, f"launching another node, because {_names(stuck)} needs one in its volume's zone")
-        launch(found.desired + 1)
+        launch(current.desired + 1)
         stuck = _stuck_services(table, leaving, request, plan)
 
 
@@ -98,7 +103,7 @@ def _stuck_services(
     table: RequestTable, leaving: Sequence[str], request: Request, plan: DrainForecast
 ) -> list[ServiceForecast]:
     """Return the services with durable volumes that no other node could run."""
-    nodes = tuple(filter(None, map(plan.chosen.get, leaving)))
+    nodes = tuple(plan.chosen[instance] for instance in leaving if plan.chosen.get(instance))
     if not plan.durable or not nodes:
         return []
     check = replace(request, id=secrets.token_hex(8), kind="drain", nodes=nodes, at=now())
