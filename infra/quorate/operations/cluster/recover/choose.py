@@ -34,6 +34,8 @@ class RecoverCode(StrEnum):
 
 
 class RecoverFailed(Failed):
+    """A recovery was refused or has failed, for the reason in `code`."""
+
     def __init__(self, code: RecoverCode, message: str) -> None:
         super().__init__(message)
         self.code = code
@@ -89,11 +91,13 @@ class Outage:
         A report from an earlier outage proves nothing: its author may since have been kept as a worker.
         """
         listed = {key for manager in self.report.managers for key in (manager.name, manager.instance)}
-        return {
-            name: instance.state
-            for name, instance in self.instances.items()
-            if not instance.ended and (name in self.logs or name in listed or _hostname(instance) in listed)
-        }
+        members = {}
+        for name, instance in self.instances.items():
+            if instance.ended:
+                continue
+            if name in self.logs or name in listed or _hostname(instance) in listed:
+                members[name] = instance.state
+        return members
 
     @property
     def has_majority(self) -> bool:
@@ -133,12 +137,14 @@ def plan_recovery(outage: Outage) -> RecoveryPlan:
 def _is_resumable(outage: Outage, request: RecoverRequest) -> bool:
     """Return whether the survivor has begun the request, and no later outage has made it obsolete."""
     chosen = outage.survivors.get(request.survivor)
-    if chosen is None or (chosen.request, chosen.phase) != (request.id, SurvivorPhase.FORCING):
+    if chosen is None or chosen.request != request.id or chosen.phase != SurvivorPhase.FORCING:
         return False
     if outage.instances[request.survivor].state != "running" or outage.now - chosen.at > RESUME_SECONDS:
         return False
     has_led = outage.report.at > chosen.at
-    return not has_led or (outage.has_leader and outage.has_majority and outage.report.writable is not False)
+    if not has_led:
+        return True
+    return outage.has_leader and outage.has_majority and outage.report.writable is not False
 
 
 def _require_lost_quorum(outage: Outage) -> None:
@@ -177,29 +183,32 @@ def _frozen(outage: Outage) -> AwaitingReports:
     """Name the voters to terminate so that the leader, whose log is the newest, can be the survivor."""
     report = outage.report
     members = outage.members
-    failing = {
-        key
-        for manager in report.managers
-        if not manager.reachable
-        for key in (manager.name, manager.instance)
-    }
-    followers = sorted(
-        (failing.isdisjoint({name, _hostname(outage.instances[name])}), name)
-        for name in members
-        if _hostname(outage.instances[name]) != report.leader
-    )
-    voters = " ".join(name for _, name in followers[: len(members) - len(report.managers) // 2])
-    cure = (
-        "Too few of the other managers hold its log. Copy any local volumes from them, run "
-        f"`aws ec2 terminate-instances --instance-ids {voters}`, then run this command again to recover from "
-        "the leader"
-        if voters
-        else "It is the only manager: check its free disk space, and reboot it"
-    )
+    unreachable: set[str] = set()
+    for manager in report.managers:
+        if not manager.reachable:
+            unreachable.update((manager.name, manager.instance))
+
+    def unreachable_first(name: str) -> tuple[bool, str]:
+        is_reachable = unreachable.isdisjoint({name, _hostname(outage.instances[name])})
+        return is_reachable, name
+
+    followers = [name for name in members if _hostname(outage.instances[name]) != report.leader]
+    followers.sort(key=unreachable_first)
+    # A recovery is allowed only once the remaining members are not a majority.
+    excess = len(members) - len(report.managers) // 2
+    voters = " ".join(followers[:excess])
+    if voters:
+        remedy = (
+            "Too few of the other managers hold its log. Copy any local volumes from them, run "
+            f"`aws ec2 terminate-instances --instance-ids {voters}`, then run this command again to recover "
+            "from the leader"
+        )
+    else:
+        remedy = "It is the only manager: check its free disk space, and reboot it"
     return AwaitingReports(
         RecoverCode.FROZEN,
         f"the swarm is frozen: {report.leader} leads but cannot commit a write, so it cannot replace "
-        f"managers. {cure}",
+        f"managers. {remedy}",
         f"{report.leader} to commit a write or step down",
         FROZEN_WAIT_SECONDS,
     )
@@ -211,18 +220,17 @@ def _choose_survivor(outage: Outage) -> str:
     off = {name: state for name, state in outage.members.items() if state != "running"}
     candidates = [name for name in outage.leaderless if logs[name] != EMPTY_LOG]
     if not candidates:
-        remedy = "Run `quorate cluster restore latest`"
-        if empty := ", ".join(sorted(outage.leaderless)):
+        if off:
+            remedy = f"Start {describe_states(off)}"
+        elif outage.leaderless:
+            empty = ", ".join(sorted(outage.leaderless))
             remedy = f"Terminate {empty}, whose Raft log is empty, and run `quorate cluster restore latest`"
-        raise RecoverFailed(
-            RecoverCode.NO_SURVIVOR,
-            "no running manager has the swarm's state. "
-            + (f"Start {describe_states(off)}" if off else remedy),
-        )
+        else:
+            remedy = "Run `quorate cluster restore latest`"
+        raise RecoverFailed(RecoverCode.NO_SURVIVOR, f"no running manager has the swarm's state. {remedy}")
     survivor = max(candidates, key=lambda name: (logs[name], name))
-    if newer := {
-        name: state for name, state in off.items() if name not in logs or logs[name] > logs[survivor]
-    }:
+    newer = {name: state for name, state in off.items() if name not in logs or logs[name] > logs[survivor]}
+    if newer:
         raise RecoverFailed(
             RecoverCode.NEWER_LOG,
             f"these managers may have a newer Raft log than {survivor}: {describe_states(newer)}. Start them "

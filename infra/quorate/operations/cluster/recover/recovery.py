@@ -58,18 +58,22 @@ class Recovery:
         self._delete_volumes = delete_volumes
         self._ec2 = table.session.client("ec2", config=CALLS)
         self._autoscaling = table.session.client("autoscaling", config=CALLS)
-        _, partition, _, _, account, *_ = table.caller().split(":")
+        _arn, partition, _service, _region, account, *_ = table.caller().split(":")
         self._location = partition, str(table.session.region_name), account
         self._earlier: Report | None = None  # the report from before this command, which proves no success
 
     def observe(self) -> Outage:
         """Read the cluster's state. Raises Unknown."""
         request = self._table.read_item(RECOVER_ITEM, RecoverRequest.from_json)
-        if (report := self._table.report()) is None or not report.managers:
+        report = self._table.report()
+        if report is None or not report.managers:
             raise Unknown("no leader has ever reported the managers. Run `quorate cluster status`")
         self._earlier = self._earlier or report
         instances = self._managers()
-        survivors = {name: found for name in instances if (found := self._survivor(name))}
+        survivors = {}
+        for name in instances:
+            if survivor := self._survivor(name):
+                survivors[name] = survivor
         return Outage(time.time(), report, instances, survivors, request)
 
     def plan(self, deadline: Deadline) -> RecoveryPlan:
@@ -127,7 +131,8 @@ class Recovery:
             if same and set(plan.terminate) <= set(previous.others):
                 return previous
         request = RecoverRequest(secrets.token_hex(8), plan.survivor, log.term, log.index, plan.terminate)
-        if not self._table.swap(RECOVER_ITEM, previous.to_json() if previous else None, request.to_json()):
+        expected = previous.to_json() if previous else None
+        if not self._table.swap(RECOVER_ITEM, expected, request.to_json()):
             raise RecoverFailed(
                 RecoverCode.SUPERSEDED, "another recovery has just begun. Run the command again to follow it"
             )
@@ -148,7 +153,9 @@ class Recovery:
     def _leads(self, request: RecoverRequest) -> bool:
         served = self._served(request)
         report = self._table.report()
-        return bool(served and report and served.phase is SurvivorPhase.FORCING and report.at > served.at)
+        if served is None or report is None:
+            return False
+        return served.phase is SurvivorPhase.FORCING and report.at > served.at
 
     def _is_healthy(self) -> bool:
         report = self._table.report()
@@ -156,7 +163,8 @@ class Recovery:
             return False
         if report.writable is False:
             return False
-        return [manager.reachable for manager in report.managers] == [True] * sum(report.planned.values())
+        planned = sum(report.planned.values())
+        return len(report.managers) == planned and all(manager.reachable for manager in report.managers)
 
     def _wait(self, action: str, poll: Callable[[], T | None], deadline: Deadline) -> T:
         self._progress(f"waiting for {action}")
@@ -180,15 +188,13 @@ class Recovery:
         tags = {TAG_CLUSTER: self._table.cluster, f"{TAG_PREFIX}role": "manager"}
         filters = [{"Name": f"tag:{key}", "Values": [value]} for key, value in tags.items()]
         with translate_aws_errors(action), _refusing_zone_outage():
-            found = [
-                read_instance(raw)
-                for page in self._ec2.get_paginator("describe_instances").paginate(Filters=filters)
-                for reservation in require_field(page, "Reservations", action)
-                for raw in reservation["Instances"]
-            ]
-        if missing := self._in_service() - {instance.id for instance in found}:
+            instances: list[Instance] = []
+            for page in self._ec2.get_paginator("describe_instances").paginate(Filters=filters):
+                for reservation in require_field(page, "Reservations", action):
+                    instances += [read_instance(raw) for raw in reservation["Instances"]]
+        if missing := self._in_service() - {instance.id for instance in instances}:
             raise Unknown(f"{action}: incomplete response: missing {', '.join(sorted(missing))}. Try again")
-        return {instance.id: instance for instance in found if not instance.terminated}
+        return {instance.id: instance for instance in instances if not instance.terminated}
 
     def _in_service(self) -> set[str]:
         """Return the managers that EC2 must list. It may omit those in an impaired zone."""
@@ -199,13 +205,14 @@ class Recovery:
             groups = [
                 read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", action)
             ]
-        slots = (group for group in groups if self._table.names.slot_or_pool(group.name)[0])
-        return {
-            instance.id
-            for group in slots
-            for instance in group.instances
-            if instance.lifecycle == "InService"
-        }
+        managers: set[str] = set()
+        for group in groups:
+            slot, _ = self._table.names.slot_or_pool(group.name)
+            if slot:
+                managers.update(
+                    instance.id for instance in group.instances if instance.lifecycle == "InService"
+                )
+        return managers
 
 
 @contextmanager
