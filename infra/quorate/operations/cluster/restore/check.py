@@ -26,7 +26,7 @@ TAG_RESTORE = "quorate:restore"  # on AMIs whose agent supports restores
 
 @dataclass(frozen=True)
 class RestoreOptions:
-    """`backup` is an ID or `latest`, and `source` is another stack's bucket.
+    """The options of a restore. `backup` is an ID or `latest`, and `source` is another stack's bucket.
 
     `source_is_down` is the operator's assurance for the case that a zone or region of the source is down.
     """
@@ -39,6 +39,8 @@ class RestoreOptions:
 
 @dataclass(frozen=True)
 class RestorePreview:
+    """The backup that a restore would use, and the instances that it would find."""
+
     manifest: Manifest
     survivors: Survivors
     warnings: tuple[str, ...] = ()
@@ -76,9 +78,10 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
 def require_workers(named: Collection[str], workers: Collection[str]) -> None:
     """Raise UsageError unless each instance named by --give-up is a surviving worker."""
     if unknown := sorted(set(named).difference(workers)):
+        choices = ", ".join(sorted(workers)) or "there are none"
         raise UsageError(
             f"invalid --give-up {unknown[0]!r:.60}: expected the instance ID of a surviving worker "
-            f"({', '.join(sorted(workers)) or 'there are none':.400})"
+            f"({choices:.400})"
         )
 
 
@@ -124,21 +127,25 @@ def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivor
         return (f"cannot check the instances' images: {error}",)
     needed = manifest.engine_version
     warnings = []
-    old_engine = {image_id for image_id, tags in images.items() if is_older(tags.get(TAG_ENGINE, ""), needed)}
+    old_engine = {instance for instance, tags in images.items() if is_older(tags.get(TAG_ENGINE, ""), needed)}
     old_agent = {
-        image_id for image_id, tags in images.items() if TAG_BUILT in tags and TAG_RESTORE not in tags
+        instance for instance, tags in images.items() if TAG_BUILT in tags and TAG_RESTORE not in tags
     }
     advice = "Publish a newer image, and terminate them"
-    if found := sorted(old_engine.intersection(survivors.waiting)):
-        message = f"waiting managers have a Docker Engine older than {needed}: {', '.join(found)}. {advice}"
-        if len(found) == len(survivors.waiting):
+    if affected := sorted(old_engine.intersection(survivors.waiting)):
+        message = (
+            f"waiting managers have a Docker Engine older than {needed}: {', '.join(affected)}. {advice}"
+        )
+        if len(affected) == len(survivors.waiting):
             raise RestoreFailed(RestoreCode.OLDER_ENGINE, message)
         warnings.append(message)
-    if found := sorted(old_agent.intersection(survivors.waiting)):
-        warnings.append(f"waiting managers have an image that cannot restore: {', '.join(found)}. {advice}")
-    if found := sorted(old_agent.intersection(survivors.workers)):
+    if affected := sorted(old_agent.intersection(survivors.waiting)):
         warnings.append(
-            f"workers have an image that cannot rejoin: {', '.join(found)}. "
+            f"waiting managers have an image that cannot restore: {', '.join(affected)}. {advice}"
+        )
+    if affected := sorted(old_agent.intersection(survivors.workers)):
+        warnings.append(
+            f"workers have an image that cannot rejoin: {', '.join(affected)}. "
             "Copy their data and terminate them, or name them with --give-up"
         )
     return tuple(warnings)
@@ -152,9 +159,9 @@ def _check_source(client: RestoreClient, manifest: Manifest, options: RestoreOpt
     except Unknown as error:
         return _Source(warnings=(_accept_unverified(source, str(error), options),))
     survivors.require_no_managers()
-    warnings = (
-        (_accept_unverified(source, describe_outage(survivors), options),) if survivors.incomplete else ()
-    )
+    warnings: tuple[str, ...] = ()
+    if survivors.incomplete:
+        warnings = (_accept_unverified(source, describe_outage(survivors), options),)
     running = {
         instance: state
         for instance, state in survivors.workers.items()

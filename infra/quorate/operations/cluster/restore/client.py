@@ -33,7 +33,7 @@ from quorate.swarm.state.snapshot import Claim, Group
 
 
 class RestoreClient(RequestTable):
-    """All methods raise Unknown if an AWS call fails."""
+    """The operator's AWS client for a restore. All methods raise Unknown if an AWS call fails."""
 
     def plan(self) -> Plan:
         if (plan := super().plan()) is None:
@@ -57,7 +57,8 @@ class RestoreClient(RequestTable):
 
     def post_restore(self, request: RestoreRequest, after: RestoreRequest | None) -> bool:
         """Write a request unless another one has replaced `after`. Return whether it was written."""
-        condition = when(f"{NO_ITEM} OR #request = :last", last=(after or request).id)
+        expected_id = after.id if after else request.id
+        condition = when(f"{NO_ITEM} OR #request = :last", last=expected_id)
         return self.write(RESTORE_REQUEST_ITEM, condition, request=request.id, document=request.to_json())
 
     def close_restore(self, request: RestoreRequest) -> None:
@@ -89,62 +90,63 @@ class RestoreClient(RequestTable):
         During a zone outage, the result is marked as incomplete.
         """
         tagged = _unless_zone_outage(partial(self._tagged, region, cluster))
-        found = dict(tagged or {})
+        by_tag = dict(tagged or {})
         groups = self.groups(cluster, region)
-        listed = {instance.id: str(instance.zone_name) for group in groups for instance in group.instances}
-        manager = {"Key": f"{TAG_PREFIX}role", "Value": "manager"}
+        zones = {instance.id: str(instance.zone_name) for group in groups for instance in group.instances}
+        manager_tag = {"Key": f"{TAG_PREFIX}role", "Value": "manager"}
         detached = {
             instance: "manager"
-            for instance, raw in found.items()
-            if instance not in listed and manager in raw.get("Tags", ())
+            for instance, raw in by_tag.items()
+            if instance not in zones and manager_tag in raw.get("Tags", ())
         }
-        remaining = {
-            instance: listed.get(instance, "") for instance in sorted({*listed, *known}.difference(found))
-        }
+        undescribed = sorted({*zones, *known}.difference(by_tag))
+        remaining = {instance: zones.get(instance, "") for instance in undescribed}
         described, unreachable = self._by_zone(region, remaining)
-        instances = {instance: read_instance(raw) for instance, raw in (found | described).items()}
+        instances = {instance: read_instance(raw) for instance, raw in (by_tag | described).items()}
         survivors = find_survivors(cluster, groups, instances, {**known, **detached})
         return replace(survivors, unlisted=tagged is None, unreachable=unreachable)
 
     def image_tags(self, instances: Sequence[str]) -> dict[str, dict[str, str]]:
         """Return the tags of each instance's AMI. A shared or deregistered AMI has none."""
-        found = self._instances(None, instances)
-        if not (images := {instance: raw["ImageId"] for instance, raw in found.items() if "ImageId" in raw}):
+        by_id = self._instances(None, instances)
+        images = {instance: raw["ImageId"] for instance, raw in by_id.items() if "ImageId" in raw}
+        if not images:
             return {}
         with translate_aws_errors("ec2 DescribeImages"):
             client: Any = self.session.client("ec2", config=CALLS)
             filters = [{"Name": "image-id", "Values": sorted(set(images.values()))}]
-            tags = {
-                image["ImageId"]: {tag["Key"]: tag["Value"] for tag in image.get("Tags", ())}
-                for page in client.get_paginator("describe_images").paginate(Filters=filters)
-                for image in page.get("Images", ())
-            }
+            tags = {}
+            for page in client.get_paginator("describe_images").paginate(Filters=filters):
+                for image in page.get("Images", ()):
+                    tags[image["ImageId"]] = {tag["Key"]: tag["Value"] for tag in image.get("Tags", ())}
         return {instance: tags.get(image, {}) for instance, image in images.items()}
 
     def _by_zone(self, region: str | None, zones: Mapping[str, str]) -> tuple[dict[str, Any], dict[str, str]]:
         """Describe instances, given each one's zone. Also return the entries that EC2 could not describe."""
-        if (every := _unless_zone_outage(partial(self._instances, region, list(zones)))) is not None:
-            return every, {}
+        all_described = _unless_zone_outage(partial(self._instances, region, list(zones)))
+        if all_described is not None:
+            return all_described, {}
         batches: dict[str, list[str]] = {}
         for instance, zone in zones.items():
+            # An instance whose zone is unknown gets a batch of its own.
             batches.setdefault(zone or instance, []).append(instance)
-        found: dict[str, Any] = {}
+        by_id: dict[str, Any] = {}
         unreachable: dict[str, str] = {}
         for batch in batches.values():
-            if (described := _unless_zone_outage(partial(self._instances, region, batch))) is None:
+            described = _unless_zone_outage(partial(self._instances, region, batch))
+            if described is None:
                 unreachable |= {instance: zones[instance] for instance in batch}
             else:
-                found |= described
-        return found, unreachable
+                by_id |= described
+        return by_id, unreachable
 
     def _instances(self, region: str | None, ids: Sequence[str]) -> dict[str, Any]:
-        return {
-            raw["InstanceId"]: raw
-            for start in range(0, len(ids), FILTER_VALUES)
-            for raw in describe_existing(
-                lambda batch: self._describe(region, InstanceIds=batch), ids[start : start + FILTER_VALUES]
-            )
-        }
+        by_id = {}
+        for start in range(0, len(ids), FILTER_VALUES):
+            batch = ids[start : start + FILTER_VALUES]
+            for raw in describe_existing(lambda known: self._describe(region, InstanceIds=known), batch):
+                by_id[raw["InstanceId"]] = raw
+        return by_id
 
     def _tagged(self, region: str | None, cluster: str) -> dict[str, Any]:
         filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
@@ -154,12 +156,11 @@ class RestoreClient(RequestTable):
         action = "ec2 DescribeInstances"
         with translate_aws_errors(action):
             client: Any = self.session.client("ec2", region_name=region, config=CALLS)
-            return [
-                raw
-                for page in client.get_paginator("describe_instances").paginate(**query)
-                for reservation in require_field(page, "Reservations", action)
-                for raw in reservation["Instances"]
-            ]
+            instances: list[Any] = []
+            for page in client.get_paginator("describe_instances").paginate(**query):
+                for reservation in require_field(page, "Reservations", action):
+                    instances += reservation["Instances"]
+            return instances
 
 
 def _unless_zone_outage(describe: Callable[[], dict[str, Any]]) -> dict[str, Any] | None:

@@ -54,12 +54,15 @@ def _if_active(
     else:
         active = not progress.finished
     if active and not same:
-        first = f"terminate {progress.owner} and immediately " if progress and not progress.finished else ""
+        source = " with --from" if request.from_source else ""
+        first_step = ""
+        if progress and not progress.finished:
+            first_step = f"terminate {progress.owner} and immediately "
         raise RestoreFailed(
             RestoreCode.IN_PROGRESS,
             f"{request.by} is already restoring backup {request.backup}"
-            f"{' with --from' if request.from_source else ''}. Use the same arguments to follow it. "
-            f"To abandon it, {first}run `{client.withdraw_command()}`",
+            f"{source}. Use the same arguments to follow it. "
+            f"To abandon it, {first_step}run `{client.withdraw_command()}`",
         )
     return request if active else None
 
@@ -70,12 +73,10 @@ def _is_resumable(client: RestoreClient, request: RestoreRequest, done: RestoreP
     if now - (done.finished_at or request.at) > RESUME_SECONDS:
         return False
     report = client.report()
-    if (
-        report
-        and report.epoch > request.epoch
-        and (report.age(now) > OLD_SECONDS or report.writable is False)
-    ):
-        return False  # The restored swarm has lost its quorum again.
+    if report and report.epoch > request.epoch:
+        has_lost_quorum_again = report.age(now) > OLD_SECONDS or report.writable is False
+        if has_lost_quorum_again:
+            return False
     managers = client.survivors(client.cluster, None, {done.owner: "manager"}).managers
     return managers.get(done.owner) == "running"
 
@@ -105,8 +106,10 @@ def give_up_workers(client: RestoreClient, request: RestoreRequest, instances: t
     """Tell the restore in progress not to wait for these workers."""
     if added := sorted(set(instances).difference(request.given_up)):
         progress = client.progress()
-        listed = client.survivors(client.cluster, None, {}).workers
-        require_workers(added, {*listed, *(progress.workers if progress else ())})
+        workers = set(client.survivors(client.cluster, None, {}).workers)
+        if progress:
+            workers.update(progress.workers)
+        require_workers(added, workers)
         client.post_restore(replace(request, given_up=(*request.given_up, *added)), request)
 
 
@@ -182,10 +185,11 @@ class RestoreFollower:
 
     def _await_managers(self) -> None:
         for _ in polls(follow.TABLE_SECONDS):
-            if (report := self._report()) is None or not report.planned:
+            report = self._report()
+            if report is None or not report.planned:
                 self._still_waiting("managers", "waiting for the leader's next report", CHECK_STATUS)
                 continue
-            reachable = sum(manager.reachable for manager in report.managers)
+            reachable = sum(1 for manager in report.managers if manager.reachable)
             planned = sum(report.planned.values())
             text = f"{reachable} of {planned} managers are reachable"
             if report.writable is False:
@@ -198,13 +202,17 @@ class RestoreFollower:
     def _await_new_workers(self, progress: RestoreProgress) -> None:
         """Give the workers that were launched during the outage time to join before the rebalance."""
         client = self.client
-        pools = [group for group in client.groups(client.cluster) if client.names.slot_or_pool(group.name)[1]]
-        new = {instance.id for pool in pools for instance in pool.instances if instance.stays}.difference(
-            progress.workers
-        )
-        for _ in Backoff(most=1.0).rounds(Deadline(min(NEW_WORKER_SECONDS, self.deadline.left))):
+        new: set[str] = set()
+        for group in client.groups(client.cluster):
+            _, pool_name = client.names.slot_or_pool(group.name)
+            if pool_name:
+                new.update(instance.id for instance in group.instances if instance.stays)
+        new.difference_update(progress.workers)
+        deadline = Deadline(min(NEW_WORKER_SECONDS, self.deadline.left))
+        for _ in Backoff(most=1.0).rounds(deadline):
             if report := self._report():
-                new -= {node for pool in report.pools for node, active in pool.nodes.items() if active}
+                for pool in report.pools:
+                    new -= {node for node, active in pool.nodes.items() if active}
             if not new:
                 return
             self._show("workers", f"waiting for new workers to join: {len(new)}")
@@ -228,7 +236,9 @@ class RestoreFollower:
     def _report(self) -> Report | None:
         """Return the leader's report, unless it is from before the restore or before this command."""
         report = self.client.report()
-        return report if report and report != self._earlier and report.epoch > self.request.epoch else None
+        if report is None or report == self._earlier:
+            return None
+        return report if report.epoch > self.request.epoch else None
 
     def _show(self, subject: str, text: str) -> None:
         if self._shown != (subject, text):

@@ -12,11 +12,12 @@ def describe_outage(survivors: Survivors) -> str:
     """Name the failed zones and the instances in them, as far as they are known."""
     if not survivors.unreachable:
         return "EC2 cannot list instances, as happens during a zone outage"
-    zones = " and ".join(sorted(set(filter(None, survivors.unreachable.values()))))
+    zones = sorted({zone for zone in survivors.unreachable.values() if zone})
     instances = ", ".join(sorted(survivors.unreachable))
-    return f"EC2 cannot describe {instances:.300} because of a zone outage" + (
-        f" in {zones}" if zones else ""
-    )
+    message = f"EC2 cannot describe {instances:.300} because of a zone outage"
+    if zones:
+        message += f" in {' and '.join(zones)}"
+    return message
 
 
 def refusal_in_place(survivors: Survivors, bucket: str) -> RestoreFailed:
