@@ -31,8 +31,10 @@ _CLOCK_SKEW = timedelta(minutes=15)  # AWS rejects requests beyond that
 
 def ships_logs(table: RequestTable, login: NodeLogin, probe: Probe) -> bool:
     """Return whether the probe's engine sends its output to the cluster's log group."""
-    config = (login.engine.inspect("container", probe.container) or {}).get("HostConfig", {}).get("LogConfig")
-    group = ((config or {}).get("Config") or {}).get("awslogs-group")
+    container = login.engine.inspect("container", probe.container) or {}
+    log_config = container.get("HostConfig", {}).get("LogConfig") or {}
+    options = log_config.get("Config") or {}
+    group = options.get("awslogs-group")
     return bool(group == table.names.log_group(CONTAINER_LOGS))
 
 
@@ -52,7 +54,8 @@ def check_logs(table: RequestTable, run_name: str, probes: Sequence[Probe], time
             client: Any = table.session.client("logs", config=CALLS)
             lines = client.get_paginator("filter_log_events").paginate(**query).search("events[].message")
             words = {word for line in lines for word in (line or "").split()}
-        if not (missing := [probe for probe in probes if probe.name not in words]):
+        missing = [probe for probe in probes if probe.name not in words]
+        if not missing:
             return passed("logs", f"output from {counted(len(probes), 'node')} reached CloudWatch Logs")
     fix = (
         "Check that the node's role may call logs:CreateLogStream and logs:PutLogEvents, also under "

@@ -25,9 +25,8 @@ def check_databases(table: RequestTable, logins: Sequence[NodeLogin], seconds: f
             raise Unknown(state.problem)
         if state.problem:
             return failed(_NAME, "degraded", state.problem, "See `quorate docs databases alarms`")
-        if problems := [
-            found for found in for_each(partial(_connect, instance.host, seconds), logins) if found
-        ]:
+        outcomes = for_each(partial(_connect, instance.host, seconds), logins)
+        if problems := [problem for problem in outcomes if problem]:
             fix = f"Allow TCP {POSTGRES_PORT} from the nodes to the instance with `pulumi up --refresh`"
             return failed(_NAME, "unreachable", f"cannot connect to database {instance.name}", fix, problems)
     return passed(
@@ -38,6 +37,7 @@ def check_databases(table: RequestTable, logins: Sequence[NodeLogin], seconds: f
 
 def _connect(host: str, seconds: float, login: NodeLogin) -> NodeProblem | None:
     try:
+        # Bash opens a TCP connection for a redirection to /dev/tcp/HOST/PORT.
         login.run(["bash", "-c", ': >"/dev/tcp/$0/$1"', host, str(POSTGRES_PORT)], seconds)
     except Unknown:
         if login.tunnel.lost:

@@ -46,9 +46,8 @@ def check_efs(
         return failed("efs", NOT_WRITTEN, "cannot write to the file system", _FIX, [problem])
     if problems := [problem for problem in for_each(use, logins) if problem]:
         return failed("efs", "not-read", "cannot read from the file system", _FIX, problems)
-    return passed(
-        "efs", f"a new file is readable in {counted(len({each.node.zone for each in logins}), 'zone')}"
-    )
+    zones = {login.node.zone for login in logins}
+    return passed("efs", f"a new file is readable in {counted(len(zones), 'zone')}")
 
 
 def use_shared_file(
@@ -56,13 +55,11 @@ def use_shared_file(
 ) -> None:
     """Write, read or remove a run's file, in a container whose anonymous volume is removed with it."""
     volume = ",".join(f'"volume-opt={key}={value}"' for key, value in options.items())
-    argv = [
-        *("docker", "run", "--rm", "--network=none", "--read-only", "--log-driver=none"),
-        f"--label={LABEL_VERIFY}={run}",
-        *(f"--mount=type=bind,source={path},target={path},readonly" for path in NODE_DIRECTORIES),
-        f"--mount=type=volume,target=/data,volume-nocopy,volume-driver=local,{volume}",
-        *(image, *PROBE_COMMAND, action, "/data", run),
-    ]
+    argv = ["docker", "run", "--rm", "--network=none", "--read-only", "--log-driver=none"]
+    argv.append(f"--label={LABEL_VERIFY}={run}")
+    argv += [f"--mount=type=bind,source={path},target={path},readonly" for path in NODE_DIRECTORIES]
+    argv.append(f"--mount=type=volume,target=/data,volume-nocopy,volume-driver=local,{volume}")
+    argv += [image, *PROBE_COMMAND, action, "/data", run]
     # The cause is at the end of a long error, and can be followed by a hint about --help.
     script = '"$@" 2>&1 | sed "/--help/d;/^$/d" | tail -c 160 >&2'
     login.run(["bash", "-o", "pipefail", "-c", script, "-", *argv], seconds)

@@ -32,20 +32,20 @@ def check_ingress(table: RequestTable, via: Sequence[str], timeout: float, *, si
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
     aws = read_balancers(table.session, swarm.listeners)
     if gaps := listener_gaps(swarm, aws):
-        more = f" (and {len(gaps) - 1} more)" if gaps[1:] else ""
+        more = f" (and {len(gaps) - 1} more)" if len(gaps) > 1 else ""
         message = f"{gaps[0].about}: {gaps[0].text}{more}"
         return failed("ingress", f"{gaps[0].part}-gap", message, "Run `quorate cluster ingress` for details")
     if not (served := _served(swarm)):
         return skipped("ingress", "no-service", "the listeners exist, but no service publishes their ports")
-    listeners = [
-        listener
-        for listener in served
-        if listener.protocol != "udp" and (via or ("0.0.0.0/0" in listener.sources and not simulated))
-    ]
+    listeners = [listener for listener in served if listener.protocol != "udp"]
+    if not via:
+        listeners = [listener for listener in listeners if "0.0.0.0/0" in listener.sources and not simulated]
     if not listeners:
         reason = "the configuration is correct, but no TCP listener is open to this machine. Use --via"
         return skipped("ingress", "not-connected", reason)
-    tests = [("connect-to-all", aws.balancers[each.balancer].dns_name, each.port) for each in listeners]
+    tests = [
+        ("connect-to-all", aws.balancers[listener.balancer].dns_name, listener.port) for listener in listeners
+    ]
     for listener, (error, detail) in zip(listeners, _run_tests(tests, via, timeout), strict=True):
         if error:
             fix = "Check the network ACLs and routes of the load balancer's subnets, and your own firewall"
@@ -73,7 +73,8 @@ def _run_tests(
     # The arguments are part of the script, because `via` may pass its command through a shell.
     script = f"import sys; sys.argv[1:] = {['test', str(timeout), json.dumps(tests)]!r}\n"
     script += f"exec({PROBE_SOURCE!r})\n"
-    argv = [*via, "python3" if via else sys.executable, "-I", "-"]
+    python = "python3" if via else sys.executable
+    argv = [*via, python, "-I", "-"]
     try:
         done = subprocess.run(
             argv,
@@ -84,4 +85,5 @@ def _run_tests(
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Unknown(f"cannot run `{shlex.join(argv)}`: {error}") from error
-    return read_outcomes(done.stderr if done.returncode else done.stdout, len(tests), f"`{shlex.join(argv)}`")
+    output = done.stderr if done.returncode else done.stdout
+    return read_outcomes(output, len(tests), f"`{shlex.join(argv)}`")

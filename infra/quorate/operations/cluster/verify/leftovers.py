@@ -41,15 +41,23 @@ class Leftovers:
     @property
     def names(self) -> list[str]:
         kinds = {"service": self.services, "network": self.networks, "config": self.configs}
-        return [f"{kind} {raw.get('Spec', raw)['Name']}" for kind, found in kinds.items() for raw in found]
+        names = []
+        for kind, objects in kinds.items():
+            for raw in objects:
+                spec = raw.get("Spec", raw)  # A network has no separate spec.
+                names.append(f"{kind} {spec['Name']}")
+        return names
 
 
 def find_leftovers(leader: ProbeEngine, run: str = "") -> Leftovers:
-    services, networks, configs = (leader.labelled(kind, run) for kind in ("service", "network", "config"))
+    services = leader.labelled("service", run)
+    networks = leader.labelled("network", run)
+    configs = leader.labelled("config", run)
     records = []
     for raw in configs:
         with suppress(msgspec.MsgspecError):
-            records.append(msgspec.json.decode(base64.b64decode(raw["Spec"]["Data"]), type=RunRecord))
+            document = base64.b64decode(raw["Spec"]["Data"])
+            records.append(msgspec.json.decode(document, type=RunRecord))
     return Leftovers(run, services, networks, configs, records)
 
 
@@ -92,7 +100,8 @@ def _clean_node(pending: Future[NodeLogin], plan: Plan, leftovers: Leftovers, se
 
     def remove_containers() -> None:
         # A task's container is left to Swarm, which then also removes the overlay networks from the node.
-        for container in (containers := engine.labelled("container", leftovers.run, all=True)):
+        containers = engine.labelled("container", leftovers.run, all=True)
+        for container in containers:
             if _LABEL_TASK not in container["Labels"]:
                 engine.discard("container", container["Id"], v=True, force=True)
         if any(_LABEL_TASK in container["Labels"] for container in containers):

@@ -24,6 +24,7 @@ from quorate.plurals import counted
 
 _METADATA = ("169.254.169.254", 80)
 _REFRESH = "`pulumi up --refresh` restores the security groups"
+# Each check's message for a success, its message for a failure, and the fix.
 _TEXTS = {
     "overlay": (
         "{paths} between {nodes}",
@@ -115,10 +116,10 @@ def plan_tests(
     source: Probe, probes: Sequence[Probe], checks: Collection[str], aws: AwsEndpoints, timeout: float
 ) -> list[ProbeTest]:
     """Return one probe's tests for these checks. The first shows that the probe itself works."""
-    tests = [
-        *(test for target in probes for test in _to_probe(source, target)),
-        *_to_aws(source, aws, timeout),
-    ]
+    tests: list[ProbeTest] = []
+    for target in probes:
+        tests += _to_probe(source, target)
+    tests += _to_aws(source, aws, timeout)
     own = ProbeTest("probes", source.node.name, ("exchange", "127.0.0.1", PORT, source.name))
     return [own, *(test for test in tests if test.check in checks)]
 
@@ -146,17 +147,18 @@ def _to_probe(source: Probe, target: Probe) -> Iterator[ProbeTest]:
 def _to_aws(source: Probe, aws: AwsEndpoints, timeout: float) -> Iterator[ProbeTest]:
     node = source.node.name
     # Silence is the expected result, and the service otherwise responds within milliseconds.
-    yield ProbeTest("isolation", node, ("isolated", *_METADATA, max(1.0, timeout / 60)))
+    silence_seconds = max(1.0, timeout / 60)
+    yield ProbeTest("isolation", node, ("isolated", *_METADATA, silence_seconds))
     if aws.ec2:
         url = urlsplit(aws.ec2)
         tls = url.scheme == "https"
         yield ProbeTest("dns", node, ("resolve", url.hostname, []))
-        yield ProbeTest(
-            "egress", node, ("connect", url.hostname, url.port or (443 if tls else 80), tls), "", "dns"
-        )
+        default_port = 443 if tls else 80
+        port = url.port or default_port
+        yield ProbeTest("egress", node, ("connect", url.hostname, port, tls), depends_on="dns")
     if source.role and aws.sts:
         role = source.role.arn.rpartition("/")[2]
-        yield ProbeTest("service-role", node, ("has-role", aws.sts, aws.region, role), "", "egress")
+        yield ProbeTest("service-role", node, ("has-role", aws.sts, aws.region, role), depends_on="egress")
 
 
 def evaluate(check: str, outcomes: Sequence[tuple[ProbeTest, tuple[str, str]]]) -> CheckResult:
@@ -168,17 +170,18 @@ def evaluate(check: str, outcomes: Sequence[tuple[ProbeTest, tuple[str, str]]]) 
             return skipped(check, "one-node", "it needs probes on two nodes")
         return skipped(check, *_NOT_TESTED[check])
     broken = {(test.check, test.node, test.peer) for test, (error, _) in outcomes if error}
-    failures = [(test, outcome) for test, outcome in own if outcome[0]]
+    failures = [(test, error, detail) for test, (error, detail) in own if error]
     problems = [
         NodeProblem(test.node, error, detail, test.peer)
-        for test, (error, detail) in failures
+        for test, error, detail in failures
         if (test.depends_on, test.node, test.peer) not in broken
     ]
     success, failure, fix = _TEXTS[check]
     if problems:
         return failed(check, "tests-failed", failure, fix, problems)
     if failures:
-        return skipped(check, "blocked", f"it cannot be tested where {failures[0][0].depends_on} fails")
+        blocked, _, _ = failures[0]
+        return skipped(check, "blocked", f"it cannot be tested where {blocked.depends_on} fails")
     paths = {(test.node, test.peer) for test, _ in own}
     counts: Mapping[str, str] = {"paths": counted(len(paths), "path"), "nodes": counted(len(nodes), "node")}
     return passed(check, success.format_map(counts))

@@ -57,7 +57,10 @@ _CLEANUP_FIX = "run `quorate cluster verify --cleanup`"
 
 @dataclass(frozen=True)
 class VerifyOptions:
-    """`timeout` is how long a check waits for success. `via` is the command that connects to listeners."""
+    """The options of a run.
+
+    `timeout` is how long a check waits for success. `via` is the command that connects to listeners.
+    """
 
     checks: frozenset[str] = frozenset(CHECKS)
     timeout: float = 60.0
@@ -81,7 +84,7 @@ def aws_endpoints(table: RequestTable, simulated_endpoint: str) -> AwsEndpoints:
 
 
 class NodeChecks:
-    """Use an instance once. `probed` has the nodes on which it has loaded the probe image."""
+    """A single run of the checks that need the nodes. `probed` has the nodes with the probe image."""
 
     def __init__(
         self, table: RequestTable, plan: Plan, options: VerifyOptions, progress: Callable[[str], None]
@@ -115,11 +118,11 @@ class NodeChecks:
             error = Unknown("another `quorate cluster verify` has removed this run's probes")
             self._results = {"probes": result_of_error("probes", error), CLEANUP: self._results[CLEANUP]}
             self._pending.clear()
-        found = self._results | {name: future.result() for name, future in self._pending.items()}
+        results = self._results | {name: future.result() for name, future in self._pending.items()}
         return [
-            found.get(name) or skipped(name, "no-probes", "no probe is running")
+            results.get(name) or skipped(name, "no-probes", "no probe is running")
             for name in (*NODE_CHECKS, CLEANUP)
-            if name in checks or name in found
+            if name in checks or name in results
         ]
 
     def _run(self, checks: Collection[str]) -> CheckResult:
@@ -136,9 +139,8 @@ class NodeChecks:
         finally:
             run.close()
             own = self._cleanup_result(partial(self._remove_run, run))
-            self._results[CLEANUP] = (
-                own if own.status is not Status.OK or earlier.status is Status.OK else earlier
-            )
+            only_earlier_failed = own.status is Status.OK and earlier.status is not Status.OK
+            self._results[CLEANUP] = earlier if only_earlier_failed else own
         return result
 
     def _probe(self, run: ProbeRun, nodes: Sequence[SwarmNode], checks: Collection[str]) -> CheckResult:
@@ -150,9 +152,9 @@ class NodeChecks:
         logins, problems = self._log_in(nodes)
         if logins:
             self._prepare_nodes(run, logins, services, checks)
-            ports = used_ports(services) | {
-                port for listener in self._plan.listeners for port in (listener.target, listener.health_port)
-            }
+            ports = used_ports(services)
+            for listener in self._plan.listeners:
+                ports.update((listener.target, listener.health_port))
             self._probes, unstarted = run.start_probes(logins, checks, self._plan.service_roles, ports)
             problems += unstarted
         if self._probes:
@@ -168,7 +170,9 @@ class NodeChecks:
         problems = [
             NodeProblem(node.name, "node-down", "it is not ready") for node in nodes if not node.ready
         ]
-        for node in (node for node in nodes if node.ready):
+        for node in nodes:
+            if not node.ready:
+                continue
             try:
                 logins.append(self._logins.open(node).result())
             except QuorateError as error:
@@ -185,7 +189,11 @@ class NodeChecks:
         seconds = self._slow_seconds
         image = self._options.image or choose_image(services, plan.ecr_registry)
         image = exact_reference(image) if image and "registry" in checks else ""
-        lacking = for_each(lambda login: bool(image) and login.engine.inspect("image", image) is None, logins)
+
+        def lacks_image(login: NodeLogin) -> bool:
+            return bool(image) and login.engine.inspect("image", image) is None
+
+        lacking = for_each(lacks_image, logins)
         mounting = [login for login in logins if NFS in login.features and "efs" in checks]
         record = RunRecord(
             run.id,
@@ -250,15 +258,18 @@ class NodeChecks:
 
         def execute(batch: tuple[NodeLogin, str, list[ProbeTest]]) -> list[_Outcome]:
             login, container, tests = batch
-            found = login.run_tests([test.arguments for test in tests], timeout, container) if tests else []
-            return list(zip(tests, found, strict=True))
+            if not tests:
+                return []
+            results = login.run_tests([test.arguments for test in tests], timeout, container)
+            return list(zip(tests, results, strict=True))
 
         outcomes = [outcome for batch in for_each(execute, batches) for outcome in batch]
         if any(error for _, (error, _) in outcomes):
             run.require_running(self._probes)
         seconds = round(time.monotonic() - began, 1)
-        for name in (name for name in NETWORK_CHECKS if name in checks):
-            self._results[name] = replace(evaluate(name, outcomes), seconds=seconds)
+        for name in NETWORK_CHECKS:
+            if name in checks:
+                self._results[name] = replace(evaluate(name, outcomes), seconds=seconds)
         if "logs" in checks:
             shipping = [
                 probe for probe in self._probes if ships_logs(self._table, logins[probe.node.id], probe)
@@ -285,10 +296,13 @@ class NodeChecks:
     def _remove_run(self, run: ProbeRun) -> str:
         leftovers = find_leftovers(run.leader, run.id)
         records = [self._record] if self._record else []
-        if (efs := self._pending.get("efs")) and efs.done() and efs.result().code == NOT_WRITTEN:
+        efs = self._pending.get("efs")
+        if efs and efs.done() and efs.result().code == NOT_WRITTEN:
             records = [replace(record, file_writer="") for record in records]
         names = {service["Spec"]["Name"] for service in leftovers.services}
-        self._is_displaced = len(leftovers.configs) < len(records) or not run.probe_services <= names
+        is_record_gone = len(leftovers.configs) < len(records)
+        is_probe_gone = not run.probe_services.issubset(names)
+        self._is_displaced = is_record_gone or is_probe_gone
         if records:
             self._progress("removing the probes")
         remove_leftovers(self._logins, self._plan, replace(leftovers, records=records or leftovers.records))
@@ -298,4 +312,5 @@ class NodeChecks:
         result = run_check(CLEANUP, lambda: passed(CLEANUP, remove()))
         if result.status is Status.OK:
             return result
-        return replace(result, fix=f"{result.fix.partition(', then')[0]}. Then {_CLEANUP_FIX}")
+        first_step = result.fix.partition(", then")[0]
+        return replace(result, fix=f"{first_step}. Then {_CLEANUP_FIX}")

@@ -30,8 +30,17 @@ ERRORS = frozenset({"timeout", "unresolved", "tls", "wrong-response", "exposed",
 """The error codes that are not errno names."""
 _FILE_PREFIX = ".quorate-verify-"
 _UDP_HEADERS = 28
-_IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE = 10, 3  # ip(7): never fragment, and ignore the learned path MTU
-_SIOCGIFADDR, _SIOCGIFMTU = 0x8915, 0x8921  # netdevice(7)
+_MAX_PACKET_BYTES = 65535
+_MAX_RECEIPT_BYTES = 200
+_LENGTH_BYTES = 4  # A stream starts with the length of its data.
+# ip(7): never fragment, and ignore the learned path MTU
+_IP_MTU_DISCOVER = 10
+_IP_PMTUDISC_PROBE = 3
+# netdevice(7): two requests, and the positions of their results in struct ifreq
+_SIOCGIFADDR = 0x8915
+_SIOCGIFMTU = 0x8921
+_IFREQ_ADDRESS = slice(20, 24)
+_IFREQ_MTU_OFFSET = 16
 _FIRST_ATTEMPT_SECONDS = 0.5
 _PAUSE_SECONDS = 0.1
 
@@ -45,18 +54,19 @@ def _serve(name: str, seconds: float, address: tuple[str, int] = ("", PORT)) -> 
 
     def reply(connection: socket.socket) -> None:
         with connection, suppress(OSError), connection.makefile("rb") as stream:
-            size = min(int.from_bytes(stream.read(4), "big"), BULK_BYTES)
+            size = min(int.from_bytes(stream.read(_LENGTH_BYTES), "big"), BULK_BYTES)
             connection.sendall(_receipt(name, stream.read(size)))
 
     def accept() -> None:
         while True:
             with suppress(ConnectionError):
-                Thread(target=reply, args=(streams.accept()[0],), daemon=True).start()
+                connection, _ = streams.accept()
+                Thread(target=reply, args=(connection,), daemon=True).start()
 
     def receive() -> None:
         while True:
             with suppress(OSError):
-                data, sender = datagrams.recvfrom(65535)
+                data, sender = datagrams.recvfrom(_MAX_PACKET_BYTES)
                 datagrams.sendto(_receipt(name, data), sender)
 
     sys.stdout.write(f"probe {name} has started\n")
@@ -76,8 +86,8 @@ def _receipt(name: str, data: bytes) -> bytes:
 def _exchange(timeout: float, host: str, port: int, name: str, size: int = 8) -> None:
     data = os.urandom(size)
     with socket.create_connection((host, port), timeout) as connection, connection.makefile("rb") as stream:
-        connection.sendall(size.to_bytes(4, "big") + data)
-        if stream.readline(200) != _receipt(name, data):
+        connection.sendall(size.to_bytes(_LENGTH_BYTES, "big") + data)
+        if stream.readline(_MAX_RECEIPT_BYTES) != _receipt(name, data):
             raise _Mismatch("wrong-response", "the response was not the expected probe's")
 
 
@@ -86,10 +96,11 @@ def _full_size(timeout: float, host: str, port: int, name: str) -> None:
         connection.settimeout(timeout)
         connection.setsockopt(socket.IPPROTO_IP, _IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE)
         connection.connect((host, port))
-        mtu = min(_interface_mtu(connection), 65535)
-        connection.send(data := os.urandom(mtu - _UDP_HEADERS))
+        mtu = min(_interface_mtu(connection), _MAX_PACKET_BYTES)
+        data = os.urandom(mtu - _UDP_HEADERS)
+        connection.send(data)
         try:
-            receipt = connection.recv(200)
+            receipt = connection.recv(_MAX_RECEIPT_BYTES)
         except TimeoutError:
             raise _Mismatch("timeout", f"packets of {mtu} bytes are lost") from None
         if receipt != _receipt(name, data):
@@ -104,19 +115,22 @@ def _interface_mtu(connection: socket.socket) -> int:
     for _, interface in socket.if_nameindex():
         request = struct.pack("40s", interface.encode())
         with suppress(OSError):  # It has no address.
-            if fcntl.ioctl(connection, _SIOCGIFADDR, request)[20:24] == own:
-                return int(struct.unpack_from("i", fcntl.ioctl(connection, _SIOCGIFMTU, request), 16)[0])
+            if fcntl.ioctl(connection, _SIOCGIFADDR, request)[_IFREQ_ADDRESS] == own:
+                response = fcntl.ioctl(connection, _SIOCGIFMTU, request)
+                (mtu,) = struct.unpack_from("i", response, _IFREQ_MTU_OFFSET)
+                return int(mtu)
     raise OSError(errno.ENODEV, "no interface has the probe's address")
 
 
 def _addresses(name: str) -> set[str]:
-    return {str(entry[4][0]) for entry in socket.getaddrinfo(name, None, socket.AF_INET)}
+    entries = socket.getaddrinfo(name, None, socket.AF_INET)
+    return {str(socket_address[0]) for *_, socket_address in entries}
 
 
 def _resolve(_timeout: float, name: str, expected: list[str]) -> None:
-    found = _addresses(name)
-    if expected and found.isdisjoint(expected):
-        raise _Mismatch("wrong-response", f"{name} resolves to {', '.join(sorted(found))}")
+    addresses = _addresses(name)
+    if expected and addresses.isdisjoint(expected):
+        raise _Mismatch("wrong-response", f"{name} resolves to {', '.join(sorted(addresses))}")
 
 
 def _connect(timeout: float, host: str, port: int, tls: bool) -> None:
@@ -143,12 +157,13 @@ def _isolated(_timeout: float, host: str, port: int, seconds: float) -> None:
         try:
             with socket.create_connection((host, port), seconds) as connection:
                 connection.sendall(f"{request}\r\nHost: {host}\r\n\r\n".encode())
-                status = connection.recv(12, socket.MSG_WAITALL)
+                status = connection.recv(len("HTTP/1.0 200"), socket.MSG_WAITALL)
         except OSError:
             return
         if status.endswith(b" 200"):
             raise _Mismatch("exposed", f"the metadata service accepted {request.partition(' HTTP')[0]}")
-        if status[9:].startswith((b"429", b"5")):
+        status_code = status[len("HTTP/1.0 ") :]
+        if status_code.startswith((b"429", b"5")):
             raise _Mismatch("wrong-response", "the metadata service is reachable, but busy or failing")
 
 
@@ -164,11 +179,13 @@ def _has_role(timeout: float, endpoint: str, region: str, role: str) -> None:
         credentials = json.load(response)
     body = b"Action=GetCallerIdentity&Version=2011-06-15"
     now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    headers = _signed_headers(credentials, endpoint.split("/")[2], region, body, now)
+    _scheme, _, host, *_ = endpoint.split("/")
+    headers = _signed_headers(credentials, host, region, body, now)
     with send(Request(endpoint, body, headers), timeout=timeout) as response:  # noqa: S310
-        found = re.search(r":assumed-role/([^/<]+)/", response.read().decode())
-    if not found or found[1] != role:
-        raise _Mismatch("wrong-role", f"expected role {role}, but got {found[1] if found else 'no role'}")
+        match = re.search(r":assumed-role/([^/<]+)/", response.read().decode())
+    if not match or match[1] != role:
+        actual = match[1] if match else "no role"
+        raise _Mismatch("wrong-role", f"expected role {role}, but got {actual}")
 
 
 def _signed_headers(keys: dict[str, str], host: str, region: str, body: bytes, now: str) -> dict[str, str]:
@@ -183,7 +200,8 @@ def _signed_headers(keys: dict[str, str], host: str, region: str, body: bytes, n
         "x-amz-security-token": keys["Token"],
     }
     names = ";".join(headers)
-    scope = f"{now[:8]}/{region}/sts/aws4_request"
+    date = now[: len("YYYYMMDD")]
+    scope = f"{date}/{region}/sts/aws4_request"
     lines = [f"{name}:{value}" for name, value in headers.items()]
     request = "\n".join(["POST", "/", "", *lines, "", names, sha256(body).hexdigest()])
     signed = f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{sha256(request.encode()).hexdigest()}"
@@ -208,7 +226,8 @@ _TESTS: dict[str, Callable[..., None]] = {
 def _describe(error: BaseException) -> tuple[str, str]:
     if isinstance(error, _Mismatch):
         return error.args[0], error.args[1]
-    if isinstance(reason := getattr(error, "reason", None), OSError):  # urllib wraps socket errors
+    reason = getattr(error, "reason", None)
+    if isinstance(reason, OSError):  # urllib wraps socket errors
         error = reason
     if isinstance(error, TimeoutError):
         return "timeout", "timed out"
@@ -223,18 +242,23 @@ def _describe(error: BaseException) -> tuple[str, str]:
 
 def _retry(seconds: float, kind: str, *arguments: object) -> tuple[str, str]:
     """Repeat a test until it passes, because Swarm needs time to announce a new task to other nodes."""
-    deadline = time.monotonic() + seconds
+    started = time.monotonic()
+    deadline = started + seconds
     timeout = _FIRST_ATTEMPT_SECONDS
     while True:
-        began = time.monotonic()
+        attempt_started = time.monotonic()
+        remaining = deadline - attempt_started
+        attempt_seconds = max(min(timeout, remaining), _FIRST_ATTEMPT_SECONDS)
         try:
-            _TESTS[kind](max(min(timeout, deadline - began), _FIRST_ATTEMPT_SECONDS), *arguments)
+            _TESTS[kind](attempt_seconds, *arguments)
         except Exception as error:  # noqa: BLE001 - every test must have a result
             code, detail = _describe(error)
             if code in {"exposed", "wrong-role"} or time.monotonic() >= deadline:
                 return code, detail
-            timeout *= 2 if code == "timeout" else 1
-            time.sleep(max(_PAUSE_SECONDS, (began + seconds - deadline) / 10))
+            if code == "timeout":
+                timeout *= 2
+            elapsed = attempt_started - started
+            time.sleep(max(_PAUSE_SECONDS, elapsed / 10))
         else:
             return "", ""
 

@@ -21,7 +21,8 @@ class ProbeEngine(StackEngine):
 
     def listed(self, kind: str, **options: Any) -> list[Raw]:
         """Return the nodes, services, tasks, networks, configs, containers or images."""
-        return list(self._call(f"{kind} list", lambda api: getattr(api, f"{kind}s")(**options)) or ())
+        objects = self._call(f"{kind} list", lambda api: getattr(api, f"{kind}s")(**options))
+        return list(objects or ())
 
     def labelled(self, kind: str, run: str = "", **options: Any) -> list[Raw]:
         """Return the objects of a run, or of all runs."""
@@ -43,15 +44,17 @@ class ProbeEngine(StackEngine):
 
     def forget_durable_volume(self, name: str) -> None:
         """Remove a durable volume's name from this engine, which deletes no data."""
-        if (self.inspect("volume", name) or {}).get("Driver") == DRIVER:
+        volume = self.inspect("volume", name)
+        if volume and volume.get("Driver") == DRIVER:
             self.discard("volume", name)
 
     def load_image(self, archive: bytes) -> str:
         """Load an image without a name, and return its ID."""
         output = self._call("image load", lambda api: json.dumps(list(api.load_image(archive, quiet=True))))
-        if not (found := re.search(r"Loaded image ID: (sha256:[0-9a-f]{64})", output)):
+        match = re.search(r"Loaded image ID: (?P<id>sha256:[0-9a-f]{64})", output)
+        if not match:
             raise Failed(f"the engine did not load the probe image: {output:.200}")
-        return found[1]
+        return match["id"]
 
     def pull_image(self, image: str, login: str, seconds: float) -> None:
         """Pull an image that has a tag or digest. Unlike the SDK, this sends no credentials but `login`."""
@@ -64,7 +67,10 @@ class ProbeEngine(StackEngine):
             with api.post(url, params={"fromImage": image}, **options) as response:
                 if not response.ok:
                     return str(response.json().get("message"))
-                for event in map(json.loads, filter(None, response.iter_lines())):
+                for line in response.iter_lines():
+                    if not line:
+                        continue
+                    event = json.loads(line)
                     if "error" in event:
                         return str(event["error"])
                     if time.monotonic() > deadline:

@@ -38,7 +38,8 @@ def _archive(files: Mapping[str, bytes], links: Sequence[str] = ()) -> bytes:
     with tarfile.open(fileobj=buffer, mode="w", format=tarfile.USTAR_FORMAT) as archive:
         for name in links:
             entry = tarfile.TarInfo(name)
-            entry.type, entry.linkname = tarfile.SYMTYPE, f"usr/{name}"
+            entry.type = tarfile.SYMTYPE
+            entry.linkname = f"usr/{name}"
             archive.addfile(entry)
         for name, content in files.items():
             entry = tarfile.TarInfo(name)

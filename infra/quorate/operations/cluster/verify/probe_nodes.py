@@ -78,7 +78,8 @@ class NodeLogin:
         """Run tests of probe.py in a container or on the node itself, and return their outcomes."""
         program = ("docker", "exec", container, *PROBE_COMMAND) if container else (*PYTHON, "-")
         argv = [*program, "test", str(seconds), json.dumps(tests)]
-        output = self.run(argv, 2 * seconds + _CALL_SECONDS, b"" if container else PROBE_SOURCE)
+        stdin = b"" if container else PROBE_SOURCE
+        output = self.run(argv, 2 * seconds + _CALL_SECONDS, stdin)
         return read_outcomes(output, len(tests), self.node.name)
 
 
@@ -100,13 +101,15 @@ def read_swarm_nodes(raws: Iterable[Raw]) -> list[SwarmNode]:
         node = read_node(raw)
         description = raw.get("Description", {})
         if node.instance and LABEL_ZONE in node.labels:
+            manager_status = raw.get("ManagerStatus") or {}
+            raft_host = manager_status.get("Addr", "").rpartition(":")[0]
             nodes.append(
                 SwarmNode(
                     node.id,
                     node.hostname_or_id,
                     node.instance,
                     # A manager that has restarted can report its own address as 0.0.0.0.
-                    (raw.get("ManagerStatus") or {}).get("Addr", "").rpartition(":")[0] or node.address,
+                    raft_host or node.address,
                     node.labels[LABEL_ZONE],
                     node.labels.get(LABEL_POOL, ""),
                     description.get("Platform", {}).get("Architecture", ""),
@@ -130,7 +133,9 @@ def choose_nodes(nodes: Iterable[SwarmNode]) -> list[SwarmNode]:
             groups[node.zone, node.pool].append(node)
     chosen = [members[0] for _, members in sorted(groups.items())]
     if len(groups) == 1:
-        chosen += [node for node in next(iter(groups.values()))[1:2] if node.ready]
+        (members,) = groups.values()
+        if len(members) > 1 and members[1].ready:
+            chosen.append(members[1])
     return chosen
 
 
@@ -159,7 +164,10 @@ class NodeLogins:
         is_leader = node.instance == self.leader_tunnel.running_node.instance
         tunnel = self.leader_tunnel if is_leader else self._connect(node)
         lines = tunnel.run(_DESCRIBE_NODE, b"").decode(errors="replace").splitlines()
-        facts = {key: value for key, _, value in (line.partition("=") for line in lines)}
+        facts = {}
+        for line in lines:
+            key, _, value = line.partition("=")
+            facts[key] = value
         return NodeLogin(
             node,
             tunnel,
@@ -172,7 +180,8 @@ class NodeLogins:
     def _connect(self, node: SwarmNode) -> EngineTunnel:
         """Retry, because the SSM agent of a new node registers after the node has joined."""
         running = RunningNode(node.instance, node.name, node.address, "")
-        for _ in polls(max(2.0, self.timeout / 10), self.timeout):
+        interval = max(2.0, self.timeout / 10)
+        for _ in polls(interval, self.timeout):
             try:
                 return self._stack.enter_context(engine_tunnel(self.table.session, running))
             except Unknown as error:
@@ -181,5 +190,6 @@ class NodeLogins:
 
     def _engine_of(self, tunnel: EngineTunnel) -> ProbeEngine:
         engine = ProbeEngine(tunnel.docker_host, max(_CALL_SECONDS, self.timeout))
-        self._stack.enter_context(closing(engine)).api_version()  # Connect before threads share the client.
+        self._stack.enter_context(closing(engine))
+        engine.api_version()  # Connect before threads share the client.
         return engine

@@ -102,7 +102,9 @@ class ProbeRun:
         `used` has the ports that the routing mesh must not capture.
         """
         features = frozenset.intersection(*(login.features for login in logins))
-        kinds = [PLAIN, *([ENCRYPTED] if ESP in features and "encryption" in checks else [])]
+        kinds = [PLAIN]
+        if ESP in features and "encryption" in checks:
+            kinds.append(ENCRYPTED)
         networks = {self._create_network(kind): kind for kind in kinds}
         ports = random.sample([port for port in _PUBLISHED_PORTS if port not in used], len(logins))
         has_virtual_ip = IPVS in features and ("virtual-ip" in checks or "mesh" in checks)
@@ -111,12 +113,14 @@ class ProbeRun:
             node = logins[index].node
             name = f"{self.name}-{index + 1}"
             port = ports[index] if has_virtual_ip and "mesh" in checks else 0
-            role = roles[index % len(roles)] if roles and "service-role" in checks else None
+            role = None
+            if roles and "service-role" in checks:
+                role = roles[index % len(roles)]
             variables = role_variables(role.name) if role else {}
             container = {
                 "Args": ["serve", name, str(_LIFETIME_FACTOR * self.timeout)],
                 "Env": [f"{key}={value}" for key, value in variables.items()],
-                "User": "65534:65534",
+                "User": "65534:65534",  # nobody
             }
             published = (
                 [{"TargetPort": PORT, "PublishedPort": port, "PublishMode": "ingress"}] if port else []
@@ -127,11 +131,11 @@ class ProbeRun:
             task = self.wait_for_task(service, node, "running")
             if isinstance(task, NodeProblem):
                 return task
-            addresses = {
-                networks[entry["Network"]["ID"]]: entry["Addresses"][0].partition("/")[0]
-                for entry in task["NetworksAttachments"]
-                if entry["Network"]["ID"] in networks
-            }
+            addresses = {}
+            for attachment in task["NetworksAttachments"]:
+                if kind := networks.get(attachment["Network"]["ID"]):
+                    cidr = attachment["Addresses"][0]
+                    addresses[kind] = cidr.partition("/")[0]
             virtual_ip = self._virtual_ip(service, networks) if has_virtual_ip else ""
             container_id = task["Status"]["ContainerStatus"]["ContainerID"]
             return Probe(node, name, container_id, addresses, virtual_ip, port, role)
@@ -183,7 +187,8 @@ class ProbeRun:
         status: Raw = {}
         for _ in engine_polls(SLOW_FACTOR * self.timeout):
             for task in self.leader.listed("task", filters={"service": service}):
-                if (status := task["Status"])["State"] == state:
+                status = task["Status"]
+                if status["State"] == state:
                     return task
             if status.get("State") in _ENDED:
                 break
@@ -194,7 +199,9 @@ class ProbeRun:
     def require_running(self, probes: Iterable[Probe]) -> None:
         """Raise Unknown if a probe has stopped, such as for a drain. Tests that involve it mean nothing."""
         statuses = [task["Status"] for task in self.leader.labelled("task", self.id)]
-        running = {each["ContainerStatus"]["ContainerID"] for each in statuses if each["State"] == "running"}
+        running = {
+            status["ContainerStatus"]["ContainerID"] for status in statuses if status["State"] == "running"
+        }
         if stopped := [probe.node.name for probe in probes if probe.container not in running]:
             raise Unknown(f"probes have stopped during the tests, on {', '.join(stopped)}")
 
@@ -209,9 +216,8 @@ class ProbeRun:
         return self._create("network", spec)
 
     def _virtual_ip(self, service: str, networks: Mapping[str, str]) -> str:
-        for entry in (
-            (self.leader.inspect("service", service) or {}).get("Endpoint", {}).get("VirtualIPs", ())
-        ):
+        raw = self.leader.inspect("service", service) or {}
+        for entry in raw.get("Endpoint", {}).get("VirtualIPs", ()):
             if networks.get(entry["NetworkID"]) == PLAIN and entry.get("Addr"):
                 return str(entry["Addr"].partition("/")[0])
         raise Unknown("Swarm lists no virtual IP for a running probe")
@@ -243,7 +249,9 @@ def engine_polls(timeout: float) -> Iterator[float]:
 
 def used_ports(services: Iterable[Raw]) -> set[int]:
     """Return the ports that services publish in any mode. Swarm itself would not avoid host-mode ports."""
-    endpoints = (
-        part or {} for raw in services for part in (raw.get("Endpoint"), raw["Spec"].get("EndpointSpec"))
-    )
-    return {port.get("PublishedPort", 0) for endpoint in endpoints for port in endpoint.get("Ports") or ()}
+    ports: set[int] = set()
+    for raw in services:
+        for endpoint in (raw.get("Endpoint"), raw["Spec"].get("EndpointSpec")):
+            if endpoint:
+                ports.update(port.get("PublishedPort", 0) for port in endpoint.get("Ports") or ())
+    return ports

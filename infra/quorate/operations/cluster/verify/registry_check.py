@@ -46,9 +46,14 @@ def choose_image(services: Iterable[Raw], ecr_registry: str) -> str:
         image = image_of(raw["Spec"].get("TaskTemplate") or {})
         running = (raw.get("ServiceStatus") or {}).get("RunningTasks", 0)
         in_ecr = image.startswith(f"{ecr_registry}/")
-        if running and (in_ecr or "@" in image) and LABEL_VERIFY not in (raw["Spec"].get("Labels") or {}):
+        is_from_registry = in_ecr or "@" in image
+        is_probe = LABEL_VERIFY in (raw["Spec"].get("Labels") or {})
+        if running and is_from_registry and not is_probe:
             ranked.append((in_ecr, running, image))
-    return max(ranked)[2] if ranked else ""
+    if not ranked:
+        return ""
+    _, _, best_image = max(ranked)
+    return best_image
 
 
 def exact_reference(image: str) -> str:
@@ -63,7 +68,8 @@ def exact_reference(image: str) -> str:
 def ecr_login(leader: EngineTunnel, registry: str, region: str, endpoint: str) -> str:
     """Return the credentials that the leader would give to a service. Raises Unknown if it gets none."""
     command = shlex.join(["sudo", "-n", PYTHON, "-c", _ECR_LOGIN_SCRIPT, region, endpoint])
-    return RegistryLogin(registry, "AWS", leader.run(command, b"").decode().strip(), 0).header
+    password = leader.run(command, b"").decode().strip()
+    return RegistryLogin(registry, "AWS", password, 0).header
 
 
 def check_registry(
@@ -80,15 +86,15 @@ def check_registry(
             return NodeProblem(node.node.name, "timeout", str(error))
         return None
 
+    def is_image_unsuitable(problem: NodeProblem) -> bool:
+        if not is_chosen or not _NOT_FOR_THIS_CHECK.search(problem.detail):
+            return False
+        # With credentials, a denial is a real failure.
+        is_other_architecture = "manifest" in problem.detail
+        return is_other_architecture or not login
+
     problems = [problem for problem in for_each(pull, logins) if problem]
-    unsuitable = [
-        problem
-        for problem in problems
-        if is_chosen
-        and _NOT_FOR_THIS_CHECK.search(problem.detail)
-        and (not login or "manifest" in problem.detail)
-    ]
-    if len(problems) > len(unsuitable):
+    if not all(is_image_unsuitable(problem) for problem in problems):
         fix = "Check the image's name, and the nodes' route to its registry. See the registries guide"
         return failed("registry", "pull-failed", f"cannot pull {image}", fix, problems)
     if problems:

@@ -30,20 +30,20 @@ _ERRORS = {*ERRORS, *errno.errorcode.values(), "node-down", "no-login", "task-fa
 
 
 def collect_report(table: RequestTable, verification: Verification) -> dict[str, Any]:
-    """Return the report. What AWS does not tell is left out."""
+    """Return the report. Details that cannot be read from AWS are left out."""
     types = dict[str, str]()
     agents = dict[str, str]()
     with suppress(Unknown):
         ec2 = table.session.client("ec2", config=CALLS)
-        found = describe_instances(ec2, [login.node.instance for login in verification.logins])
-        types = {instance["InstanceId"]: instance["InstanceType"] for instance in found}
+        instances = describe_instances(ec2, [login.node.instance for login in verification.logins])
+        types = {instance["InstanceId"]: instance["InstanceType"] for instance in instances}
     leader_agent = ""
     with suppress(Unknown):
         if report := table.report():
             leader_agent = report.agent
-            agents = {
-                each: versions.agent or "" for versions in report.versions for each in versions.instances
-            }
+            for versions in report.versions:
+                for instance_id in versions.instances:
+                    agents[instance_id] = versions.agent or ""
     return build_report(verification, types, agents, leader_agent)
 
 
@@ -52,10 +52,15 @@ def build_report(
 ) -> dict[str, Any]:
     """Return the report, given instance types and agent versions by instance ID."""
     plan = verification.plan
-    aliases = dict[str, dict[str, str]](node={}, pool={})
+    aliases: dict[str, dict[str, str]] = {"node": {}, "pool": {}}
 
     def alias(kind: str, name: str) -> str | None:
-        return aliases[kind].setdefault(name, f"{kind}-{len(aliases[kind]) + 1}") if name else None
+        if not name:
+            return None
+        known = aliases[kind]
+        if name not in known:
+            known[name] = f"{kind}-{len(known) + 1}"
+        return known[name]
 
     nodes = [
         {
@@ -115,4 +120,5 @@ def _if_matches(pattern: re.Pattern[str], text: str) -> str | None:
 
 
 def _version(text: str) -> str | None:
-    return found[0] if (found := _VERSION.match(text)) else None
+    match = _VERSION.match(text)
+    return match.group() if match else None

@@ -46,7 +46,8 @@ class NodeProblem:
     peer: str = ""
 
     def __str__(self) -> str:
-        return f"{self.node}{f' to {self.peer}' if self.peer else ''}: {self.detail or self.error}"
+        place = f"{self.node} to {self.peer}" if self.peer else self.node
+        return f"{place}: {self.detail or self.error}"
 
 
 @dataclass(frozen=True)
@@ -66,7 +67,9 @@ class CheckResult:
 def select_checks(only: Iterable[str], skip: Iterable[str]) -> frozenset[str]:
     """Return the checks of `only`, or all, without `skip`. Skipping `probes` skips all that need it."""
     left_out = set(skip)
-    checks = frozenset(only or CHECKS) - left_out.union(NODE_CHECKS if "probes" in left_out else ())
+    if "probes" in left_out:
+        left_out.update(NODE_CHECKS)
+    checks = frozenset(only or CHECKS) - left_out
     return checks if checks.isdisjoint(NODE_CHECKS) else checks | {"probes"}
 
 
@@ -82,7 +85,9 @@ def failed(name: str, code: str, message: str, fix: str, problems: Sequence[Node
     """Return a failure whose message ends with the first of `problems`."""
     if problems:
         more = len(problems) - _SHOWN_PROBLEMS
-        shown = [*map(str, problems[:_SHOWN_PROBLEMS]), *([f"and {more} more"] if more > 0 else [])]
+        shown = [str(problem) for problem in problems[:_SHOWN_PROBLEMS]]
+        if more > 0:
+            shown.append(f"and {more} more")
         message = f"{message} ({'; '.join(shown)})"
     return CheckResult(name, Status.FAILED, message, code, fix, tuple(problems))
 
@@ -104,8 +109,9 @@ def result_of_error(name: str, error: QuorateError) -> CheckResult:
         fix = "Run `pulumi up`, and attach the current operatorPolicy output to your IAM identity"
         return CheckResult(name, Status.UNKNOWN, str(error), "denied", fix, aws_error=aws_error)
     fix = "Check `quorate cluster status`, then run the command again"
-    status, code = (Status.UNKNOWN, "no-response") if isinstance(error, Unknown) else (Status.FAILED, "error")
-    return CheckResult(name, status, str(error), code, fix, aws_error=aws_error)
+    if isinstance(error, Unknown):
+        return CheckResult(name, Status.UNKNOWN, str(error), "no-response", fix, aws_error=aws_error)
+    return CheckResult(name, Status.FAILED, str(error), "error", fix, aws_error=aws_error)
 
 
 def is_denied(error: BaseException) -> bool:
@@ -119,7 +125,8 @@ def without_empty_success(results: Sequence[CheckResult], named: Collection[str]
     all checks if there are none, was skipped.
     """
     wanted = [result for result in results if result.name in (named or CHECKS)]
-    is_empty = exit_code(results) == EXIT_SUCCESS and all(each.status is Status.SKIPPED for each in wanted)
+    all_skipped = all(result.status is Status.SKIPPED for result in wanted)
+    is_empty = exit_code(results) == EXIT_SUCCESS and all_skipped
 
     def judged(result: CheckResult) -> CheckResult:
         if result.status is Status.SKIPPED and result.code == "busy":
@@ -132,16 +139,17 @@ def without_empty_success(results: Sequence[CheckResult], named: Collection[str]
 
 
 def exit_code(results: Iterable[CheckResult]) -> int:
-    found = {result.status for result in results}
-    if Status.FAILED in found:
+    statuses = {result.status for result in results}
+    if Status.FAILED in statuses:
         return EXIT_FAILURE
-    return EXIT_UNKNOWN if Status.UNKNOWN in found else EXIT_SUCCESS
+    return EXIT_UNKNOWN if Status.UNKNOWN in statuses else EXIT_SUCCESS
 
 
 def _aws_error(error: BaseException | None) -> str:
     """Return the code of the botocore error that caused this one, if any."""
     while error is not None:
-        if isinstance(response := getattr(error, "response", None), dict):
+        response = getattr(error, "response", None)
+        if isinstance(response, dict):
             return str(response.get("Error", {}).get("Code", ""))
         error = error.__cause__
     return ""

@@ -67,7 +67,9 @@ def verify(
         if name in checks
     ]
     on_nodes = NodeChecks(table, plan, options, progress)
-    results = [*disabled.values(), *(on_nodes.run(checks) if "probes" in checks else ())]
+    results = list(disabled.values())
+    if "probes" in checks:
+        results += on_nodes.run(checks)
     if "backup" in checks and plan.backup:
         # After the cleanup, so that restoring this backup brings no probe back.
         progress("taking a backup")
@@ -75,7 +77,8 @@ def verify(
             run_check("backup", partial(check_backup, table, plan.backup.bucket, SLOW_FACTOR * timeout))
         )
     results += [future.result() for future in pending]
-    results.sort(key=lambda result: (*CHECKS, CLEANUP).index(result.name))
+    order = (*CHECKS, CLEANUP)
+    results.sort(key=lambda result: order.index(result.name))
     return Verification(plan, results, on_nodes.probed)
 
 
@@ -86,7 +89,8 @@ def clean_up(table: RequestTable, options: VerifyOptions, progress: Callable[[st
 
 def preview(table: RequestTable, options: VerifyOptions) -> tuple[list[str], list[str], list[str]]:
     """Return the checks that a run would make, the nodes that it would probe, and what it would remove."""
-    checks = options.checks - _disabled(table, _prepare(table)).keys()
+    plan = _prepare(table)
+    checks = options.checks - _disabled(table, plan).keys()
     ordered = [name for name in CHECKS if name in checks]
     if "probes" not in checks:
         return ordered, [], []

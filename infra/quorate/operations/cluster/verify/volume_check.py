@@ -31,43 +31,56 @@ def volume_client(table: RequestTable, seconds: float) -> VolumeClient:
 
 def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]) -> CheckResult:
     """Move the volume to a second node if one of these is in the same zone."""
-    if not (nodes := [node for node in nodes if node.has_volume_plugin]):
+    nodes = [node for node in nodes if node.has_volume_plugin]
+    if not nodes:
         fix = "Run `quorate cluster upgrade`"
         return failed("volume", "no-plugin", f"no probed node has the {DRIVER} plugin", fix)
     if request := client.open_request():
         return skipped("volume", "busy", f"`{request.subject}` is running")
-    pairs = [(first, second) for first in nodes for second in nodes if first.zone == second.zone]
-    writer, reader = max(pairs, key=lambda pair: pair[0] != pair[1])
+    writer, reader = _choose_writer_and_reader(nodes)
     driver = {"Name": DRIVER, "Options": VolumeOptions(1, snapshots=NO_SNAPSHOTS).to_driver_opts()}
     mount = {"Type": "volume", "Source": SCRATCH_VOLUME, "Target": "/data"}
     mounts = [{**mount, "VolumeOptions": {"NoCopy": True, "DriverConfig": driver}}]
     for action, node in (("write", writer), ("read", reader)):
         container = {"Args": [action, "/data", run.id]}
         service = run.create_service(f"{run.name}-{action}", node, container, mounts=mounts)
-        if isinstance(problem := run.wait_for_task(service, node, "complete"), NodeProblem):
+        outcome = run.wait_for_task(service, node, "complete")
+        if isinstance(outcome, NodeProblem):
             report = client.table.report()
-            reasons = [
-                each.waiting for each in (report.volumes if report else ()) if each.name == SCRATCH_VOLUME
-            ]
-            message = ": ".join(filter(None, [f"a task cannot {action} a durable volume", *reasons]))
+            volumes = report.volumes if report else ()
+            message = f"a task cannot {action} a durable volume"
+            for volume in volumes:
+                if volume.name == SCRATCH_VOLUME and volume.waiting:
+                    message += f": {volume.waiting}"
             fix = "Check `quorate cluster events`, and the managers' permissions for EBS and KMS"
-            return failed("volume", f"cannot-{action}", message, fix, [problem])
+            return failed("volume", f"cannot-{action}", message, fix, [outcome])
         run.leader.remove_service(service)
     return passed("volume", f"a second task read a file from a new volume in {writer.zone}")
+
+
+def _choose_writer_and_reader(nodes: Sequence[SwarmNode]) -> tuple[SwarmNode, SwarmNode]:
+    """Return two nodes in one zone, or else the first node twice."""
+    for writer in nodes:
+        for reader in nodes:
+            if reader != writer and reader.zone == writer.zone:
+                return writer, reader
+    return nodes[0], nodes[0]
 
 
 def delete_scratch_volume(client: VolumeClient) -> None:
     """Delete the volume as `volume delete` does, and then its final snapshot. Safe to repeat."""
     snapshots = set[str]()
-    if client.registry().named(SCRATCH_VOLUME) and (request := _request_deletion(client)):
+    request = _request_deletion(client) if client.registry().named(SCRATCH_VOLUME) else None
+    if request:
         operation = client.follow(request)
         delete_retired(client, operation.request)
         client.acknowledge(request)
-        snapshots.add(operation.snapshot)  # EC2's list may lag.
+        if operation.snapshot:
+            snapshots.add(operation.snapshot)  # EC2's list may lag.
     snapshots |= {
-        each.id for each in client.ebs.snapshots(client.table.cluster) if each.name == SCRATCH_VOLUME
+        listed.id for listed in client.ebs.snapshots(client.table.cluster) if listed.name == SCRATCH_VOLUME
     }
-    for snapshot in filter(None, snapshots):
+    for snapshot in snapshots:
         try:
             with translate_aws_errors(f"ec2 DeleteSnapshot of {snapshot}"):
                 ec2: Any = client.table.session.client("ec2", config=CALLS)
