@@ -41,8 +41,9 @@ PROGRESS_SECONDS = 15.0
 
 @dataclass
 class VolumeClient:
-    """`report` receives a subject and a progress message. `timeout` limits each wait.
+    """The operator's client for volume requests.
 
+    `report` receives a subject and a progress message. `timeout` limits each wait.
     The command's own part, such as streaming an import, does not count as waiting.
     """
 
@@ -146,10 +147,11 @@ class VolumeClient:
             if operation.snapshot and elapsed - progress_at >= PROGRESS_SECONDS:
                 progress_at = elapsed
                 with suppress(Unknown):
-                    self._is_complete(operation.snapshot)
+                    self._is_complete(operation.snapshot)  # Reports the snapshot's progress.
         raise self._timed_out(f"{request.subject} continues: repeat the command to follow it")
 
     def wait_for_snapshot(self, snapshot_id: str) -> None:
+        # Poll often at first, and then only as often as progress is reported.
         for interval, seconds in ((2.0, PROGRESS_SECONDS), (PROGRESS_SECONDS, self.timeout)):
             if any(self._is_complete(snapshot_id) for _ in polls(interval, min(seconds, self.timeout))):
                 return
@@ -158,7 +160,8 @@ class VolumeClient:
     def amend(self, request: VolumeRequest, **changes: Any) -> None:
         """Pass a flag to the running operation."""
         stored = self._stored()
-        self._write(replace(stored if stored and stored.id == request.id else request, **changes))
+        latest = stored if stored and stored.id == request.id else request
+        self._write(replace(latest, **changes))
 
     def open_request(self) -> VolumeRequest | None:
         """Return the request that is running or waiting for the leader."""
@@ -166,7 +169,10 @@ class VolumeClient:
         operation = self.registry().operation
         if operation and not operation.finished:
             return operation.request
-        return stored if stored and (operation is None or stored.after == operation.request.id) else None
+        if stored is None:
+            return None
+        is_waiting = operation is None or stored.after == operation.request.id
+        return stored if is_waiting else None
 
     def acknowledge(self, request: VolumeRequest) -> None:
         """Delete the request, so that the same command starts a new operation."""
@@ -230,7 +236,7 @@ class VolumeClient:
 
 
 def _repeats(wanted: VolumeRequest, earlier: VolumeRequest) -> bool:
-    def essence(request: VolumeRequest) -> object:
+    def goal(request: VolumeRequest) -> object:
         return (
             request.kind,
             request.name,
@@ -245,7 +251,9 @@ def _repeats(wanted: VolumeRequest, earlier: VolumeRequest) -> bool:
         and wanted.snapshot in {"", earlier.snapshot}
         and wanted.node in {"", earlier.node, *earlier.node_aliases}
     )
-    return essence(wanted) == essence(earlier) and same_choices and not (earlier.check or earlier.cancel)
+    if earlier.check or earlier.cancel:
+        return False
+    return goal(wanted) == goal(earlier) and same_choices
 
 
 def _busy(running: VolumeRequest) -> Failed:

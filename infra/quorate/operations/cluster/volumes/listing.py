@@ -44,7 +44,7 @@ class ListedVolume:
 
 @dataclass
 class Listing:
-    """`unknown` explains each source that could not be read."""
+    """A cluster's volumes. `unknown` explains each source that could not be read."""
 
     volumes: list[ListedVolume] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
@@ -62,9 +62,10 @@ def list_volumes(client: VolumeClient) -> Listing:
     table = client.table
     listing = Listing()
     volumes = list(_durable_volumes(client, listing)) if client.is_enabled() else []
-    known = len(listing.unknown)
+    earlier_failures = len(listing.unknown)
     inventories = listing.read("the local volumes", lambda: table.read_item(INVENTORY_ITEM, decode))
-    if inventories is None and len(listing.unknown) == known:
+    read_failed = len(listing.unknown) > earlier_failures
+    if inventories is None and not read_failed:
         listing.unknown.append("the leader has not listed the local volumes yet")
     listing.unknown += [
         f"{instance} may have further local data"
@@ -75,6 +76,7 @@ def list_volumes(client: VolumeClient) -> Listing:
     nodes = listing.read("the nodes' names", lambda: running_nodes(table)) or []
     names = {node.instance: node.name for node in nodes}
     named = (replace(volume, node=names.get(volume.instance, "")) for volume in volumes)
+    # Among volumes of the same name, the durable one comes first.
     listing.volumes = sorted(
         named, key=lambda volume: (volume.name, volume.storage != DURABLE, volume.instance)
     )
@@ -90,39 +92,48 @@ def _durable_volumes(client: VolumeClient, listing: Listing) -> Iterator[ListedV
     existing = {ebs.id: ebs for ebs in tagged or () if ebs.exists}
     reported = {volume.name: volume for volume in report.volumes} if report else {}
     names = set()
-    for volume in registry.volumes if registry else ():
+    registered = registry.volumes if registry else ()
+    for volume in registered:
         ebs = existing.pop(volume.volume_id, None)
-        if ebs or tagged is None or volume.role is not Role.RETIRED:
-            names.add(volume.name)
-            row = _registered(volume, ebs, reported.get(volume.name), missing=tagged is not None and not ebs)
-            yield replace(row, last_snapshot=_latest(snapshots, volume.volume_id, volume.snapshot))
+        missing = tagged is not None and not ebs
+        if missing and volume.role is Role.RETIRED:
+            continue
+        names.add(volume.name)
+        row = _registered(volume, ebs, reported.get(volume.name), missing=missing)
+        yield replace(row, last_snapshot=_latest(snapshots, volume.volume_id, volume.snapshot))
     for ebs in existing.values():
         names.add(ebs.name)
         last = _latest(snapshots, ebs.id)
         yield ListedVolume(
             ebs.name, "unregistered", ebs.state, ebs.id, ebs.zone, ebs.size, last_snapshot=last
         )
-    completed = sorted(
-        (snapshot for snapshot in snapshots or () if snapshot.completed), key=lambda s: s.started
-    )
-    for name, started in {s.name: s.started for s in completed if s.name not in names}.items():
+    completed = [snapshot for snapshot in snapshots or () if snapshot.completed]
+    completed.sort(key=lambda snapshot: snapshot.started)
+    latest_by_name = {snapshot.name: snapshot.started for snapshot in completed if snapshot.name not in names}
+    for name, started in latest_by_name.items():
         yield ListedVolume(name, "snapshots only", "no volume", last_snapshot=started)
 
 
 def _registered(
     volume: DurableVolume, ebs: EbsVolume | None, reported: ReportedVolume | None, *, missing: bool
 ) -> ListedVolume:
-    holder = volume.holder or (ebs.attachment.instance if ebs and ebs.attachment else "")
-    states = (
-        (volume.failure or (ebs and ebs.state == "error"), "failed"),
-        (not volume.ready and volume.role is not Role.RETIRED, "creating"),
-        (missing, "missing"),
-        (holder, "attached"),
-    )
+    holder = volume.holder
+    if not holder and ebs and ebs.attachment:
+        holder = ebs.attachment.instance
+    if volume.failure or (ebs and ebs.state == "error"):
+        state = "failed"
+    elif not volume.ready and volume.role is not Role.RETIRED:
+        state = "creating"
+    elif missing:
+        state = "missing"
+    elif holder:
+        state = "attached"
+    else:
+        state = "detached"
     row = ListedVolume(
         volume.name,
         DURABLE if volume.role is Role.ACTIVE else volume.role.value,
-        next((state for applies, state in states if applies), "detached"),
+        state,
         volume.volume_id,
         volume.zone,
         ebs.size if ebs else volume.options.size,
@@ -130,16 +141,21 @@ def _registered(
     )
     if reported is None or reported.volume_id != volume.volume_id:
         return row
-    details = ("used_percent", "services", "overdue", "waiting")
-    return replace(row, **{name: getattr(reported, name) for name in details})
+    return replace(
+        row,
+        used_percent=reported.used_percent,
+        services=reported.services,
+        overdue=reported.overdue,
+        waiting=reported.waiting,
+    )
 
 
 def _latest(snapshots: Sequence[EbsSnapshot] | None, volume_id: str, source: str = "") -> float | None:
     """Return the time of a volume's latest snapshot, or of the one that it was created from."""
     if snapshots is None:
         return None
-    own = (s for s in snapshots if s.completed and (s.volume_id == volume_id or s.id == source))
-    return max((snapshot.started for snapshot in own), default=0.0)
+    own = (snapshot for snapshot in snapshots if snapshot.volume_id == volume_id or snapshot.id == source)
+    return max((snapshot.started for snapshot in own if snapshot.completed), default=0.0)
 
 
 def _local_volumes(inventories: Mapping[str, NodeInventory]) -> Iterator[ListedVolume]:
@@ -152,5 +168,5 @@ def _local_volumes(inventories: Mapping[str, NodeInventory]) -> Iterator[ListedV
                     _LOCAL_KINDS[mount.kind],
                     f"{state} (assumed)" if inventory.from_specs else state,
                     instance=instance,
-                    services=tuple(filter(None, mount.services)),
+                    services=tuple(service for service in mount.services if service),
                 )

@@ -32,6 +32,9 @@ MIN_DEFAULT_GIB = 10
 OVERHEAD = 1.15  # ext4's journal, inode tables and reserved blocks
 UNUSED_SECONDS = 60.0  # Swarm removes the containers of stopped tasks in the background
 _STREAM_BYTES_PER_SECOND = 700_000  # Session Manager pauses after each KiB, on any instance type
+_MIB = 2**20
+_GIB = 2**30
+_MAX_ERROR_LENGTH = 300
 _CHUNK_BYTES = 2**16
 _RECEIVER_BUSY = "another import is writing"  # The receiver of an interrupted run has not ended yet.
 _STOPPED = frozenset({"created", "exited", "dead"})
@@ -67,7 +70,8 @@ class _LocalVolume:
         # du also fails if a running task deletes a file.
         command = f"{_as_root(['du', '-sk', self.directory()])} 2>&1 | tail -n 1"
         output = self.login.run(command, b"").decode(errors="replace")
-        if not (kibibytes := output.partition("\t")[0]).isdecimal():
+        kibibytes = output.partition("\t")[0]
+        if not kibibytes.isdecimal():
             raise Unknown(f"cannot measure {self.name} on {self.login.node}: {output.strip():.200}")
         return int(kibibytes) * 1024
 
@@ -77,7 +81,8 @@ class _LocalVolume:
 
     def await_unused(self) -> None:
         for _ in polls(1.0, UNUSED_SECONDS):
-            if not (running := [found for found in self.containers() if found.state not in _STOPPED]):
+            running = [container for container in self.containers() if container.state not in _STOPPED]
+            if not running:
                 return
         raise Failed(f"container {running[0].name} on {self.login.node} is using {self.name}. Stop it")
 
@@ -104,7 +109,8 @@ def measure(client: VolumeClient, request: VolumeRequest) -> int:
     with _login(client, request.node) as login:
         volume = _LocalVolume(login, request.name)
         size = volume.size()
-        if other := next((found.name for found in volume.containers() if not found.task), ""):
+        other = next((container.name for container in volume.containers() if not container.task), "")
+        if other:
             raise Failed(f"container {other} on {login.node} has {request.name} mounted. Remove that first")
     if request.is_streamed:
         with _login(client, request.target) as target:  # A denied login must not cost the service a stop.
@@ -138,26 +144,29 @@ class _Progress:
         self._started = self._reported = self.clock()
 
     def __call__(self, sent: int) -> None:
-        if (now := self.clock()) - self._reported < PROGRESS_SECONDS:
+        now = self.clock()
+        if now - self._reported < PROGRESS_SECONDS:
             return
-        self._reported, total = now, max(self.total, sent)
-        left = _approximately((now - self._started) * (total - sent) / sent)
-        self.report(f"sent {sent / 2**20:,.0f} of {total / 2**20:,.0f} MiB; about {left} left")
+        self._reported = now
+        total = max(self.total, sent)
+        elapsed = now - self._started
+        left = _approximately(elapsed * (total - sent) / sent)
+        self.report(f"sent {sent / _MIB:,.0f} of {total / _MIB:,.0f} MiB; about {left} left")
 
 
 def choose_size(used_bytes: int, given: int | None) -> int:
     """Return the new volume's size in GiB."""
-    needed = math.ceil(used_bytes * OVERHEAD / 2**30)
+    needed = math.ceil(used_bytes * OVERHEAD / _GIB)
     if given is not None and given < needed:
         raise Failed(
-            f"--size {given} is too small for {used_bytes / 2**30:.1f} GiB of data. Pass at least {needed}"
+            f"--size {given} is too small for {used_bytes / _GIB:.1f} GiB of data. Pass at least {needed}"
         )
-    return given or max(MIN_DEFAULT_GIB, math.ceil(2 * used_bytes / 2**30))
+    return given or max(MIN_DEFAULT_GIB, math.ceil(2 * used_bytes / _GIB))
 
 
 @dataclass
 class ImportSteps:
-    """Call it with each state of an import. It performs the operator's steps, each once."""
+    """The operator's steps of an import. Call it with each state; it performs each step once."""
 
     client: VolumeClient
     _done: str = ""
@@ -178,9 +187,10 @@ class ImportSteps:
         except (Failed, Unknown) as error:
             # An earlier run may have completed the copy, or the leader may have given up.
             operation = self.client.registry().operation
-            if operation and (operation.request.id, operation.step) == (request.id, COPY_STEP):
+            if operation and operation.request.id == request.id and operation.step == COPY_STEP:
                 self.client.amend(request, cancel=True)
-                self.client.acknowledge(self.client.wait(request).request)
+                cancelled = self.client.wait(request)
+                self.client.acknowledge(cancelled.request)
                 raise Failed(
                     f"{error}. The import was cancelled, and the local volume is unchanged"
                 ) from error
@@ -243,8 +253,11 @@ def _pipe(
         finally:
             send.terminate()
             receive.terminate()
-        errors = filter(None, map(_last_line, (receive_errors, send_errors)))
-        return ("; ".join(errors) or f"the copy ended with exit code {code}") if code else ""
+        if code == 0:
+            return ""
+        errors = (_last_line(receive_errors), _last_line(send_errors))
+        message = "; ".join(error for error in errors if error)
+        return message or f"the copy ended with exit code {code}"
 
 
 def _forward(source: IO[bytes], target: IO[bytes], progress: Callable[[int], None]) -> None:
@@ -260,7 +273,9 @@ def _forward(source: IO[bytes], target: IO[bytes], progress: Callable[[int], Non
 
 def _last_line(file: IO[bytes]) -> str:
     file.seek(0)
-    return file.read().decode(errors="replace").strip().rpartition("\n")[2][:300]
+    text = file.read().decode(errors="replace").strip()
+    last_line = text.rpartition("\n")[2]
+    return last_line[:_MAX_ERROR_LENGTH]
 
 
 def _as_root(argv: Sequence[str]) -> str:

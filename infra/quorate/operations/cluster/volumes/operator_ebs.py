@@ -19,6 +19,8 @@ _PERMITTED = frozenset({"DryRunOperation", "IncorrectState", "InvalidVolume.NotF
 
 
 class OperatorEbs(Ebs):
+    """An EBS client that uses the operator's session."""
+
     def __init__(self, session: Session) -> None:
         super().__init__(str(session.region_name))
         with translate_aws_errors("ec2"):
@@ -38,7 +40,9 @@ class OperatorEbs(Ebs):
 
     def assign(self, resource_id: str, cluster: str, *, retired: bool = False, dry_run: bool = False) -> None:
         """Give a volume or a snapshot to a cluster. With `retired`, no task can get the volume."""
-        tags = {TAG_DATA_OF: cluster, **({TAG_STATE: Role.RETIRED.value} if retired else {})}
+        tags = {TAG_DATA_OF: cluster}
+        if retired:
+            tags[TAG_STATE] = Role.RETIRED.value
         pairs = [{"Key": key, "Value": value} for key, value in tags.items()]
         self._privileged("create_tags", Resources=[resource_id], Tags=pairs, DryRun=dry_run)
 

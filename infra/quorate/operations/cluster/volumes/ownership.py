@@ -69,8 +69,11 @@ def find_adoptable(
     if owner == client.table.cluster:
         return Adoption((), ())
     tagged = [] if snapshots_only else client.ebs.tagged_volumes(owner)
-    volumes = [ebs for ebs in tagged if ebs.exists and (ebs.name in names or not names)]
-    snapshots = [found for found in client.ebs.snapshots(owner) if found.name in names or not names]
+    volumes = [ebs for ebs in tagged if ebs.exists]
+    snapshots = list(client.ebs.snapshots(owner))
+    if names:
+        volumes = [ebs for ebs in volumes if ebs.name in names]
+        snapshots = [snapshot for snapshot in snapshots if snapshot.name in names]
     registry = client.registry()
     for ebs in volumes:
         if ebs.attachment:
@@ -80,18 +83,21 @@ def find_adoptable(
                 "--snapshots-only, and then restore the volume in another zone"
             )
         own = registry.active(ebs.name)
-        if own and not retired and own.volume_id != ebs.id and ebs.tags.get(TAG_STATE) in {READY, BLANK}:
+        is_name_taken = own is not None and own.volume_id != ebs.id
+        would_be_active = not retired and ebs.tags.get(TAG_STATE) in {READY, BLANK}
+        if is_name_taken and would_be_active:
             raise Failed(
                 f"this cluster already has a volume {ebs.name}. Run `quorate cluster volume delete "
                 f"{ebs.name}` first, pass --retired to keep both, or name only the other volumes"
             )
-    ranked = sorted(volumes, key=lambda ebs: (-ebs.serial, ebs.created))
-    return Adoption(tuple(ranked), tuple(snapshots), retired)
+    latest_first = sorted(volumes, key=lambda ebs: (-ebs.serial, ebs.created))
+    return Adoption(tuple(latest_first), tuple(snapshots), retired)
 
 
 def authorize_adoption(client: VolumeClient, adoption: Adoption) -> None:
     """Raise Failed unless the operator may retag each volume, and a snapshot of each name."""
-    for snapshot in {snapshot.name: snapshot for snapshot in adoption.snapshots}.values():
+    one_per_name = {snapshot.name: snapshot for snapshot in adoption.snapshots}
+    for snapshot in one_per_name.values():
         client.ebs.assign(snapshot.id, client.table.cluster, dry_run=True)
     for ebs in adoption.volumes:
         client.ebs.assign(ebs.id, client.table.cluster, retired=adoption.retired, dry_run=True)

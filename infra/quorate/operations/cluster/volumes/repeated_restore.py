@@ -29,13 +29,16 @@ def without_repetition(
     request = preview.request
     registry = client.registry()
     volume = registry.active(request.name)
-    if volume is None or not preview.effects or (replaces and replaces == volume.volume_id):
+    if volume is None or not preview.effects:
+        return preview
+    if replaces and replaces == volume.volume_id:
         return preview
     last = volume.last_restore
     same = last.snapshot == request.snapshot
     # The latest snapshot may have been taken since the first run.
     recent = bool(last.snapshot) and not chosen and time.time() - last.at < REPETITION_SECONDS
-    if not (same or recent or replaces) or _is_lost(client, volume):
+    may_be_repetition = same or recent or replaces
+    if not may_be_repetition or _is_lost(client, volume):
         return preview
     ambiguous = _may_be_moved(client, volume)
     action = "moved or restored" if ambiguous else "restored"
@@ -54,11 +57,12 @@ def without_repetition(
 
 
 def _is_lost(client: VolumeClient, volume: DurableVolume) -> bool:
-    """Return whether EC2 says so. A new volume is exempt, because EC2 can omit it for a while."""
+    """Return whether the EBS volume is gone or has failed. EC2 can omit a new volume for a while."""
     with suppress(Unknown):
-        found = client.ebs.volumes([volume.volume_id])
-        settled = time.time() - volume.serial / 1000 >= _LISTED_SECONDS
-        return any(not ebs.exists or ebs.state == "error" for ebs in found) or (settled and not found)
+        if listed := client.ebs.volumes([volume.volume_id]):
+            return any(not ebs.exists or ebs.state == "error" for ebs in listed)
+        created_at = volume.serial / 1000  # The serial is a Unix time in milliseconds.
+        return time.time() - created_at >= _LISTED_SECONDS
     return False
 
 
@@ -74,7 +78,7 @@ def _may_be_moved(client: VolumeClient, volume: DurableVolume) -> bool:
 
 def _old_writers(registry: VolumeRegistry, name: str) -> Iterator[str]:
     for volume in registry.named(name):
-        if (volume.role, volume.phase) == (Role.RETIRED, Phase.RELEASE):
+        if volume.role == Role.RETIRED and volume.phase == Phase.RELEASE:
             yield (
                 f"{volume.holder} has not released the retired {volume.volume_id}, and its task may still "
                 f"write to it. Run `quorate cluster volume detach {name} --force`"
