@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import Any
 
 from boto3.session import Session
 
@@ -17,6 +19,7 @@ from quorate.operations.cluster.stopped_voters import SHORT_CALLS
 
 ALARM_FIRING = "alarm-firing"
 NO_SUBSCRIBER = "alarm-topic-unsubscribed"
+_SNS_ARN = re.compile(r"arn:[^:]*:sns:")
 
 
 @dataclass(frozen=True)
@@ -39,20 +42,28 @@ def read_alarms(session: Session, cluster: str) -> tuple[AlarmState, ...]:
     prefix = f"{cluster}-"
     with translate_aws_errors("cloudwatch DescribeAlarms"):
         client = all_pages(session.client("cloudwatch", config=SHORT_CALLS))
-        found = client.describe_alarms(AlarmNamePrefix=prefix).get("MetricAlarms", [])
-    return tuple(
-        AlarmState(
-            raw["AlarmName"].removeprefix(prefix),
-            raw["StateValue"],
-            (raw.get("StateTransitionedTimestamp") or raw["StateUpdatedTimestamp"]).timestamp(),
-            raw.get("AlarmDescription", ""),
-            tuple(arn for arn in raw.get("AlarmActions", ()) if arn.split(":")[2:3] == ["sns"]),
-        )
-        for raw in sorted(found, key=lambda raw: raw["AlarmName"])
-        # The prefix also matches the alarms of a cluster whose name continues with a hyphen.
-        if raw.get("Namespace") == namespace(cluster)
+        alarms = client.describe_alarms(AlarmNamePrefix=prefix).get("MetricAlarms", [])
+    by_name = sorted(alarms, key=lambda raw: raw["AlarmName"])
+    return tuple(_read_alarm(raw, prefix) for raw in by_name if _belongs_to(raw, cluster))
+
+
+def _belongs_to(raw: Any, cluster: str) -> bool:
+    # The name's prefix also matches the alarms of a cluster whose name continues with a hyphen.
+    return (
+        raw.get("Namespace") == namespace(cluster)
         or f" --cluster {cluster} " in raw.get("AlarmDescription", "")
         or any(database_name(cluster, dimension["Value"]) for dimension in raw.get("Dimensions", ()))
+    )
+
+
+def _read_alarm(raw: Any, prefix: str) -> AlarmState:
+    changed_at = raw.get("StateTransitionedTimestamp") or raw["StateUpdatedTimestamp"]
+    return AlarmState(
+        name=raw["AlarmName"].removeprefix(prefix),
+        state=raw["StateValue"],
+        since=changed_at.timestamp(),
+        description=raw.get("AlarmDescription", ""),
+        topics=tuple(arn for arn in raw.get("AlarmActions", ()) if _SNS_ARN.match(arn)),
     )
 
 
@@ -68,15 +79,16 @@ def subscriber_warnings(session: Session, alarms: Iterable[AlarmState]) -> list[
     Raises Unknown if an AWS call fails, as it does for a topic in another account.
     """
     topics = sorted({topic for alarm in alarms for topic in alarm.topics})
-    return [
-        ReportedWarning(NO_SUBSCRIBER, topic, problem)
-        for topic in topics
-        if (problem := _subscriber_problem(session, topic))
-    ]
+    warnings = []
+    for topic in topics:
+        if problem := _subscriber_problem(session, topic):
+            warnings.append(ReportedWarning(NO_SUBSCRIBER, topic, problem))
+    return warnings
 
 
 def _subscriber_problem(session: Session, topic: str) -> Explanation | None:
-    subject = f"alarms notify nobody: topic {topic.rpartition(':')[2]}"
+    topic_name = topic.rpartition(":")[2]
+    subject = f"alarms notify nobody: topic {topic_name}"
     with translate_aws_errors("sns ListSubscriptionsByTopic"):
         client = all_pages(session.client("sns", config=SHORT_CALLS))
         try:

@@ -39,7 +39,10 @@ class BackupState:
         return max(0.0, now - self.status.last_at) if self.status.last_id else None
 
     def is_overdue(self, now: float) -> bool:
-        return bool(self.config and (self.age(now) or 0) > self.config.interval_seconds + GRACE_SECONDS)
+        if self.config is None:
+            return False
+        age = self.age(now) or 0
+        return age > self.config.interval_seconds + GRACE_SECONDS
 
     def to_json(self, now: float) -> dict[str, Any]:
         if self.config is None:
@@ -98,5 +101,5 @@ def read_manifests(store: BackupStore, ids: Sequence[str]) -> dict[str, Manifest
         except BackupError as error:
             return error
 
-    with ThreadPoolExecutor(8) as pool:
+    with ThreadPoolExecutor(max_workers=8) as pool:
         return dict(zip(ids, pool.map(read, ids), strict=True))

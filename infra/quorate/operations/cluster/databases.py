@@ -19,7 +19,10 @@ _SERVING = frozenset({"available", "backing-up", "storage-optimization", "storag
 
 @dataclass(frozen=True)
 class DatabaseState:
-    """`status` is RDS's, or `deleted`, or UNKNOWN with an `error`. Zones are names, as RDS reports them."""
+    """The state of an RDS instance.
+
+    `status` is RDS's, or `deleted`, or UNKNOWN with an `error`. Zones are names, as RDS reports them.
+    """
 
     name: str
     identifier: str
@@ -56,11 +59,9 @@ class DatabaseState:
             return self.status
         standby = f"standby in {self.standby_zone}" if self.standby_zone else "no standby"
         text = f"{self.status} in {self.zone}, {standby}"
-        return (
-            f"{text}, restorable until {format_timestamp(self.restorable_until)}"
-            if self.restorable_until
-            else text
-        )
+        if self.restorable_until:
+            text += f", restorable until {format_timestamp(self.restorable_until)}"
+        return text
 
 
 def read_databases(table: RequestTable) -> ManagedDatabases:
@@ -73,17 +74,18 @@ def database_state(table: RequestTable, database: ManagedDatabase) -> DatabaseSt
         with translate_aws_errors("rds DescribeDBInstances"):
             rds = table.session.client("rds", config=SHORT_CALLS)
             try:
-                (found,) = rds.describe_db_instances(DBInstanceIdentifier=database.identifier)["DBInstances"]
+                (raw,) = rds.describe_db_instances(DBInstanceIdentifier=database.identifier)["DBInstances"]
             except rds.exceptions.DBInstanceNotFoundFault:
                 return replace(state, status="deleted")
     except Unknown as error:
-        return replace(state, error=f"{error}. {POLICY_HINT}" if "AccessDenied" in str(error) else str(error))
-    latest = found.get("LatestRestorableTime") if found.get("BackupRetentionPeriod") else None
+        hint = f". {POLICY_HINT}" if "AccessDenied" in str(error) else ""
+        return replace(state, error=f"{error}{hint}")
+    latest = raw.get("LatestRestorableTime") if raw.get("BackupRetentionPeriod") else None
     return replace(
         state,
-        status=found["DBInstanceStatus"],
-        version=found["EngineVersion"],
-        zone=found.get("AvailabilityZone", ""),
-        standby_zone=found.get("SecondaryAvailabilityZone", ""),
+        status=raw["DBInstanceStatus"],
+        version=raw["EngineVersion"],
+        zone=raw.get("AvailabilityZone", ""),
+        standby_zone=raw.get("SecondaryAvailabilityZone", ""),
         restorable_until=latest.timestamp() if latest else None,
     )

@@ -18,27 +18,31 @@ FOLLOW_SECONDS = 3.0
 
 
 class EventHistory(RequestTable):
-    """`since` is a Unix time, and `warn` receives the errors that do not end a command."""
+    """A reader of the cluster's events.
+
+    `since` is a Unix time, and `warn` receives the errors that do not end a command.
+    """
 
     def events(self, since: float, warn: Callable[[str], None]) -> list[Event]:
         """Return the events of all kinds, oldest first."""
-        found: list[Event] = []
+        events: list[Event] = []
         for kind in EventKind:
             if document := self.read_item(EVENTS_PREFIX + kind, str):
                 try:
-                    found += read_history(document)
+                    events += read_history(document)
                 except Unknown as error:
                     warn(f"skipped the {kind} events: {error}")
         try:
-            # The leader records this too, but only if there is one, and an older one does not.
-            if (roll := self.roll()) and is_abandoned(roll, time.time()):
-                found.append(abandonment_event(roll))
+            # A current leader also records this event, but the cluster may have no leader or an older one.
+            roll = self.roll()
+            if roll and is_abandoned(roll, time.time()):
+                events.append(abandonment_event(roll))
         except Unknown as error:
             warn(f"cannot check for an abandoned roll: {error}")
-        recent = {event.id: event for event in found if event.at >= since}
+        recent = {event.id: event for event in events if event.at >= since}
         # Only the leader's steward knows hostnames, so name the nodes in the events of other agents here.
         names = self._node_names
-        names.hostnames |= {event.subject: event.node for event in found if event.node}
+        names.hostnames |= {event.subject: event.node for event in events if event.node}
         names.look_up(" ".join(f"{event.subject} {event.message}" for event in recent.values()))
         named = (
             replace(event, message=names(event.message), node=names.hostnames.get(event.subject, ""))

@@ -37,7 +37,8 @@ def find_target(cluster: str | None, region: str | None, stack: str | None = Non
         cluster = _use_stack(project.stack(stack))
     else:
         cluster = cluster or os.environ.get("QUORATE_CLUSTER")
-        if cluster and (owner := _stack_of(cluster, region)):
+        owner = _stack_of(cluster, region) if cluster else None
+        if owner:
             _use_stack(owner)
     return find_cluster(cluster), find_region(region)
 
@@ -95,9 +96,12 @@ def _stack_of(cluster: str, region: str | None) -> Stack | None:
 
 
 def _is_in_region(stack: Stack, region: str) -> bool:
-    """Return whether a stack is in `region`. --region is the way past an encrypted profile."""
-    readable = isinstance(stack.config.get("aws:profile", ""), str)
-    return readable and stack.region in {region, None}
+    """Return whether a stack can be in `region`.
+
+    A stack with an encrypted profile never matches, so that --region works without reading the profile.
+    """
+    is_profile_readable = isinstance(stack.config.get("aws:profile", ""), str)
+    return is_profile_readable and stack.region in {region, None}
 
 
 def _use_stack(stack: Stack) -> str:
@@ -121,7 +125,7 @@ def _use_lab(cluster: str, not_running: str) -> str:
     for name in ("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN"):
         os.environ.pop(name, None)
     # The lab has its own session-manager-plugin, Docker plugins and builder.
-    os.environ.update(
-        {k: v for k, v in variables.items() if not k.startswith(("PULUMI_", "QUORATE_CLUSTER"))}
-    )
+    for name, value in variables.items():
+        if not name.startswith(("PULUMI_", "QUORATE_CLUSTER")):
+            os.environ[name] = value
     return variables.get("QUORATE_CLUSTER", cluster)

@@ -92,7 +92,8 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                 show(event)
         if response.finished:
             return response
-        if response.until and time.time() > response.until + OVERDUE_SECONDS and elapsed > ACCEPT_SECONDS:
+        is_overdue = response.until and time.time() > response.until + OVERDUE_SECONDS
+        if is_overdue and elapsed > ACCEPT_SECONDS:
             break
     raise Unknown(
         f"{request.subject} has timed out, but the leader has not closed it. It remains active "
@@ -113,15 +114,15 @@ def forecast(table: RequestTable, request: Request) -> DrainForecast:
 
 def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
     table.post_check(request)
-    verified = 0.0
+    verified_at = 0.0
     for elapsed in eager_polls(TABLE_SECONDS, ACCEPT_SECONDS):
-        found = table.forecast()
-        if found is not None and found.request == request.id:
-            return found
-        if elapsed - verified < TABLE_SECONDS:
+        response = table.forecast()
+        if response is not None and response.request == request.id:
+            return response
+        if elapsed - verified_at < TABLE_SECONDS:
             continue  # Two clients would keep replacing each other's check before the steward could respond.
         last = table.check()
-        verified = elapsed
+        verified_at = elapsed
         if last is None or last.id != request.id:
             # Another client submitted a check concurrently, and is served first.
             table.post_check(request)

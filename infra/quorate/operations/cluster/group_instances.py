@@ -66,7 +66,8 @@ def cluster_instances(
             return [], [f"cannot read the Auto Scaling groups: {error}"]
         ids = {zone: [instance.id for instance in listed] for zone, listed in by_zone.items()}
         reads = {zone: threads.submit(describe_instances, ec2, ids[zone]) for zone in ids}
-        ungrouped = threads.submit(describe_instances, ec2, sorted(set(others()).difference(*ids.values())))
+        ungrouped_ids = set(others()).difference(*ids.values())
+        ungrouped = threads.submit(describe_instances, ec2, sorted(ungrouped_ids))
     instances = list[ClusterInstance]()
     problems = list[str]()
     for zone, listed in by_zone.items():
@@ -86,17 +87,17 @@ def cluster_instances(
 
 def _by_zone_name(autoscaling: Any, cluster: str) -> dict[str, list[ClusterInstance]]:
     tagged = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
-    found = defaultdict(list)
+    by_zone = defaultdict(list)
     for group in autoscaling.describe_auto_scaling_groups(Filters=tagged)["AutoScalingGroups"]:
         slot, pool = ClusterNames(cluster).slot_or_pool(group["AutoScalingGroupName"])
         for raw in group["Instances"]:
             instance = ClusterInstance(raw["InstanceId"], slot or "", pool or "", raw["LifecycleState"])
-            found[raw["AvailabilityZone"]].append(instance)
-    return found
+            by_zone[raw["AvailabilityZone"]].append(instance)
+    return by_zone
 
 
 def _zone_ids(ec2: Any) -> dict[str, str]:
-    # The leader's list has the zone of every node that has joined.
+    # A failure is tolerated, because the leader's list has the zone of every node that has joined.
     with suppress(Unknown), translate_aws_errors("ec2 DescribeAvailabilityZones"):
         return {
             zone["ZoneName"]: zone["ZoneId"]

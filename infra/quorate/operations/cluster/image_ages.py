@@ -15,6 +15,7 @@ from quorate.contract.reports import ReportedWarning
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.instances import describe_instances
 from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+from quorate.plurals import counted
 from quorate.swarm.state.image_age import age_days, build_time
 
 OLD_IMAGE = "old-image"
@@ -32,29 +33,31 @@ class ImageAge:
 
     @property
     def description(self) -> str:
-        days = "1 day" if self.age_days == 1 else f"{self.age_days} days"
-        nodes = "1 node" if len(self.instances) == 1 else f"{len(self.instances)} nodes"
-        return f"image {self.image} on {nodes} is {'' if self.exact else 'at least '}{days} old"
+        days = counted(self.age_days, "day")
+        age = days if self.exact else f"at least {days}"
+        nodes = counted(len(self.instances), "node")
+        return f"image {self.image} on {nodes} is {age} old"
 
 
 def image_ages(session: Session, instances: Iterable[str], now: float) -> tuple[ImageAge, ...]:
     """Return the images of these instances, oldest first. Raises Unknown if an AWS call fails."""
     ec2 = session.client("ec2", config=SHORT_CALLS)
-    users = defaultdict(list)
+    by_image = defaultdict(list)
     for instance in describe_instances(ec2, instances):
-        users[instance["ImageId"]].append(instance)
-    if not users:
+        by_image[instance["ImageId"]].append(instance)
+    if not by_image:
         return ()
     with translate_aws_errors("ec2 DescribeImages"):
-        filters: Any = [{"Name": "image-id", "Values": sorted(users)}]
+        filters: Any = [{"Name": "image-id", "Values": sorted(by_image)}]
         images = all_pages(ec2).describe_images(Filters=filters, IncludeDeprecated=True)["Images"]
     build_times = {image["ImageId"]: build_time(image) for image in images}
     ages = []
-    for image, nodes in users.items():
+    for image, nodes in by_image.items():
         built = build_times.get(image)
         since = built or min(node["LaunchTime"] for node in nodes)
         days = age_days(since, now)
-        ages.append(ImageAge(image, days, bool(built), tuple(sorted(node["InstanceId"] for node in nodes))))
+        instance_ids = tuple(sorted(node["InstanceId"] for node in nodes))
+        ages.append(ImageAge(image, days, exact=bool(built), instances=instance_ids))
     return tuple(sorted(ages, key=lambda age: (-age.age_days, age.image)))
 
 

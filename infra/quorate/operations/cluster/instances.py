@@ -15,8 +15,10 @@ def describe_instances(ec2: Any, ids: Iterable[str]) -> list[Any]:
     def describe(known: list[str]) -> list[Any]:
         with translate_aws_errors("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(InstanceIds=known)
-            return [
-                instance for page in pages for each in page["Reservations"] for instance in each["Instances"]
-            ]
+            instances: list[Any] = []
+            for page in pages:
+                for reservation in page["Reservations"]:
+                    instances += reservation["Instances"]
+            return instances
 
     return describe_existing(describe, ids)

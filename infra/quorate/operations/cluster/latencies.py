@@ -41,19 +41,25 @@ def zone_latencies(zones: Iterable[str], measured: Iterable[RoundTrips]) -> Zone
     samples: dict[frozenset[str], list[float]] = {}
     for report in reports:
         for zone in report.milliseconds.keys() & set(names):
-            samples.setdefault(frozenset((report.zone, zone)), []).append(report.milliseconds[zone])
-    later = "Managers with a current image start measuring two minutes after boot. Try again later"
+            pair = frozenset((report.zone, zone))
+            samples.setdefault(pair, []).append(report.milliseconds[zone])
+    hint = "Managers with a current image start measuring two minutes after boot. Try again later"
     for first, other in combinations(names, 2):
         if frozenset((first, other)) not in samples:
-            raise Unknown(f"no manager has measured the round-trip time between {first} and {other}. {later}")
+            raise Unknown(f"no manager has measured the round-trip time between {first} and {other}. {hint}")
     if not samples:
-        raise Unknown(f"no round-trip times have been measured; at least two managers are required. {later}")
+        raise Unknown(f"no round-trip times have been measured; at least two managers are required. {hint}")
     medians = {pair: statistics.median(times) for pair, times in samples.items()}
-    within = [time for pair, time in medians.items() if len(pair) == 1]
-    usual = statistics.median(within) if within else min(medians.values())
+    intra_zone = [time for pair, time in medians.items() if len(pair) == 1]
+    estimate = statistics.median(intra_zone) if intra_zone else min(medians.values())
+
+    def row(source: str) -> tuple[float, ...]:
+        pairs = (frozenset((source, target)) for target in names)
+        return tuple(round(medians.get(pair, estimate), 3) for pair in pairs)
+
     return ZoneLatencies(
-        names,
-        tuple(tuple(round(medians.get(frozenset((a, b)), usual), 3) for b in names) for a in names),
-        tuple(zone for zone in names if frozenset((zone,)) not in medians),
-        min(report.at for report in reports),
+        zones=names,
+        milliseconds=tuple(row(zone) for zone in names),
+        assumed=tuple(zone for zone in names if frozenset((zone,)) not in medians),
+        at=min(report.at for report in reports),
     )

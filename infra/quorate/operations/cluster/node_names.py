@@ -19,7 +19,7 @@ from quorate.operations.cluster.request_table import RequestTable
 
 @dataclass
 class NodeNames:
-    """Call it with a message to replace its IDs with hostnames. An ID stays if it cannot be looked up.
+    """A callable that replaces a message's IDs with hostnames. An ID stays if it cannot be looked up.
 
     It remembers names, so keep one for a whole command that terminates nodes. `keep_ids` also shows the IDs,
     for a command whose remedies are in EC2. Without `ask_ec2`, only the leader's node list is read.
@@ -35,7 +35,8 @@ class NodeNames:
 
     def __call__(self, text: str) -> str:
         self.look_up(text)
-        return with_hostnames(text, self.hostnames, self.hostnames if self.keep_ids else self._unlisted)
+        shown_with_id = self.hostnames if self.keep_ids else self._unlisted
+        return with_hostnames(text, self.hostnames, shown_with_id)
 
     def look_up(self, text: str) -> None:
         """Add the names for the IDs in `text` to `hostnames`. Each ID is searched for only once."""
@@ -43,7 +44,8 @@ class NodeNames:
             self._searched |= unknown
             self._read_list()
             if self.ask_ec2:
-                self._describe(sorted(filter(INSTANCE_ID.fullmatch, unknown - self.hostnames.keys())))
+                unnamed = unknown - self.hostnames.keys()
+                self._describe(sorted(filter(INSTANCE_ID.fullmatch, unnamed)))
 
     def wrap(self, report: Callable[[str, str], None]) -> Callable[[str, str], None]:
         """Translate the subject and the text of each progress line."""
@@ -62,13 +64,14 @@ class NodeNames:
         """Return the instance ID for any name of a node, or the name itself if no single node has it."""
         if INSTANCE_ID.fullmatch(name):
             return name
-        found: set[str] = set()
+        matches: set[str] = set()
         if not NODE_ID.fullmatch(name):
             # EC2 comes first, because an address in an old list may belong to another instance by now.
             with suppress(Unknown):
-                found = {node.instance for node in running_nodes(self.table) if name in node.names}
-        found = found or {node.instance for node in self._read_list() if name in node.names and node.instance}
-        return found.pop() if len(found) == 1 else name
+                matches = {node.instance for node in running_nodes(self.table) if name in node.names}
+        if not matches:
+            matches = {node.instance for node in self._read_list() if name in node.names and node.instance}
+        return matches.pop() if len(matches) == 1 else name
 
     def _read_list(self) -> tuple[ListedNode, ...]:
         with suppress(Unknown):
@@ -83,12 +86,12 @@ class NodeNames:
             return
         try:
             with translate_aws_errors("ec2 DescribeInstances"):
-                found = describe_instances(self.table.session.client("ec2", config=CALLS), instances)
+                described = describe_instances(self.table.session.client("ec2", config=CALLS), instances)
         except Unknown:
             self.ask_ec2 = False  # Each further attempt could delay a message by half a minute.
             return
-        own = {"Key": TAG_CLUSTER, "Value": self.table.cluster}
-        for raw in found:
-            if own in raw.get("Tags", ()) and raw.get("PrivateIpAddress"):
+        cluster_tag = {"Key": TAG_CLUSTER, "Value": self.table.cluster}
+        for raw in described:
+            if cluster_tag in raw.get("Tags", ()) and raw.get("PrivateIpAddress"):
                 self.hostnames[raw["InstanceId"]] = hostname_of(raw["PrivateIpAddress"])
                 self._unlisted.add(raw["InstanceId"])

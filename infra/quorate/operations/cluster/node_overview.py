@@ -62,20 +62,19 @@ class NodeRow:
     @property
     def selectors(self) -> frozenset[str]:
         """Its names, and the names of the sets that it belongs to."""
-        names = (
-            self.hostname,
-            self.instance,
-            self.id,
-            self.address,
-            self.slot,
-            "leader" if self.leader else "",
-        )
-        return frozenset(filter(None, (*names, self.zone, self.role, self.pool)))
+        names = [self.hostname, self.instance, self.id, self.address, self.slot]
+        names += [self.zone, self.role, self.pool]
+        if self.leader:
+            names.append("leader")
+        return frozenset(name for name in names if name)
 
 
 @dataclass
 class NodeOverview:
-    """`unknown` explains why nodes or their states are missing, and `notes` why other details are."""
+    """The rows of `quorate cluster nodes`.
+
+    `unknown` explains why nodes or their states are missing, and `notes` why other details are.
+    """
 
     nodes: list[NodeRow] = field(default_factory=list)
     report_age_seconds: float | None = None
@@ -99,7 +98,7 @@ def node_overview(table: RequestTable) -> NodeOverview:
         report, listed, plan, inventories = (threads.submit(read) for read in reads)
         instances, problems = cluster_instances(table.cluster, table.session, lambda: _members(report))
     if not instances:
-        report.result()
+        report.result()  # Raises if the table is unreadable too.
     overview.unknown += problems
     sources = _Sources(
         instances,
@@ -123,7 +122,8 @@ def node_overview(table: RequestTable) -> NodeOverview:
 
 def _members(read: Future[Report | None]) -> list[str]:
     """Return the instances that the leader counts as nodes. Some may have left their groups since."""
-    if read.exception() or (report := read.result()) is None:
+    report = None if read.exception() else read.result()
+    if report is None:
         return []
     workers = (instance for pool in report.pools for instance in pool.nodes)
     return [*(manager.instance for manager in report.managers), *workers]
@@ -138,11 +138,14 @@ def _result(read: Future[_T], source: str, problems: list[str]) -> _T | None:
 
 
 def _order(row: NodeRow) -> tuple[object, ...]:
+    # The length comes before the hostname, so that ip-10-0-0-9 sorts before ip-10-0-0-10.
     return (row.role, row.pool, row.zone, len(row.hostname), row.hostname, row.instance)
 
 
 @dataclass(frozen=True)
 class _Sources:
+    """The responses from which the rows are built."""
+
     instances: Sequence[ClusterInstance]
     report: Report | None
     listed: NodeList | None
@@ -164,20 +167,22 @@ class _Sources:
     def list_notes(self) -> list[str]:
         if (listed := self._current_list) is None:
             return [_NO_LIST]
-        return (
-            [f"the node list is too long for the details of {listed.omitted} nodes"] if listed.omitted else []
-        )
+        if listed.omitted:
+            return [f"the node list is too long for the details of {listed.omitted} nodes"]
+        return []
 
     def rows(self) -> Iterator[NodeRow]:
         by_id = {instance.id: instance for instance in self.instances}
         by_hostname = {instance.hostname: instance for instance in self.instances if instance.hostname}
         durable = defaultdict(list)
-        for volume in self.report.volumes if self.report else ():
+        volumes = self.report.volumes if self.report else ()
+        for volume in volumes:
             durable[volume.instance].append(NodeData(volume.name, "durable"))
         without_node = dict(by_id)
         for node in self._nodes():
             instance = by_id.get(node.instance) if node.instance else by_hostname.get(node.hostname)
-            without_node.pop(instance.id if instance else "", None)
+            if instance:
+                without_node.pop(instance.id, None)
             # A stale list outlives its instances.
             if instance or self.is_current or not self.instances:
                 yield self._row(node, instance or ClusterInstance(node.instance), durable)
@@ -188,7 +193,9 @@ class _Sources:
         listed = self._current_list
         nodes = list(listed.nodes) if listed else []
         if self.report and (listed is None or listed.omitted):
-            known = {key for node in nodes for key in (node.id, node.instance, node.hostname) if key}
+            known: set[str] = set()
+            for node in nodes:
+                known.update(key for key in (node.id, node.instance, node.hostname) if key)
             hostnames = {instance.id: instance.hostname for instance in self.instances}
             nodes += (
                 node for node in _reported_nodes(self.report, hostnames) if known.isdisjoint(node.names)
@@ -206,8 +213,10 @@ class _Sources:
         pool = node.pool or instance.pool
         # A former manager that is kept for its data remains in its slot's group, as a worker.
         is_manager = node.manager or (slot and state != "retained")
-        local = self._local_data(instance.id, pool)
+        data = self._local_data(instance.id, pool)
         attached = durable.get(instance.id, ()) if instance.id else ()
+        if attached:
+            data = (data or []) + list(attached)
         return NodeRow(
             hostname=node.hostname or instance.hostname,
             instance=instance.id,
@@ -223,34 +232,37 @@ class _Sources:
             instance_type=instance.type,
             load=node.load,
             disk_percent=node.disk_percent,
-            data=None if local is None and not attached else (*(local or ()), *attached),
+            data=None if data is None else tuple(data),
             engine=node.engine,
             agent=node.agent,
         )
 
     def _state(self, node: ListedNode | None, instance: ClusterInstance) -> str:
         """Return the most important fact. AWS is asked directly, so it overrules the leader's list."""
-        leaving = instance.lifecycle.startswith("Terminat")
-        joining = instance.lifecycle.startswith("Pending")
-        facts = [
-            (not instance.may_run, instance.state),
-            (instance.lifecycle == "Terminating:Retained", "retained"),
-            (leaving, "terminating"),
-            (joining, "joining"),
-            (not self.is_current, "unknown"),
-        ]
+        if state := _state_in_aws(instance):
+            return state
+        if not self.is_current:
+            return "unknown"
         if node is None:
-            return next((state for applies, state in facts if applies), "not-joined")
+            return "not-joined"
+        return self._state_in_swarm(node, instance)
+
+    def _state_in_swarm(self, node: ListedNode, instance: ClusterInstance) -> str:
+        if node.state != "ready":
+            return node.state
+        if node.manager in {"unreachable", "promoting"}:
+            return node.manager
+        is_unlabelled = node.id and not node.instance
+        if is_unlabelled and instance.id:
+            return "joining"
+        if node.slot and not node.manager:
+            return "promoting"
         # Unless the plan says otherwise, managers are always drained.
-        takes_tasks = not node.manager or (self.plan is not None and self.plan.managers_schedulable)
-        facts += [
-            (node.state != "ready", node.state),
-            (node.manager in {"unreachable", "promoting"}, node.manager),
-            (bool(node.id and instance.id) and not node.instance, "joining"),
-            (bool(node.slot) and not node.manager, "promoting"),
-            (takes_tasks and node.availability != "active", _AVAILABILITY.get(node.availability, "unknown")),
-        ]
-        return next((state for applies, state in facts if applies), "ready")
+        managers_schedulable = self.plan is not None and self.plan.managers_schedulable
+        takes_tasks = not node.manager or managers_schedulable
+        if takes_tasks and node.availability != "active":
+            return _AVAILABILITY.get(node.availability, "unknown")
+        return "ready"
 
     def _local_data(self, instance: str, pool: str) -> list[NodeData] | None:
         if (inventory := self.inventories.get(instance)) is None:
@@ -265,25 +277,43 @@ class _Sources:
         return sorted(data, key=lambda item: (item.storage, item.name))
 
 
+def _state_in_aws(instance: ClusterInstance) -> str:
+    """Return the state of an instance that is launching, leaving or not running, or an empty string."""
+    if not instance.may_run:
+        return instance.state
+    if instance.lifecycle == "Terminating:Retained":
+        return "retained"
+    if instance.lifecycle.startswith("Terminat"):
+        return "terminating"
+    if instance.lifecycle.startswith("Pending"):
+        return "joining"
+    return ""
+
+
 def _reported_nodes(report: Report, hostnames: Mapping[str, str]) -> Iterator[ListedNode]:
     """Yield what the report says about each node, which is all that an older leader provides."""
-    versions = {instance: versions for versions in report.versions for instance in versions.instances}
+    versions = {instance: entry for entry in report.versions for instance in entry.instances}
 
     def listed(instance: str, **known: Any) -> ListedNode:
         node = replace(ListedNode("", instance=instance, state="ready"), **known)
-        found = versions.get(instance)
-        return replace(node, engine=found.engine, agent=found.agent) if found else node
+        version = versions.get(instance)
+        return replace(node, engine=version.engine, agent=version.agent) if version else node
 
     for manager in report.managers:
         status = "reachable" if manager.reachable else "unreachable"
-        status = "leader" if manager.name == report.leader else status
+        if manager.name == report.leader:
+            status = "leader"
         yield listed(
             manager.instance, hostname=manager.name, zone=manager.zone, slot=manager.slot, manager=status
         )
     for pool in report.pools:
         # A node without labels is reported by its node ID, and is listed as its instance instead.
-        for instance in (key for key in pool.nodes if key.startswith("i-")):
+        for instance in pool.nodes:
+            if not instance.startswith("i-"):
+                continue
             hostname = hostnames.get(instance, "")
             reason = "ready" if pool.nodes[instance] else report.resting.get(hostname, "unschedulable")
-            fact = "availability" if reason in _AVAILABILITY else "state"
-            yield listed(instance, hostname=hostname, pool=pool.name, **{fact: reason})
+            if reason in _AVAILABILITY:
+                yield listed(instance, hostname=hostname, pool=pool.name, availability=reason)
+            else:
+                yield listed(instance, hostname=hostname, pool=pool.name, state=reason)

@@ -109,19 +109,20 @@ def run_task(
         names = NodeNames(table)
         with names.in_errors():
             operation = Operation(request, check, pool, size, hold_seconds, _by_instance(pace, names))
-            return _named(run_operation(table, operation, lambda line: say(names(line))), names)
+            result = run_operation(table, operation, lambda line: say(names(line)))
+            return _named(result, names)
     except QuorateError as error:
-        return _result(
-            error.exit_code, str(error), code=error.code if isinstance(error, RequestFailed) else ""
-        )
+        code = error.code if isinstance(error, RequestFailed) else ""
+        return _result(error.exit_code, str(error), code=code)
 
 
 def _by_instance(pace: Pace, names: NodeNames) -> Pace:
     """Convert the node IDs and addresses in `only`, which a pool's group does not know."""
-    only = (
-        names.instance_of(name) if NODE_ID.fullmatch(name) or name.replace(".", "").isdigit() else name
-        for name in pace.only
-    )
+    only = []
+    for name in pace.only:
+        is_address = name.replace(".", "").isdigit()
+        needs_lookup = NODE_ID.fullmatch(name) or is_address
+        only.append(names.instance_of(name) if needs_lookup else name)
     return replace(pace, only=tuple(only))
 
 
@@ -157,21 +158,23 @@ def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], 
     """Check every roll, and then roll the managers and each pool. An interrupted pool goes first."""
     request = operation.request
     record = table.roll()
-    pools = [
-        pool
-        for group in group_states(table.cluster, table.session)
-        if (pool := table.names.slot_or_pool(group.name)[1])
-    ]
-    pools.sort(key=lambda pool: record is None or pool not in record.nodes)
+    pools = []
+    for group in group_states(table.cluster, table.session):
+        _, pool = table.names.slot_or_pool(group.name)
+        if pool:
+            pools.append(pool)
+    interrupted = record.nodes if record else ()
+    # False sorts first, so the interrupted pool comes before the others.
+    pools.sort(key=lambda pool: pool not in interrupted)
     steps = [replace(operation, request=replace(request, kind=ROLL_MANAGERS))]
     steps += [replace(operation, request=replace(request, kind=ROLL), pool=pool) for pool in pools]
     # Pools cannot be forecast during another operation, nor fully by an older leader.
-    partial = record or find_open(table) or not current_report(table).agent
-    checks = [
-        run_operation(table, replace(step, check=True), report) for step in steps[: 1 if partial else None]
-    ]
+    managers_only = record or find_open(table) or not current_report(table).agent
+    checked_steps = steps[:1] if managers_only else steps
+    checks = [run_operation(table, replace(step, check=True), report) for step in checked_steps]
     if operation.check or any(result["failed"] for result in checks):
-        merged = _merge_checks(checks, ["Each pool will be checked before its roll"] if partial else [])
+        notes = ["Each pool will be checked before its roll"] if managers_only else []
+        merged = _merge_checks(checks, notes)
         if refused := [result["forecast"]["refused"] for result in checks if result["failed"]]:
             heading = "the upgrade would be refused" if operation.check else "the upgrade was refused"
             merged["msg"] = list_obstacles(heading, *refused)
@@ -197,7 +200,8 @@ def _describe_outdated(table: RequestTable) -> str:
     """Check the result of an upgrade, during which another image may have been published."""
     groups = group_states(table.cluster, table.session)
     count = len(outdated_managers(table, groups))
-    count += sum(map(len, outdated_by_pool(table.cluster, table.session, groups).values()))
+    by_pool = outdated_by_pool(table.cluster, table.session, groups)
+    count += sum(len(instances) for instances in by_pool.values())
     if count:
         return f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
     return "All nodes run the current image and launch template"
@@ -206,7 +210,8 @@ def _describe_outdated(table: RequestTable) -> str:
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
     """Combine the results of checks into one, which is refused if any of them is."""
     refused = [result for result in checks if result["failed"]]
-    first = (refused or checks)[0]
+    reported = refused or checks
+    first = reported[0]
     forecasts = [result["forecast"] for result in checks]
     merged = dict(first["forecast"])
     for key in ("services", "changes", "notes", "replicated", "active"):
@@ -217,7 +222,7 @@ def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[st
     changed = not refused and any(result["changed"] for result in checks)
     return first | {
         "changed": changed,
-        "msg": "\n".join(result["msg"] for result in refused or checks),
+        "msg": "\n".join(result["msg"] for result in reported),
         "forecast": merged,
     }
 
@@ -254,9 +259,8 @@ def _replace_managers(
             EXIT_SUCCESS, text, changed=bool(active), forecast=json.loads(DrainForecast("").to_json())
         )
     if not request.nodes:
-        return _answer_result(request, StewardAnswer(request.id, DONE)) | {
-            "msg": "every manager is up to date"
-        }
+        result = _answer_result(request, StewardAnswer(request.id, DONE))
+        return result | {"msg": "every manager is up to date"}
     if active or current_report(table).agent:
         return _forecast(table, request) if operation.check else _execute(table, request, report)
     if operation.check:
@@ -285,38 +289,39 @@ def _change_pool(table: RequestTable, operation: Operation, report: Callable[[st
 
     with holding(table, pool, request, operation.hold_seconds, show) as progress:
         if request.kind == "scale":
-            done = scale_pool(table, pool, operation.size, request, progress)
+            scaling = scale_pool(table, pool, operation.size, request, progress)
         else:
-            done = roll_pool(table, pool, pace, request, progress)
-    changed = done.size_before != done.size or bool(done.came or done.went or operation.hold_seconds)
-    text = f"pool {pool.pool} has {counted(done.size, 'node')}"
-    return _result(EXIT_SUCCESS, text, changed=changed, answer=asdict(done))
+            scaling = roll_pool(table, pool, pace, request, progress)
+    resized = scaling.size_before != scaling.size
+    changed = bool(resized or scaling.came or scaling.went or operation.hold_seconds)
+    text = f"pool {pool.pool} has {counted(scaling.size, 'node')}"
+    return _result(EXIT_SUCCESS, text, changed=changed, answer=asdict(scaling))
 
 
 def _forecast(table: RequestTable, request: Request) -> dict[str, Any]:
     return _forecast_result(request, forecast(table, request))
 
 
-def _forecast_result(request: Request, found: DrainForecast) -> dict[str, Any]:
-    document = json.loads(found.to_json())
-    if found.refused:
-        refusal = list_obstacles(f"the {request.command} would be refused", found.refused)
-        return _result(EXIT_FAILURE, refusal, code=found.code, forecast=document)
-    text = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
+def _forecast_result(request: Request, plan: DrainForecast) -> dict[str, Any]:
+    document = json.loads(plan.to_json())
+    if plan.refused:
+        refusal = list_obstacles(f"the {request.command} would be refused", plan.refused)
+        return _result(EXIT_FAILURE, refusal, code=plan.code, forecast=document)
+    text = f"{request.command} would change {', '.join(plan.changes) or 'nothing'}"
     if request.kind in {REPLACE, ROLL_MANAGERS}:
-        text = f"managers would be replaced in this order: {', '.join(found.changes)}"
-    return _result(EXIT_SUCCESS, text, changed=bool(found.changes), forecast=document)
+        text = f"managers would be replaced in this order: {', '.join(plan.changes)}"
+    return _result(EXIT_SUCCESS, text, changed=bool(plan.changes), forecast=document)
 
 
 def _execute(table: RequestTable, request: Request, report: Callable[[str], None]) -> dict[str, Any]:
-    request, before = submit(table, request)
-    if before:
+    request, was_active = submit(table, request)
+    if was_active:
         by = f"already requested by {request.by} at {request.at}"
         report(f"{now()}  {request.command}  {by}: following that request")
     response = follow(table, request, lambda event: report(f"{event.at}  {event.about}  {event.text}"))
-    return _answer_result(
-        request, explained(table, response) if request.kind in {REPLACE, ROLL_MANAGERS} else response
-    )
+    if request.kind in {REPLACE, ROLL_MANAGERS}:
+        response = explained(table, response)
+    return _answer_result(request, response)
 
 
 def _answer_result(request: Request, response: StewardAnswer) -> dict[str, Any]:
@@ -328,24 +333,24 @@ def _answer_result(request: Request, response: StewardAnswer) -> dict[str, Any]:
 
 
 def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
-    found = require_size(pool, size)
-    change = f"pool {pool.pool} would scale from {found.desired} to {counted(size, 'node')}"
-    if size > len(found.staying):
-        require_addresses(table.report(), pool.pool, size - len(found.staying))
-    if size >= len(found.staying):
-        same = found.desired == size == len(found.staying)
+    current = require_size(pool, size)
+    change = f"pool {pool.pool} would scale from {current.desired} to {counted(size, 'node')}"
+    if size > len(current.staying):
+        require_addresses(table.report(), pool.pool, size - len(current.staying))
+    if size >= len(current.staying):
+        same = current.desired == size == len(current.staying)
         text = f"pool {pool.pool} has {counted(size, 'node')}: nothing would change" if same else change
         return _result(EXIT_SUCCESS, text, changed=not same, forecast=json.loads(DrainForecast("").to_json()))
-    would = forecast_scale_in(table, pool, found, size, request)
-    document = json.loads(would.to_json())
-    if would.refused:
+    plan = forecast_scale_in(table, pool, current, size, request)
+    document = json.loads(plan.to_json())
+    if plan.refused:
         return _result(
             EXIT_FAILURE,
-            list_obstacles("the scaling would be refused", would.refused),
-            code=would.code,
+            list_obstacles("the scaling would be refused", plan.refused),
+            code=plan.code,
             forecast=document,
         )
-    text = f"{change}: {', '.join(would.chosen)} would be terminated"
+    text = f"{change}: {', '.join(plan.chosen)} would be terminated"
     return _result(EXIT_SUCCESS, text, changed=True, forecast=document)
 
 
@@ -360,21 +365,22 @@ def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace:
             forecast=document,
         )
     candidates = pool.instances() if pace.instances else outdated(pool, pace.only)
-    behind = [instance for instance in candidates if instance.id in plan.chosen]
-    if not behind:
-        which = "every selected node" if pace.only else "every node"
-        text = f"{which} of pool {pool.pool} is up to date: nothing would change"
+    chosen = [instance for instance in candidates if instance.id in plan.chosen]
+    if not chosen:
+        subject = "every selected node" if pace.only else "every node"
+        text = f"{subject} of pool {pool.pool} is up to date: nothing would change"
     else:
         wanted = pool.next_launch()
-        now_as = [
+        descriptions = [
             f"{instance.host} ({instance.id}, {instance.launch.image}, template {instance.launch.template})"
-            for instance in behind
+            for instance in chosen
         ]
+        listed = ", ".join(descriptions)
         text = (
-            f"{counted(len(behind), 'node')} of pool {pool.pool} would be replaced: {', '.join(now_as)}. "
+            f"{counted(len(chosen), 'node')} of pool {pool.pool} would be replaced: {listed}. "
             f"New nodes use {wanted.image} and template {wanted.template}"
         )
-    return _result(EXIT_SUCCESS, text, changed=bool(behind), forecast=document)
+    return _result(EXIT_SUCCESS, text, changed=bool(chosen), forecast=document)
 
 
 def _result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:

@@ -17,13 +17,13 @@ _PASSWORDS = SecretMask()
 
 @dataclass
 class ProbeOutput:
-    """Reads each task's output at most once. A failed read becomes part of the message."""
+    """A cache of the tasks' health probe output. A failed read becomes part of the message."""
 
     table: RequestTable
     _known: dict[str, str] = field(default_factory=dict)
 
     def describe(self, task_id: str, hostname: str, mask: Callable[[str], str] = _PASSWORDS) -> str:
-        """`mask` hides secrets. The default knows no values, and hides what is written like a password."""
+        """Describe a task's probe. `mask` hides secrets; the default hides only password-like text."""
         if task_id not in self._known:
             try:
                 self._known[task_id] = self._read(task_id, hostname, mask)
@@ -34,9 +34,12 @@ class ProbeOutput:
     def add_to_report(self, report: Report) -> Report:
         """Append the output to the first warnings about health checks."""
         warnings = list(report.warnings)
-        found = [(index, task) for index, warning in enumerate(warnings) if (task := unhealthy_task(warning))]
-        for index, task in found[:MAX_PROBES]:
-            message = f"{warnings[index].message}; {self.describe(*task)}"
+        unhealthy = []
+        for index, warning in enumerate(warnings):
+            if task := unhealthy_task(warning):
+                unhealthy.append((index, task))
+        for index, (task_id, hostname) in unhealthy[:MAX_PROBES]:
+            message = f"{warnings[index].message}; {self.describe(task_id, hostname)}"
             warnings[index] = replace(warnings[index], message=message)
         return replace(report, warnings=tuple(warnings))
 

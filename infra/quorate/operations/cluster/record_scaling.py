@@ -13,6 +13,7 @@ from quorate.errors import Unknown, UsageError
 from quorate.swarm.retry import Backoff, Deadline
 
 POLL_SECONDS = 5.0  # a third of the time between two reports, so that none is missed
+_STALE_POLLS = 4
 
 
 @dataclass
@@ -33,12 +34,14 @@ class ScalingRecorder:
         last = self.read()
         self._begin()
         # The existing report may be stale.
-        if last is None or time.time() - last.at > 4 * POLL_SECONDS:
+        if last is None or time.time() - last.at > _STALE_POLLS * POLL_SECONDS:
             self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
             self._add(last)
         rounds = Backoff(POLL_SECONDS, POLL_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
-        for _ in filter(None, rounds):  # Round 0 was the read above.
+        for number in rounds:
+            if number == 0:
+                continue  # Round 0 was the read above.
             try:
                 report = self.read()
                 problem = ""
@@ -76,6 +79,8 @@ class ScalingRecorder:
         except OSError as error:
             raise Unknown(f"{str(self.path)!r:.80} cannot be written: {error.strerror}") from None
         self.count += 1
-        for decision in report.decisions if since else ():
-            if since and decision not in since.decisions:
+        if since is None:
+            return
+        for decision in report.decisions:
+            if decision not in since.decisions:
                 self.say(f"{decision.about}: {decision.text}")

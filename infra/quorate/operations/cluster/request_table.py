@@ -83,7 +83,8 @@ class RequestTable(Table):
 
     def post(self, request: Request, after: Request | None) -> bool:
         """Write a request if `after` is still the latest one. Return whether it was written."""
-        return self._write_request(REQUEST_ITEM, request, _holds(after) if after else when(NO_ITEM))
+        condition = _holds(after) if after else when(NO_ITEM)
+        return self._write_request(REQUEST_ITEM, request, condition)
 
     def post_check(self, request: Request) -> None:
         """Submit a check, replacing any previous one."""
@@ -177,7 +178,7 @@ class RequestTable(Table):
 
     def _report_items(self, instances: Iterable[str]) -> dict[str, str]:
         """Map the ID of each instance's report item to the instance."""
-        _, partition, _, _, account, *_ = self.caller().split(":")
+        _arn, partition, _service, _region, account, *_ = self.caller().split(":")
         region = str(self.session.region_name)
         return {node_report_item(partition, region, account, instance): instance for instance in instances}
 

@@ -29,8 +29,9 @@ CALLER_PID = "QUORATE_CALLER_PID"
 """The environment variable that lets the task notice when this process has been killed."""
 INTERRUPT_SECONDS = 0.5  # how often ansible-runner checks for an interrupt
 
-FAILED, UNREACHABLE = 2, 4
-"""Bits of ansible-playbook's exit code. A syntax error in the playbook also gives 4."""
+# Bits of ansible-playbook's exit code. A syntax error in the playbook also gives 4.
+FAILED = 2
+UNREACHABLE = 4
 OTHER_REASONS = {
     1: "Ansible reported an error",
     UNREACHABLE: "invalid playbook",
@@ -66,31 +67,40 @@ class PlaybookRun:
         try:
             event = json.loads(line)
             data = event["event_data"]
-            shown = event["stdout"]
+            output = event["stdout"]
         except (KeyError, TypeError, ValueError):
-            found = re.search(r"ERROR\S* *(.+)", line)
-            self.complaint = self.complaint or (found[1] if found else "")
+            error = re.search(r"ERROR\S* *(?P<message>.+)", line)
+            if error and not self.complaint:
+                self.complaint = error["message"]
             return line if self.verbose else None
-        ours = data.get("task_action") == TASK_ACTION
+        is_request_task = data.get("task_action") == TASK_ACTION
         match event["event"]:
-            case "runner_on_ok" if ours:
+            case "runner_on_ok" if is_request_task:
                 self.result = data["res"]
             case "runner_on_failed" | "runner_on_unreachable":
                 # Without an exit code, Ansible rejected the task before it ran.
-                self.result = data["res"] if ours and "exit_code" in data["res"] else self.result
+                if is_request_task and "exit_code" in data["res"]:
+                    self.result = data["res"]
                 self.failure = f"{data['host']}, task {data['task']!r}: {_reason(data['res'])}"
-        progress = ours and event["event"] == "verbose"
-        self.answered = self.answered or progress
-        return shown if shown and (progress or self.verbose) else None
+        is_progress = is_request_task and event["event"] == "verbose"
+        if is_progress:
+            self.answered = True
+        if output and (is_progress or self.verbose):
+            return str(output)
+        return None
 
     def error(self, playbook: str, code: int) -> QuorateError | None:
         """Return the error for the run's exit code, or None on success."""
         if code == 0:
             return None
-        if self.result and self.result["exit_code"] and not self.result.keys() & {"answer", "forecast"}:
-            return ERRORS[self.result["exit_code"]](self.result["msg"])
+        if self.result and self.result["exit_code"]:
+            has_response = "answer" in self.result or "forecast" in self.result
+            if not has_response:
+                error_type = ERRORS[self.result["exit_code"]]
+                return error_type(self.result["msg"])
         if self.failure and code in (FAILED, UNREACHABLE, FAILED | UNREACHABLE):
-            return (Failed if code & FAILED else Unknown)(f"{playbook} failed on {self.failure}")
+            message = f"{playbook} failed on {self.failure}"
+            return Failed(message) if code & FAILED else Unknown(message)
         reason = OTHER_REASONS.get(code, f"Ansible exited with code {code}")
         return Unknown(f"{playbook}: {reason}: {self.complaint or 'run it again with -v for details'}")
 
@@ -98,7 +108,8 @@ class PlaybookRun:
 def _reason(result: Mapping[str, Any]) -> str:
     """Return a failed task's message and standard error as one line."""
     parts = [str(result[key]) for key in ("msg", "stderr") if result.get(key)]
-    return " ".join(": ".join(parts).removeprefix("Task failed: ").split()) or "no error message"
+    message = ": ".join(parts).removeprefix("Task failed: ")
+    return " ".join(message.split()) or "no error message"
 
 
 def run_playbook(
@@ -157,6 +168,7 @@ def task_options(options: Mapping[str, Any]) -> dict[str, Any]:
 def _literal_variables(variables: Mapping[str, Any]) -> str:
     """Return a variables file in which Ansible evaluates nothing."""
     for name, value in variables.items():
+        # Python decodes the bytes of an argument that are not UTF-8 as surrogates.
         if re.search(r"[\ud800-\udfff]", json.dumps(value, ensure_ascii=False)):
             raise UsageError(f"invalid {name} {value!r:.80}: expected UTF-8 text")
     # Tag the whole mapping. On a single string, the tag would make Ansible read "no" or "010" as other types.
@@ -166,14 +178,18 @@ def _literal_variables(variables: Mapping[str, Any]) -> str:
 def _command(name: str, folder: Path, check: bool) -> list[str]:
     """Return the runner's command line. Both programs run as modules, because they may not be on PATH."""
     playbook = ["-P", "-m", "ansible", "playbook", str(resource_path(f"ansible/playbooks/{name}.yml"))]
+    if check:
+        playbook.append("--check")
+    # On Linux, also stop tasks other than `quorate_request` if this process is killed.
+    wrapper = ["setpriv", "--pdeathsig=INT"] if shutil.which("setpriv") else []
+    runner = [sys.executable, "-P", "-m", "ansible_runner", "run", str(folder), "--json", "--omit-env-files"]
     return [
-        # On Linux, also stop tasks other than `quorate_request` if this process is killed.
-        *(["setpriv", "--pdeathsig=INT"] if shutil.which("setpriv") else []),
-        *(sys.executable, "-P", "-m", "ansible_runner", "run", str(folder), "--json", "--omit-env-files"),
+        *wrapper,
+        *runner,
         f"--project-dir={_working_directory(folder)}",
         f"--playbook={name}.yml",  # required, but not passed to a custom binary
         f"--binary={sys.executable}",
-        f"--cmdline={shlex.join([*playbook, '--check'] if check else playbook)}",
+        f"--cmdline={shlex.join(playbook)}",
     ]
 
 
@@ -194,7 +210,9 @@ def _environment(folder: Path) -> dict[str, str]:
         "LC_ALL": "C.UTF-8",  # Ansible does not start without a UTF-8 locale.
         CALLER_PID: str(os.getpid()),
     }
-    return environment | _macos_environment() if sys.platform == "darwin" else environment
+    if sys.platform == "darwin":
+        environment |= _macos_environment()
+    return environment
 
 
 def _macos_environment() -> dict[str, str]:

@@ -15,12 +15,15 @@ LeaderShell = Callable[[str, bytes], bytes]
 
 def sampler_page(shell: LeaderShell, address: PageAddress, seconds: float, max_bytes: int) -> FetchedPage:
     """Return the page, or why it is missing. Raises ValueError if the host is not an IPv4 address."""
+    # Bash opens the connection as descriptor 3, sends its input there, and prints the response.
     connect = f"exec 3<>/dev/tcp/{IPv4Address(address.host)}/{address.port}"
     script = f"{connect} && cat >&3 && head -c {max_bytes} <&3"
-    late = f"[ $? != 124 ] || echo timed out after {seconds} s >&2; exit 1"
-    command = f"timeout {seconds} bash -c {shlex.quote(script)} || {{ {late}; }}"
+    # `timeout` exits with 124 when the time has passed.
+    on_failure = f"[ $? != 124 ] || echo timed out after {seconds} s >&2; exit 1"
+    command = f"timeout {seconds} bash -c {shlex.quote(script)} || {{ {on_failure}; }}"
     try:
         return read_page(shell(command, address.request))
     except Unknown as error:
         # Bash reports a failed connection only as text: "bash: /dev/tcp/HOST/PORT: Connection refused".
-        return FetchedPage(trouble=str(error).rpartition(": ")[2].lower())
+        reason = str(error).rpartition(": ")[2]
+        return FetchedPage(trouble=reason.lower())

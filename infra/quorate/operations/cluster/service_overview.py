@@ -29,7 +29,7 @@ _MODES = {"Global": "global", "ReplicatedJob": "replicated-job", "GlobalJob": "g
 
 @dataclass(frozen=True)
 class ServicePort:
-    """`mode` is ingress or host. `published` is 0 if each node chooses the port."""
+    """A service's port. `mode` is ingress or host. `published` is 0 if each node chooses the port."""
 
     published: int
     target: int
@@ -80,17 +80,24 @@ def read_rows(
 ) -> list[ServiceRow]:
     """Like `service_overview`. `among` has the filters of a task list that includes all selected services."""
     raws = {raw["ID"]: raw for raw in engine.objects("service").values()}
-    every = [read_service(raw) for raw in raws.values()]
-    runs: dict[str, list[SwarmService]] = {service.name: [] for service in every if service.is_job}
-    for run in (service for service in every if service.run_of in runs):
-        runs[run.run_of].append(run)
-    services = _select([service for service in every if service.run_of not in runs], selectors)
-    owners = {run.id: service.id for service in services for run in (service, *runs.get(service.name, ()))}
+    all_services = [read_service(raw) for raw in raws.values()]
+    runs: dict[str, list[SwarmService]] = {service.name: [] for service in all_services if service.is_job}
+    for service in all_services:
+        if service.run_of in runs:
+            runs[service.run_of].append(service)
+    services = _select([service for service in all_services if service.run_of not in runs], selectors)
+    owners = {}  # maps the ID of a service or a run to the service whose row shows its tasks
+    for service in services:
+        owners[service.id] = service.id
+        for run in runs.get(service.name, ()):
+            owners[run.id] = service.id
     tasks = defaultdict(list)
     for task in engine.task_history(owners, among=among):
         tasks[owners.get(task.service)].append(task)
-    states = ((s, service_state(s, tasks[s.id], now, runs.get(s.name, ()))) for s in services)
-    rows = (_row(service, raws[service.id], state, tasks[service.id]) for service, state in states)
+    rows = []
+    for service in services:
+        state = service_state(service, tasks[service.id], now, runs.get(service.name, ()))
+        rows.append(_row(service, raws[service.id], state, tasks[service.id]))
     return sorted(rows, key=lambda row: row.name)
 
 
@@ -101,12 +108,15 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
     known = {name for service in services for name in names(service)}
     for selector in selectors:
         if selector not in known:
-            near = "".join(f" (did you mean {name!r}?)" for name in get_close_matches(selector, known, n=1))
+            similar = get_close_matches(selector, known, n=1)
+            hint = f" (did you mean {similar[0]!r}?)" if similar else ""
             raise UsageError(
-                f"no service or stack is named {selector!r:.80}{near}. Run `quorate cluster services` to "
+                f"no service or stack is named {selector!r:.80}{hint}. Run `quorate cluster services` to "
                 "list them all"
             )
-    return [service for service in services if not selectors or not names(service).isdisjoint(selectors)]
+    if not selectors:
+        return services
+    return [service for service in services if names(service).intersection(selectors)]
 
 
 def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[ServiceTask]) -> ServiceRow:
@@ -117,14 +127,15 @@ def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[S
         state = replace(state, phase=Phase.FAILED, cause=cause)
     # The last exit of any other service was a crash.
     completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
+    causes = (state.cause, _update_note(service))
     return ServiceRow(
         name=service.name,
         id=service.id,
         stack=service.labels.get(LABEL_STACK, ""),
-        mode=next((_MODES[mode] for mode in service.spec.get("Mode") or {} if mode in _MODES), "replicated"),
+        mode=_mode(service),
         state=state.phase.value,
         healthy=state.healthy,
-        cause="; ".join(filter(None, (state.cause, _update_note(service)))),
+        cause="; ".join(cause for cause in causes if cause),
         update=service.update,
         ready=state.ready,
         desired=state.desired if count is None else count,
@@ -134,6 +145,13 @@ def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[S
         next_run=state.next_run,
         pending_image="" if image == service.image else service.image,
     )
+
+
+def _mode(service: SwarmService) -> str:
+    for mode in service.spec.get("Mode") or {}:
+        if mode in _MODES:
+            return _MODES[mode]
+    return "replicated"
 
 
 def _serving_image(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
@@ -152,7 +170,9 @@ def _update_note(service: SwarmService) -> str:
 
 def _ports(raw: Raw) -> tuple[ServicePort, ...]:
     # The endpoint has the ports that Swarm has chosen, but it is empty until they are allocated.
-    ports = (raw.get("Endpoint") or {}).get("Ports") or (raw["Spec"].get("EndpointSpec") or {}).get("Ports")
+    endpoint = raw.get("Endpoint") or {}
+    endpoint_spec = raw["Spec"].get("EndpointSpec") or {}
+    ports = endpoint.get("Ports") or endpoint_spec.get("Ports")
     return tuple(
         ServicePort(
             port.get("PublishedPort", 0),

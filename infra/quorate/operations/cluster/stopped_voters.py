@@ -55,14 +55,14 @@ def voter_states(cluster: str, session: Session, report: Report) -> VoterStates:
     ec2 = session.client("ec2", config=SHORT_CALLS)
     with suppress(Unknown):  # One instance in a disrupted zone fails the whole call.
         return compare(report, _describe(ec2, cluster, report.at, report.managers))
-    found: dict[str, Any] = {}
+    described: dict[str, Any] = {}
     unknown: dict[str, str] = {}
     for voter in report.managers:
         try:
-            found |= _describe(ec2, cluster, report.at, [voter])
+            described |= _describe(ec2, cluster, report.at, [voter])
         except Unknown as error:
             unknown[voter.name] = str(error)
-    return replace(compare(report, found), unknown=unknown)
+    return replace(compare(report, described), unknown=unknown)
 
 
 def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> VoterStates:
@@ -75,6 +75,9 @@ def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> Voter
         for manager in report.managers
         if states.get(manager.name) in NOT_RUNNING
     )
+    if len(stopped) != 1:
+        return VoterStates(stopped)
+    (voter,) = stopped
     running = Counter(
         manager.zone
         for manager in report.managers
@@ -82,28 +85,24 @@ def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> Voter
     )
     # A roll terminates one extra voter at a time, after its successor has joined. The others keep the quorum.
     # A leader steps down first, so its successor has reported by then.
-    rolled = (
-        len(stopped) == 1
-        and stopped[0].state in TERMINATED
-        and stopped[0].reachable
-        and stopped[0].name != report.leader
-        and running == Counter(report.planned)
-        and 2 * running.total() > len(report.managers)
-    )
-    return VoterStates(replaced=frozenset({stopped[0].name})) if rolled else VoterStates(stopped)
+    is_terminated_follower = voter.state in TERMINATED and voter.reachable and voter.name != report.leader
+    matches_plan = running == Counter(report.planned)
+    has_majority = running.total() > len(report.managers) // 2
+    if is_terminated_follower and matches_plan and has_majority:
+        return VoterStates(replaced=frozenset({voter.name}))
+    return VoterStates(stopped)
 
 
 def _describe(ec2: Any, cluster: str, at: float, voters: Sequence[ReportedManager]) -> dict[str, Any]:
-    by_id = {
-        raw["InstanceId"]: raw for raw in describe_instances(ec2, [manager.instance for manager in voters])
-    }
-    found = {
-        manager.name: by_id.get(manager.instance)
-        if manager.instance
-        else _in_slot(ec2, cluster, manager.slot, at)
-        for manager in voters
-    }
-    return {name: raw for name, raw in found.items() if raw}
+    instance_ids = [voter.instance for voter in voters]
+    by_id = {raw["InstanceId"]: raw for raw in describe_instances(ec2, instance_ids)}
+    by_name = {}
+    for voter in voters:
+        if voter.instance:
+            by_name[voter.name] = by_id.get(voter.instance)
+        else:
+            by_name[voter.name] = _in_slot(ec2, cluster, voter.slot, at)
+    return {name: raw for name, raw in by_name.items() if raw}
 
 
 def _in_slot(ec2: Any, cluster: str, slot: str, at: float) -> Any:
@@ -119,9 +118,10 @@ def _in_slot(ec2: Any, cluster: str, slot: str, at: float) -> Any:
     ]
     with translate_aws_errors("ec2 DescribeInstances"):
         pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
-        found = [raw for page in pages for each in page["Reservations"] for raw in each["Instances"]]
-    return max(
-        (raw for raw in found if raw["LaunchTime"].timestamp() <= at),
-        key=lambda raw: (raw["State"]["Name"] not in NOT_RUNNING, raw["LaunchTime"]),
-        default=None,
-    )
+        instances: list[Any] = []
+        for page in pages:
+            for reservation in page["Reservations"]:
+                instances += reservation["Instances"]
+    existing = [raw for raw in instances if raw["LaunchTime"].timestamp() <= at]
+    running = [raw for raw in existing if raw["State"]["Name"] not in NOT_RUNNING]
+    return max(running or existing, key=lambda raw: raw["LaunchTime"], default=None)

@@ -12,21 +12,24 @@ from quorate.swarm.cloud.inventory_store import decode
 
 
 def zonal_data(table: RequestTable) -> list[str]:
-    """Leave out volumes that nothing uses, such as a database's earlier copy. Raises Unknown."""
+    """Describe each item, except unused volumes such as a database's earlier copy. Raises Unknown."""
     registry = None
-    if (plan := table.plan()) and plan.durable_volumes:  # Otherwise an operator may not read the item.
+    plan = table.plan()
+    if plan and plan.durable_volumes:  # Otherwise an operator may not read the item.
         registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
-    found = {
+    volumes = registry.volumes if registry else ()
+    descriptions = {
         f"volume {volume.name} ({volume.zone})"
-        for volume in (registry.volumes if registry else ())
+        for volume in volumes
         if volume.role is Role.ACTIVE and volume.phase is not Phase.FREE
     }
     with suppress(ValueError):  # The leader rewrites a malformed item.
-        for inventory in (table.read_item(INVENTORY_ITEM, decode) or {}).values():
-            found.update(f"{mount} (one node)" for mount in inventory.data if mount.services)
-    found.update(
+        inventories = table.read_item(INVENTORY_ITEM, decode) or {}
+        for inventory in inventories.values():
+            descriptions.update(f"{mount} (one node)" for mount in inventory.data if mount.services)
+    descriptions.update(
         f"database {entry.name} (no standby)"
         for entry in read_databases(table).instances
         if not entry.multi_az
     )
-    return sorted(found)
+    return sorted(descriptions)
