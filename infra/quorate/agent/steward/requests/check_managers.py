@@ -25,14 +25,18 @@ from quorate.swarm.state.snapshot import Node
 def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainForecast | None:
     """Forecast the request. Return None while inventories are being fetched."""
     targets = in_order(view, [_resolve(view, request, name) for name in request.nodes])
-    chosen = {host.id: next((node.id for node in view.nodes_of(host)), "") for host in targets}
+    chosen = {}
+    nodes: list[Node] = []
+    for host in targets:
+        host_nodes = view.nodes_of(host)
+        chosen[host.id] = host_nodes[0].id if host_nodes else ""
+        nodes += [node for node in host_nodes if not node.down]
     if workers := ", ".join(host.id for host in targets if host.slot is None):
         return DrainForecast(request.id, f"not a manager: {workers}", chosen=chosen, code=ReasonCode.INVALID)
     checker = TerminationChecker(view, draft)
     assessments = [checker.check(host.id, delete_volumes=request.delete_volumes) for host in targets]
     if any(assessment.pending for assessment in assessments):
         return None
-    nodes = [node for host in targets for node in view.nodes_of(host) if not node.down]
     # The successor is schedulable before its predecessor is drained, so there is always a spare node.
     forecast, service_refusals = forecast_roll(view, replace(request, count=1), nodes, draft)
     refusals = [
@@ -55,7 +59,12 @@ def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainFo
 
 def in_order(view: ClusterView, targets: Sequence[Assignment]) -> list[Assignment]:
     """Put the leader last, so that a roll causes only one election."""
-    return sorted(targets, key=lambda host: (host.id == view.snapshot.instance_id, host.slot or ""))
+
+    def order(host: Assignment) -> tuple[bool, str]:
+        is_leader = host.id == view.snapshot.instance_id
+        return is_leader, host.slot or ""
+
+    return sorted(targets, key=order)
 
 
 def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str:
@@ -80,12 +89,12 @@ def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str
 
 def describe_tolerance(view: ClusterView) -> str:
     """Say which further failures the quorum survives."""
-    found = _tolerance(view, view.members)
-    if found.tolerates is None or not found.tolerates.nodes:
+    tolerance = _tolerance(view, view.members)
+    if tolerance.tolerates is None or not tolerance.tolerates.nodes:
         return "no manager may fail"
-    fatal = ", ".join(failure.name for failure in found.fatal if failure.kind == "zone")
+    fatal = ", ".join(failure.name for failure in tolerance.fatal if failure.kind == "zone")
     zones = f"but not zone {fatal}" if fatal else "or any one zone"
-    return f"{found.tolerates.nodes} of {len(view.members)} managers may fail, {zones}"
+    return f"{tolerance.tolerates.nodes} of {len(view.members)} managers may fail, {zones}"
 
 
 def _tolerance(view: ClusterView, nodes: Sequence[Node]) -> LiveTolerance:
@@ -94,13 +103,13 @@ def _tolerance(view: ClusterView, nodes: Sequence[Node]) -> LiveTolerance:
 
 def _exposure(view: ClusterView, nodes: Sequence[Node]) -> Iterator[str]:
     before = {failure.name for failure in _tolerance(view, view.members).fatal}
-    fatal = (
-        failure
-        for node in nodes
-        if node.reachable
-        for failure in _tolerance(view, [*view.members, node]).fatal
-    )
-    if zones := sorted({failure.name for failure in fatal if failure.kind == "zone"} - before):
+    fatal_zones: set[str] = set()
+    for node in nodes:
+        if node.reachable:
+            # Counting the node twice stands for its successor, which is in the same zone.
+            during = _tolerance(view, [*view.members, node])
+            fatal_zones.update(failure.name for failure in during.fatal if failure.kind == "zone")
+    if zones := sorted(fatal_zones - before):
         yield (
             "For the few seconds in which a manager and its successor both vote, the quorum depends on their "
             f"zone ({', '.join(zones)})"
@@ -118,23 +127,25 @@ def _resolve(view: ClusterView, request: Request, name: str) -> Assignment:
     ]
     # A terminated instance's node can still be listed when another instance gets its address.
     listed = (node for node in view.snapshot.nodes if name in {node.hostname, node.address})
-    instances = sorted({*(host.id for host in at_address), *filter(None, (node.instance for node in listed))})
+    listed_instances = {node.instance for node in listed if node.instance}
+    instances = sorted({host.id for host in at_address} | listed_instances)
     if at_address and len(instances) > 1:
         reason = f"the name matches {len(instances)} instances"
         raise Refused("node", f"{name!r:.80}", reason, f"Use one of {', '.join(instances)}")
     if at_address:
         return at_address[0]
     (node,) = resolve_nodes(view, replace(request, nodes=(name,)))
-    if (found := view.assignment_of.get(node.instance or "")) is None:
+    if (assignment := view.assignment_of.get(node.instance or "")) is None:
         raise Refused("node", f"{name!r:.80}", "no group of this cluster lists it", "Terminate it in EC2")
-    return found
+    return assignment
 
 
 def _engine_refusals(view: ClusterView, request: Request) -> Iterator[Refused]:
     image = f"it has engine {request.engine:.60}"
     agents = view.snapshot.inventories.agents
     # `replace` can roll back a faulty minor release.
-    newer = [n for n in view.members if is_older(request.engine, n.engine, major=request.kind == REPLACE)]
+    major_only = request.kind == REPLACE
+    newer = [node for node in view.members if is_older(request.engine, node.engine, major=major_only)]
     if newer:
         reason = f"{newer[0].hostname_or_id} runs {newer[0].engine}, and a downgrade can corrupt the swarm"
         next_step = f"Publish an image with engine {newer[0].engine} or later"

@@ -52,7 +52,8 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         chosen = _choose(view, check, by_instance)
     except Refused as shortage:
         blocked = [assessment for assessment in by_instance.values() if assessment.refused]
-        unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
+        too_few_allowed = len(by_instance) - len(blocked) < check.count
+        unavoidable = blocked if too_few_allowed else []
         code, refused = summarize([*termination_refusals(unavoidable, (), check.delete_volumes), shortage])
         return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
     assessments = [by_instance[instance] for instance in chosen]
@@ -78,6 +79,9 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     global_services = [
         service for service in snapshot.workload.services if service.replicas is None and not service.is_job
     ]
+    health = None
+    if check.kind != SCALE_IN:
+        health = global_health(snapshot.workload, nodes, snapshot.utc)
     return replace(
         with_assessments(forecast, assessments),
         code=code,
@@ -85,9 +89,7 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         chosen={instance: node.id if node else "" for instance, node in chosen.items()},
         active=tuple(instance for instance, node in chosen.items() if node and node.availability == "active"),
         starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
-        global_health=None
-        if check.kind == SCALE_IN
-        else global_health(snapshot.workload, nodes, snapshot.utc),
+        global_health=health,
     )
 
 
@@ -154,14 +156,12 @@ def _replica_refusals(
     homeless = {entry.service for entry in forecast.services if entry.fate == Leaving.NOWHERE}
     if check.kind == SCALE_IN:
         leaving = {node.id for node in nodes}
-        replicas = view.snapshot.inventories.replicas
-        homeless |= {
-            name
-            for name, replicas in replicas.items()
-            if replicas.is_global and set(replicas.running_on) <= leaving
-        }
+        for name, replicas in view.snapshot.inventories.replicas.items():
+            if replicas.is_global and set(replicas.running_on) <= leaving:
+                homeless.add(name)
     for mount in sorted({mount for assessment in assessments for mount in assessment.replicated}):
-        if homeless & set(mount.services) and mount.name not in (check.delete_volumes or ()):
+        has_consent = mount.name in (check.delete_volumes or ())
+        if homeless.intersection(mount.services) and not has_consent:
             next_step = (
                 f"Add a node that can run its service, or pass --delete-volumes {shlex.quote(mount.name)}"
             )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
+from enum import IntEnum
 
 from quorate.contract.labels import LABEL_POOL
 from quorate.contract.requests import Request
@@ -17,6 +18,16 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 INTERRUPTION = 1000  # cost of interrupting a task, relative to moving one gracefully
 
 
+class _Rank(IntEnum):
+    """What the termination of an instance costs. Lower ranks are chosen first."""
+
+    NO_DATA = 0
+    REPLICATED_DATA = 1
+    POSSIBLE_DATA_LOSS = 2
+    REFUSED = 3
+    PROTECTED = 4
+
+
 def choose_instances(
     snapshot: Snapshot, request: Request, verdicts: Mapping[str, Assessment] | None = None
 ) -> dict[str, Node | None]:
@@ -26,39 +37,43 @@ def choose_instances(
     check's `verdicts`; the caller must still reject a chosen instance that is not allowed. Ties favor
     instances without a responsive node, which map to None.
     """
-    ranks = dict.fromkeys(request.nodes, 0) | {
-        key: _rank(verdict) for key, verdict in (verdicts or {}).items()
-    }
-    nodes = {
-        node.instance: node for node in snapshot.nodes if node.instance in request.nodes and not node.down
-    }
-    first = sorted(request.nodes, key=lambda instance: (ranks[instance], instance in nodes))[: request.count]
+    ranks = dict.fromkeys(request.nodes, _Rank.NO_DATA)
+    for instance, verdict in (verdicts or {}).items():
+        ranks[instance] = _rank(verdict)
+    responsive = [node for node in snapshot.nodes if not node.down]
+    nodes = {node.instance: node for node in responsive if node.instance in request.nodes}
+
+    def preference(instance: str) -> tuple[_Rank, bool]:
+        needs_drain = instance in nodes
+        return ranks[instance], needs_drain
+
+    first = sorted(request.nodes, key=preference)[: request.count]
     chosen: dict[str, Node | None] = {instance: None for instance in first if instance not in nodes}
     count = request.count - len(chosen)
     if not count:
         return chosen
     pools = {node.labels.get(LABEL_POOL, "") for node in nodes.values()}
-    pool, *others = pools or {""}
-    if others or not pool:
+    if len(pools) != 1 or "" in pools:
         raise Refused(
             "nodes",
             ", ".join(request.nodes),
             "they are not in the same pool",
             "Specify workers from one pool",
         )
+    (pool,) = pools
     now = snapshot.occupancy
     workload = snapshot.workload
     assert now is not None
-    price = {
-        service.id: INTERRUPTION if fate_on_drain(service)[0] is Leaving.INTERRUPTED else 1
-        for service in workload.services
-    }
+    price = {}
+    for service in workload.services:
+        fate, _ = fate_on_drain(service)
+        price[service.id] = INTERRUPTION if fate is Leaving.INTERRUPTED else 1
     costs = Counter({node.id: 0 for node in nodes.values()})
     for task in workload.tasks:
         if task.occupies and task.node in costs:
             costs[task.node] += price.get(task.service, 1)
     ids = {node.id for node in snapshot.nodes if node.labels.get(LABEL_POOL) == pool}
-    by_node = {node.id: ranks[f"{instance}"] for instance, node in nodes.items()}
+    by_node = {node.id: ranks[str(instance)] for instance, node in nodes.items()}
     choice = choose_nodes(now, ids, costs, count, keep_zones=not request.accept_exposure, ranks=by_node)
     if choice.shortage is not None:
         services = ", ".join(choice.shortage.services)
@@ -72,11 +87,13 @@ def choose_instances(
             raise Refused(f"pool {pool}", limit, reason, "Keep more nodes, or use --accept-exposure")
         reason = f"with one more removed, tasks of {services} would be unschedulable"
         raise Refused(f"pool {pool}", limit, reason, "Keep more nodes, or lower these services' reservations")
-    return chosen | {f"{node.instance}": node for node in nodes.values() if node.id in choice.nodes}
+    return chosen | {str(node.instance): node for node in nodes.values() if node.id in choice.nodes}
 
 
-def _rank(assessment: Assessment) -> int:
+def _rank(assessment: Assessment) -> _Rank:
     """Rank an instance by what its termination costs. Consent to delete data is no reason to prefer it."""
     if assessment.refused:
-        return 4 if assessment.outcome is Outcome.PROTECTED else 3
-    return 2 if assessment.data or not assessment.complete else int(bool(assessment.replicated))
+        return _Rank.PROTECTED if assessment.outcome is Outcome.PROTECTED else _Rank.REFUSED
+    if assessment.data or not assessment.complete:
+        return _Rank.POSSIBLE_DATA_LOSS
+    return _Rank.REPLICATED_DATA if assessment.replicated else _Rank.NO_DATA

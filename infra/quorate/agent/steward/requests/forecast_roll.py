@@ -34,7 +34,10 @@ def forecast_roll(
     if not check.count:
         # Each node is drained before its replacement exists. Only the first in a zone can lack capacity,
         # because later drains can use an earlier node's empty replacement.
-        for index in sorted({view.zone_of(n): i for i, n in reversed(list(enumerate(nodes)))}.values()):
+        first_in_zone: dict[str | None, int] = {}
+        for index, node in enumerate(nodes):
+            first_in_zone.setdefault(view.zone_of(node), index)
+        for index in first_in_zone.values():
             gone = frozenset(node.id for node in nodes[: index + 1])
             step = forecast_services(workload, _with_successors(view, nodes[:index]), gone, draft)
             services |= {entry.service: entry for entry in step if entry.fate == Leaving.NOWHERE}
@@ -42,39 +45,39 @@ def forecast_roll(
     forecasts = tuple(services.values())
     refusals += service_refusals(check, forecasts)
     # A service that ends up unschedulable may first be interrupted by a move to another old node.
-    nowhere = (
-        service
-        for service in workload.services
-        if service.name in services and services[service.name].fate == Leaving.NOWHERE
-    )
-    refusals += service_refusals(
-        check,
-        [
-            ServiceForecast(service.name, 0, *fate_on_drain(service), services[service.name].interruptible)
-            for service in nowhere
-        ],
-    )
+    first_moves = []
+    for service in workload.services:
+        entry = services.get(service.name)
+        if entry and entry.fate == Leaving.NOWHERE:
+            fate, reason = fate_on_drain(service)
+            first_moves.append(ServiceForecast(service.name, 0, fate, reason, entry.interruptible))
+    refusals += service_refusals(check, first_moves)
     blocked = {entry.service for entry in forecasts if entry.fate == Leaving.BLOCKED}
     # Services with restart limits are stopped by an update, so a paused update blocks them too.
     stopped = (
         service for service in workload.services if service.limits_restarts and not service.has_finished_work
     )
     blocked |= {service.name for service in stopped if service.name in services}
-    if paused := ", ".join(
-        service.name for service in workload.services if service.name in blocked and service.update in HALTED
-    ):
+    halted = [service.name for service in workload.services if service.update in HALTED]
+    paused = ", ".join(name for name in halted if name in blocked)
+    if paused:
         reason = "a failed update is paused, so their tasks cannot move"
         next_step = "Deploy a working version, or run `quorate cluster docker -- service rollback NAME`"
         refusals.append(RequestRefused(ReasonCode.UPDATE_PAUSED, "services", paused, reason, next_step))
-    notes = [
-        f"{node.hostname_or_id} has labels that its replacement will not get: {', '.join(lost)}. "
-        "To keep them, add them to the pool's `labels`"
-        for node in nodes
-        if (lost := _manual_labels(view, node))
-    ]
+    notes = []
+    for node in nodes:
+        if lost := _manual_labels(view, node):
+            notes.append(
+                f"{node.hostname_or_id} has labels that its replacement will not get: {', '.join(lost)}. "
+                "To keep them, add them to the pool's `labels`"
+            )
     notes += service_notes(workload, ids, draft).values()
     changes = tuple(node.hostname_or_id for node in nodes)
-    durable = tuple(s.name for s in workload.services if s.name in services and durable_mounts(s.template))
+    durable = tuple(
+        service.name
+        for service in workload.services
+        if service.name in services and durable_mounts(service.template)
+    )
     forecast = DrainForecast(
         check.id, services=forecasts, changes=changes, notes=tuple(notes), durable=durable
     )
@@ -85,7 +88,8 @@ def _with_successors(view: ClusterView, nodes: Sequence[Node]) -> Occupancy:
     now = view.snapshot.occupancy
     ids = {node.id for node in nodes}
     assert now is not None
-    return replace(now, nodes=(*now.nodes, *(_successor(view, node) for node in now.nodes if node.id in ids)))
+    successors = [_successor(view, node) for node in now.nodes if node.id in ids]
+    return replace(now, nodes=(*now.nodes, *successors))
 
 
 def _successor(view: ClusterView, node: NodeInfo) -> NodeInfo:
@@ -99,7 +103,8 @@ def _successor(view: ClusterView, node: NodeInfo) -> NodeInfo:
 def _manual_labels(view: ClusterView, node: Node) -> list[str]:
     kept = _pool_labels(view, node.labels)
     lost = (key for key in sorted(node.labels) if key not in kept and not key.startswith(LABEL_PREFIX))
-    return ["".join(filter(str.isprintable, f"{key}={node.labels[key]}")) for key in lost]
+    labels = [f"{key}={node.labels[key]}" for key in lost]
+    return ["".join(filter(str.isprintable, label)) for label in labels]
 
 
 def _pool_labels(view: ClusterView, labels: Mapping[str, str]) -> Mapping[str, str]:

@@ -24,8 +24,9 @@ from quorate.swarm.state.task_progress import describe_refusal, served_slots
 
 @dataclass(frozen=True)
 class Handover:
-    """`obstacle` is why the old node must stay, and `failed` means that waiting will not help.
+    """The progress of moving a demoted manager's services to other nodes.
 
+    `obstacle` is why the old node must stay, and `failed` means that waiting will not help.
     `counts` has the number of tasks that must be healthy after the drain, by service ID.
     """
 
@@ -44,22 +45,27 @@ def check_handover(
         return Handover("the steward cannot read services and tasks", counts=answer.counts)
     if old.availability == "drain":
         return _after_drain(view, request, answer.counts, old, moves)
-    counts = {
-        service.id: served_slots(service, moves.tasks_of(service))
-        for service in view.snapshot.workload.services
-        if service.replicas and not pin_of(service.spec)
-        if any(task.occupies and task.node == old.id for task in moves.tasks_of(service))
-    } | dict(answer.counts)
+    counts = {}
+    for service in view.snapshot.workload.services:
+        if service.replicas and not pin_of(service.spec):
+            tasks = moves.tasks_of(service)
+            if any(task.occupies and task.node == old.id for task in tasks):
+                counts[service.id] = served_slots(service, tasks)
+    counts.update(answer.counts)  # The counts of earlier passes take precedence.
     if failure := moves.failure([old.id]):
-        return Handover(failure, True, counts)
+        return Handover(failure, failed=True, counts=counts)
     staying = [host for host in view.assignments if host.slot == answer.roll.slot and host.stays]
-    new = list(filter(None, map(view.only_ready_node, staying)))
+    new = [node for node in map(view.only_ready_node, staying) if node]
     failed, waiting = check_global_services(view, old, new)
     if request.unattended or not view.plan.attach_managers:
         # Only now can it be a healthy target, because the proxy may be constrained to managers.
-        waiting += filter(None, (TargetsView(view).awaited.get(host.id) for host in staying))
+        for host in staying:
+            if reason := TargetsView(view).awaited.get(host.id):
+                waiting.append(reason)
     # Postponing a drain that has begun would roll it back, so only a failure does that.
-    obstacles = failed or ([] if drain_until(old) else waiting)
+    if drain_until(old):
+        waiting = []
+    obstacles = failed or waiting
     return Handover("; ".join(obstacles), bool(failed), counts, on_successor=True)
 
 
@@ -80,7 +86,9 @@ def _after_drain(
 ) -> Handover:
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
     short = []
-    for service in (service for service in view.snapshot.workload.services if service.id in counts):
+    for service in view.snapshot.workload.services:
+        if service.id not in counts:
+            continue
         # Swarm stops the old node's tasks only shortly after the drain.
         tasks = [task for task in moves.tasks_of(service) if not (task.occupies and task.node == old.id)]
         wanted = min(counts[service.id], service.replicas or 0)
@@ -88,7 +96,7 @@ def _after_drain(
         if request.force:
             served += service_state(service, tasks).count(Phase.UNSCHEDULABLE)
         if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
-            return Handover(refusal, True, counts)
+            return Handover(refusal, failed=True, counts=counts)
         if served < wanted:
             short.append(f"{service.name}: {served} of {counted(wanted, 'task')} running")
     return Handover("; ".join(short), counts=counts)

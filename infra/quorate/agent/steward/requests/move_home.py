@@ -46,7 +46,8 @@ def check_home_change(view: ClusterView, request: Request, draft: Draft) -> Home
     """Describe the request's effect, or raise Refused. Return None while its inputs are being read."""
     if not view.plan.pin_volumes:
         raise Refused("pinVolumes", "false", "no service is pinned without it", "Set it and run `pulumi up`")
-    if len(request.services) != 1 or len(request.nodes) != (request.kind == PIN):
+    expected_nodes = 1 if request.kind == PIN else 0
+    if len(request.services) != 1 or len(request.nodes) != expected_nodes:
         expected = "one service and one node" if request.kind == PIN else "one service"
         raise Refused("request", request.id, f"`{request.kind}` takes {expected}", "Nothing was changed")
     if (state := view.snapshot.pins) is None:
@@ -57,9 +58,11 @@ def check_home_change(view: ClusterView, request: Request, draft: Draft) -> Home
     if home is None and live is None:
         known = ", ".join(sorted(state.homes)) or "none"
         raise Refused("service", f"{name!r:.80}", "no such service has local data", f"Pinned: {known}")
-    service = unpinned([live], view.plan, view.snapshot.nodes)[0] if live else None
-    if service and (reason := why_not_pinnable(service)):
-        raise Refused("service", name, f"it is not pinned, because {reason}", "Nothing was changed")
+    service = None
+    if live:
+        (service,) = unpinned([live], view.plan, view.snapshot.nodes)
+        if reason := why_not_pinnable(service):
+            raise Refused("service", name, f"it is not pinned, because {reason}", "Nothing was changed")
     if request.kind == PIN:
         return _check_pin(view, request, home, service, draft)
     return _check_unpin(view, name, home, service)
@@ -68,7 +71,9 @@ def check_home_change(view: ClusterView, request: Request, draft: Draft) -> Home
 def _check_pin(
     view: ClusterView, request: Request, home: Home | None, service: SwarmService | None, draft: Draft
 ) -> HomeChange | None:
-    (name,), (node,), known = request.services, resolve_nodes(view, request), view.snapshot.inventories
+    (name,) = request.services
+    (node,) = resolve_nodes(view, request)
+    inventories = view.snapshot.inventories
     require_schedulable(view, [node])
     instance = node.instance
     host = node.hostname_or_id
@@ -76,18 +81,18 @@ def _check_pin(
         raise Refused("node", host, "it is not a running instance of this cluster", "Choose another node")
     if home and not home.released and home.place == instance:
         return HomeChange(instance, False, f"{name} is already pinned to {host}")
-    if instance not in known.fresh:
+    if instance not in inventories.fresh:
         draft.refresh_inventories.add(instance)
         draft.poll_within(PENDING_SECONDS)
         return None
     wanted = Home(name, instance, named_mounts(service)) if service else home
     assert wanted is not None
-    inventory = known.nodes.get(instance)
+    inventory = inventories.nodes.get(instance)
     mount_names = [mount.name for mount in inventory.mounts] if inventory else []
     missing = ", ".join(
         mount_name
         for mount_name in wanted.mounts
-        if not any(is_mount(found, mount_name) for found in mount_names)
+        if not any(is_mount(present, mount_name) for present in mount_names)
     )
     if missing and not request.force:
         reason = f"it has no copy of {missing}"
@@ -128,24 +133,30 @@ def awaited_step(view: ClusterView, request: Request, instance: str) -> tuple[bo
     service = state.services.get(name)
     tasks = state.tasks.get(name, ())
     pinned_to = home.place if home and not home.released else None
-    returned = request.kind != PIN and is_usable(view, instance)
-    if (pinned_to == instance) != (request.kind == PIN) and not returned:
+    if request.kind == PIN:
+        is_pending = pinned_to != instance
+    else:
+        # If the former home has become usable again, the service may stay pinned to it.
+        is_pending = pinned_to == instance and not is_usable(view, instance)
+    if is_pending:
         return False, "waiting for the change to be stored"
     if service is None or not service.replicas or may_run_again(service, tasks):
         return True, "none is due to run"
-    if pinned_to and (condition := _start_condition(view, service, pinned_to)):
+    condition = _start_condition(view, service, pinned_to) if pinned_to else ""
+    if condition:
         return True, f"it starts when {condition}"
     running = task_instance([task for task in tasks if task.state == "running"], view.snapshot.nodes)
     if pinned_to and running == pinned_to and has_pin(service.spec, Pin(LABEL_INSTANCE, pinned_to)):
         return True, f"it is running on {pinned_to}"
     errors = [task.error for task in tasks if task.error and task.wanted != "shutdown"]
-    return False, "waiting for it to start" + (f": {errors[0]}" if errors else "")
+    detail = f": {errors[0]}" if errors else ""
+    return False, f"waiting for it to start{detail}"
 
 
 def _start_condition(view: ClusterView, service: SwarmService, instance: str) -> str:
     """Return what an operator must change before the task can start there, or an empty string."""
     if not is_available(view, instance):
         return f"{instance} is active"
-    (own,) = unpinned([service], view.plan, ())
-    allowed = any(may_run_on(own, node) for node in view.nodes_labelled[instance])
+    (without_pin,) = unpinned([service], view.plan, ())
+    allowed = any(may_run_on(without_pin, node) for node in view.nodes_labelled[instance])
     return "" if allowed else f"its constraints allow {instance}"

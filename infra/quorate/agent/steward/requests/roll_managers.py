@@ -57,10 +57,10 @@ def begin_roll(view: ClusterView, request: Request, draft: Draft) -> StewardAnsw
     roll = RollProgress(queued=tuple(forecast.chosen), awaits_backup=backup)
     response = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds, roll=roll)
     for note in (*forecast.notes, f"{len(roll.queued)} to replace; {describe_tolerance(view)}"):
-        response = _noted(view, response, "managers", note)
+        response = _with_event(view, response, "managers", note)
     if not backup:
         return response
-    draft.do(RequestBackup(_noted(view, response, "backup", "requested")))
+    draft.do(RequestBackup(_with_event(view, response, "backup", "requested")))
     return None
 
 
@@ -74,7 +74,8 @@ class ManagerRoll:
     moves: Moves | None = None
 
     def advance(self, answer: StewardAnswer) -> StewardAnswer:
-        if self.moves and (demoted := self._demoted_node(answer)):
+        demoted = self._demoted_node(answer) if self.moves else None
+        if self.moves and demoted:
             handover = check_handover(self.view, self.request, answer, demoted, self.moves)
             answer = replace(answer, counts=handover.counts)
             if handover.obstacle:
@@ -95,7 +96,7 @@ class ManagerRoll:
         """Wait for the old node's services. Label the node before the request ends, so that it stays."""
         instance = response.roll.current
         if not (failed or self.request.cancel or self.view.snapshot.utc >= response.until):
-            return _noted(self.view, response, instance, f"waiting: {obstacle}")
+            return _with_event(self.view, response, instance, f"waiting: {obstacle}")
         if old.labels.get(LABEL_KEPT) != self.request.id:
             self.draft.do(Label(old.id, {LABEL_KEPT: self.request.id}))
             self.draft.poll_within(0.0)
@@ -137,51 +138,47 @@ class ManagerRoll:
                 "memory, run `quorate cluster replace NODE` for each manager"
             )
             return self._stop(response, ReasonCode.BACKUP_FAILED, reason)
-        response = _noted(self.view, response, "backup", f"stored {backup.last_id}")
+        response = _with_event(self.view, response, "backup", f"stored {backup.last_id}")
         return self._next_step(response, replace(response.roll, awaits_backup=False))
 
     def _choose_next(self, response: StewardAnswer) -> StewardAnswer:
         view = self.view
-        left = in_order(
-            view,
-            [
-                view.assignment_of[instance]
-                for instance in response.roll.queued
-                if instance in view.assignment_of
-            ],
-        )
-        if not left:
+        listed = [instance for instance in response.roll.queued if instance in view.assignment_of]
+        remaining = in_order(view, [view.assignment_of[instance] for instance in listed])
+        if not remaining:
             if view.empty_slots and self.request.kind == ROLL_MANAGERS:
                 text = f"{view.empty_slots[0].name} has no healthy manager"
                 return self._wait(response, "managers", text, ReasonCode.DEGRADED)
             return replace(response, state=DONE)
-        queued = tuple(instance for instance in response.roll.queued if instance != left[0].id)
-        roll = replace(response.roll, queued=queued, current=left[0].id, slot=left[0].slot or "")
-        return self._check(response, left[0]) or self._next_step(response, roll)
+        target = remaining[0]
+        queued = tuple(instance for instance in response.roll.queued if instance != target.id)
+        roll = replace(response.roll, queued=queued, current=target.id, slot=target.slot or "")
+        if blocked := self._check(response, target):
+            return blocked
+        return self._next_step(response, roll)
 
     def _check(self, response: StewardAnswer, old: Assignment) -> StewardAnswer | None:
         """Apply the quorum and data gates. Return None if the instance may be terminated now."""
         view = self.view
         if problem := why_degraded(view, self.request, old):
             return self._wait(response, "managers", f"paused: {problem}", ReasonCode.DEGRADED)
-        if view.snapshot.unconfirmed - {node.id for node in view.nodes_of(old)} or may_count_dead(
-            view, self.draft
-        ):
+        unconfirmed_others = view.snapshot.unconfirmed - {node.id for node in view.nodes_of(old)}
+        if unconfirmed_others or may_count_dead(view, self.draft):
             return self._wait(response, "managers", "verifying the voters", ReasonCode.DEGRADED)
         assessment = TerminationChecker(view, self.draft).check(
             old.id, delete_volumes=self.request.delete_volumes
         )
         if assessment.refused:
-            return self._stop(
-                response, *summarize(termination_refusals([assessment], (), self.request.delete_volumes))
-            )
+            code, reason = summarize(termination_refusals([assessment], (), self.request.delete_volumes))
+            return self._stop(response, code, reason)
         return None if assessment.allowed else self._wait(response, old.id, assessment.reason)
 
     def _await_successor(self, response: StewardAnswer) -> StewardAnswer:
         view = self.view
         roll = response.roll
         staying = [host.id for host in view.assignments if host.slot == roll.slot and host.stays]
-        roll = replace(roll, launched=tuple(dict.fromkeys((*roll.launched, *staying))))
+        launched = dict.fromkeys([*roll.launched, *staying])  # Each instance once, in order.
+        roll = replace(roll, launched=tuple(launched))
         response = replace(response, roll=roll)
         successor = next(
             (node for node in view.members if node.instance in staying and view.proven(node)), None
@@ -190,28 +187,26 @@ class ManagerRoll:
             return self._await_promotion(response, staying)
         if kept := kept_managers(view, self.draft).get(roll.current):
             if kept.outcome in {Outcome.DATA, Outcome.PROTECTED}:
-                return self._stop(
-                    response, *summarize(termination_refusals([kept], (), self.request.delete_volumes))
-                )
+                code, reason = summarize(termination_refusals([kept], (), self.request.delete_volumes))
+                return self._stop(response, code, reason)
             return self._wait(response, roll.current, kept.reason, CODES[kept.outcome])
-        if text := self._unfinished(roll, successor.instance if successor else None):
+        new_instance = successor.instance if successor else None
+        if text := self._unfinished(roll, new_instance):
             return self._wait(response, roll.current, text)
         # A response is written only after a Raft write in the same pass (see apply.py), so this is proven.
         text = f"replaced by {successor.instance} (engine {successor.engine})" if successor else "removed"
         text += ", and the swarm committed a write"
-        response = _noted(view, response, roll.current, f"{text}; {describe_tolerance(view)}")
+        response = _with_event(view, response, roll.current, f"{text}; {describe_tolerance(view)}")
         roll = RollProgress(roll.queued, replaced=(*roll.replaced, roll.current))
         return self._choose_next(self._next_step(response, roll))
 
     def _await_promotion(self, response: StewardAnswer, staying: list[str]) -> StewardAnswer:
         roll = response.roll
         for note in self.draft.notes:
-            if (note.about, note.code) == (roll.slot, MembershipCode.ENGINE_DOWNGRADE):
+            if note.about == roll.slot and note.code == MembershipCode.ENGINE_DOWNGRADE:
                 return self._stop(response, ReasonCode.ENGINE_DOWNGRADE, note.text)
-        if (
-            len(failed := [instance for instance in roll.launched if instance not in staying])
-            >= MAX_FAILED_LAUNCHES
-        ):
+        failed = [instance for instance in roll.launched if instance not in staying]
+        if len(failed) >= MAX_FAILED_LAUNCHES:
             return self._stop(response, ReasonCode.LAUNCH_FAILED, f"{', '.join(failed)} failed to join")
         if not staying:
             text = f"waiting for {roll.slot} to launch a successor"
@@ -230,22 +225,25 @@ class ManagerRoll:
         view = self.view
         roll = response.roll
         now = self.view.snapshot.utc
-        node = max(view.nodes_labelled[instance], key=lambda node: node.ready)
+        nodes = view.nodes_labelled[instance]
+        node = next((node for node in nodes if node.ready), nodes[0])
         failed, waiting = self._successor_problems(roll.slot, node)
+        problems = "; ".join(failed or waiting)
         if LABEL_REJECTED in node.labels:
-            reason = f"{instance} is not promoted: {'; '.join(failed or waiting) or 'it was unhealthy'}"
+            cause = problems or "it was unhealthy"
+            reason = f"{instance} is not promoted: {cause}"
             return self._stop(response, ReasonCode.NODE_UNHEALTHY, reason)
         if failed or waiting:
             if failed or now >= response.until:
                 self.draft.do(Label(node.id, {LABEL_REJECTED: self.request.id}))
             response = replace(response, roll=replace(roll, healthy_since={}))
-            return _noted(view, response, instance, f"waiting: {'; '.join(failed or waiting)}")
+            return _with_event(view, response, instance, f"waiting: {problems}")
         since = roll.healthy_since.get(instance, now)
         if now - since >= self.request.bake_seconds:
             return self._next_step(response, replace(roll, approved=instance))
         response = replace(response, roll=replace(roll, healthy_since={instance: since}))
         text = f"is promoted if it stays healthy for {self.request.bake_seconds:.0f} s"
-        return _noted(view, response, instance, text)
+        return _with_event(view, response, instance, text)
 
     def _successor_problems(self, slot: str, node: Node) -> tuple[list[str], list[str]]:
         if not node.ready:
@@ -260,8 +258,9 @@ class ManagerRoll:
     def _unfinished(self, roll: RollProgress, new: str | None) -> str:
         view = self.view
         old = view.assignment_of.get(roll.current)
+        is_terminating = old is not None and (old.listed.ending or old.listed.retained)
         # Once a manager has left the swarm, the next step need not wait for its termination hook.
-        unreleased = old and (old.listed.ending or old.listed.retained) and not roll.queued
+        unreleased = is_terminating and not roll.queued
         if roll.current in view.nodes_labelled or unreleased:
             return f"{new} holds the Raft log; removing the old manager" if new else "removing the manager"
         if new and (not view.assignment_of[new].listed.in_service or new in TargetsView(view).awaited):
@@ -279,21 +278,21 @@ class ManagerRoll:
         self, response: StewardAnswer, about: str, text: str, code: str = ReasonCode.TIMED_OUT
     ) -> StewardAnswer:
         if self.view.snapshot.utc < response.until:
-            return _noted(self.view, response, about, text)
+            return _with_event(self.view, response, about, text)
         return self._stop(response, code, f"timed out after {self.request.seconds:.0f} s ({about}: {text})")
 
     def _stop(self, response: StewardAnswer, code: str, reason: str) -> StewardAnswer:
         roll = response.roll
         reason += f". Replaced: {', '.join(roll.replaced) or 'none'}"
-        if any(n.member and self.view.departing(n) for n in self.view.nodes_labelled.get(roll.current, [])):
+        nodes = self.view.nodes_labelled.get(roll.current, [])
+        if any(node.member and self.view.departing(node) for node in nodes):
             reason += (
                 f". AWS cannot undo the termination of {roll.current}, but it stays a manager until a "
                 "successor holds the Raft log"
             )
-        return replace(
-            response, state=CANCELLED if code == ReasonCode.CANCELLED else FAILED, code=code, reason=reason
-        )
+        state = CANCELLED if code == ReasonCode.CANCELLED else FAILED
+        return replace(response, state=state, code=code, reason=reason)
 
 
-def _noted(view: ClusterView, response: StewardAnswer, about: str, text: str) -> StewardAnswer:
+def _with_event(view: ClusterView, response: StewardAnswer, about: str, text: str) -> StewardAnswer:
     return replace(response, events=response.with_events(format_timestamp(view.snapshot.utc), {about: text}))

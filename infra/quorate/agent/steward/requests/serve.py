@@ -95,7 +95,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
             if before is None or after.roll != before.roll:
                 draft.poll_within(NEXT_STEP_SECONDS)
         else:
-            after = _level(view, request, after, moves, draft)
+            after = _rebalance(view, request, after, moves, draft)
         after = replace(after, changed=after.changed or len(draft.actions) > done_before)
     if after != before and request.kind == "drain":
         _respond(draft, WriteAnswer(after))
@@ -142,9 +142,8 @@ def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Dr
     if check.kind == "level":
         services = forecast_rebalance(view.snapshot.workload, now, check.services)
         changes = tuple(entry.service for entry in services)
-        return DrainForecast(
-            check.id, services=services, changes=changes, notes=(*_data_notes(view).values(),)
-        )
+        notes = tuple(_data_notes(view).values())
+        return DrainForecast(check.id, services=services, changes=changes, notes=notes)
     nodes = resolve_nodes(view, check)
     if check.kind == "undrain":
         require_schedulable(view, nodes)
@@ -179,8 +178,9 @@ def _accept(
     if request.kind in {REPLACE, ROLL_MANAGERS}:
         return begin_roll(view, request, draft)
     if request.kind == "level":
-        meant = services_to_rebalance(view.snapshot.workload, request.services)
-        return _with(view, replace(response, levelled={host.id: 0 for host in meant}), _data_notes(view))
+        services = services_to_rebalance(view.snapshot.workload, request.services)
+        response = replace(response, levelled={service.id: 0 for service in services})
+        return _with_events(view, response, _data_notes(view))
     if request.kind in {PIN, UNPIN}:
         return _accept_home_change(view, request, response, draft)
     nodes = resolve_nodes(view, request)
@@ -188,16 +188,16 @@ def _accept(
         return _begin_drain(view, request, nodes, moves, draft)
     require_schedulable(view, nodes)
     response = replace(response, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
-    return _with(view, response, _data_notes(view, nodes))
+    return _with_events(view, response, _data_notes(view, nodes))
 
 
 def _data_notes(view: ClusterView, nodes: Sequence[Node] | None = None) -> dict[str, str]:
     """Describe, by subject, the data that services have left on these nodes, or on any node."""
-    instances = None if nodes is None else {node.instance for node in nodes}
-    found = [
-        leftover for leftover in left_behind(view) if instances is None or leftover.instance in instances
-    ]
-    return {f"{leftover.service} on {leftover.instance}": leftover.message for leftover in found}
+    leftovers = list(left_behind(view))
+    if nodes is not None:
+        instances = {node.instance for node in nodes}
+        leftovers = [leftover for leftover in leftovers if leftover.instance in instances]
+    return {f"{leftover.service} on {leftover.instance}": leftover.message for leftover in leftovers}
 
 
 def _has_expired(request: Request, utc: float) -> bool:
@@ -212,7 +212,10 @@ def _begin_drain(
 ) -> StewardAnswer | None:
     workload = view.snapshot.workload
     now = view.snapshot.occupancy
-    if now is None or (refusals := check_old_roll(view, request, draft)) is None:
+    if now is None:
+        return None
+    refusals = check_old_roll(view, request, draft)
+    if refusals is None:
         return None
     ids = tuple(dict.fromkeys(node.id for node in nodes))
     services = forecast_services(workload, now, frozenset(ids), draft)
@@ -220,7 +223,7 @@ def _begin_drain(
     response = StewardAnswer(
         request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan)
     )
-    response = _with(view, response, service_notes(workload, frozenset(ids), draft))
+    response = _with_events(view, response, service_notes(workload, frozenset(ids), draft))
     code, reason = summarize(
         [*refusals, *node_refusals(view, request, nodes), *service_refusals(request, services)]
     )
@@ -229,7 +232,9 @@ def _begin_drain(
     fates = {entry.service: entry.fate for entry in services}
     stops = []
     counts = {}
-    for service in (service for service in workload.services if service.name in fates):
+    for service in workload.services:
+        if service.name not in fates:
+            continue
         with draft.isolated(f"service {service.name}"):
             if fates[service.name] == Leaving.NOWHERE:
                 stops.append(service.id)
@@ -258,7 +263,8 @@ def _drain(
         # Record the cause now, because Swarm clears it when the service's settings are restored.
         failure = response.reason or moves.failure(response.nodes) or _refusal(view, response, moves, draft)
         response = _note_end(view, request, response, failure)
-        if response.code and (stuck := _describe_stuck(view, response, moves, short)):
+        stuck = _describe_stuck(view, response, moves, short) if response.code else ()
+        if stuck:
             response = replace(response, stuck=stuck)
     if response.code:
         return _roll_back_drain(view, response, nodes)
@@ -269,25 +275,34 @@ def _drain(
             reason = "its tasks are unknown"
         elif reason is None and node.availability != "drain":
             reason = "it is being drained"
-        elif reason is None and (stopping := moves.tasks_on(node)):
-            reason = f"it is drained, waiting for {stopping} of its tasks to stop"
+        elif reason is None:
+            stopping = moves.tasks_on(node)
+            if stopping:
+                reason = f"it is drained, waiting for {stopping} of its tasks to stop"
         waits.append((node, reason))
-    response = _with(view, response, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
+    response = _with_events(view, response, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
     if any(reason for _, reason in waits) or not view.snapshot.workload_known:
         return response
     mentioned = {event.about for event in response.events}
-    counted = (service.name for service in view.snapshot.workload.services if service.id in response.counts)
-    response = _with(view, response, {name: "has converged" for name in counted if name in mentioned} | short)
+    names = (service.name for service in _counted_services(view, response))
+    converged = {name: "has converged" for name in names if name in mentioned}
+    response = _with_events(view, response, converged | short)
     return response if short else replace(response, state=DONE)
+
+
+def _counted_services(view: ClusterView, response: StewardAnswer) -> list[SwarmService]:
+    """Return the services whose task count the drain has to preserve."""
+    return [service for service in view.snapshot.workload.services if service.id in response.counts]
 
 
 def _below_count(view: ClusterView, response: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:
     """Describe, by name, the drained services that run fewer tasks than before."""
     short = {}
-    for service in (service for service in view.snapshot.workload.services if service.id in response.counts):
+    for service in _counted_services(view, response):
         with draft.isolated(f"service {service.name}") as attempt:
             wanted = min(response.counts[service.id], service.replicas or 0)
-            if (running := served_slots(service, moves.tasks_of(service))) < wanted:
+            running = served_slots(service, moves.tasks_of(service))
+            if running < wanted:
                 short[service.name] = f"{running} of {counted(wanted, 'task')} running"
         if attempt.failed:
             short[service.name] = "its task count is unknown"
@@ -297,7 +312,7 @@ def _below_count(view: ClusterView, response: StewardAnswer, moves: Moves, draft
 def _refusal(view: ClusterView, response: StewardAnswer, moves: Moves, draft: Draft) -> str:
     """Describe a drained service that cannot start on another node, or return an empty string."""
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
-    for service in (service for service in view.snapshot.workload.services if service.id in response.counts):
+    for service in _counted_services(view, response):
         with draft.isolated(f"service {service.name}"):
             tasks = moves.tasks_of(service)
             wanted = min(response.counts[service.id], service.replicas or 0)
@@ -316,14 +331,16 @@ def _describe_stuck(
     service_ids = {
         task.service for task in view.snapshot.workload.tasks if task.occupies and task.node in response.nodes
     }
-    tasks = sorted(
-        (task.state == "running", service.id not in response.counts, describe_task(service, task, hostnames))
-        for service in view.snapshot.workload.services
-        if service.id in service_ids or service.name in short
-        for task in stuck_tasks(moves.tasks_of(service), response.nodes)
-    )
+    tasks = []
+    for service in view.snapshot.workload.services:
+        if service.id in service_ids or service.name in short:
+            is_uncounted = service.id not in response.counts
+            for task in stuck_tasks(moves.tasks_of(service), response.nodes):
+                has_started = task.state == "running"
+                tasks.append((has_started, is_uncounted, describe_task(service, task, hostnames)))
+    descriptions = [text for _, _, text in sorted(tasks)]
     counts = [f"{name}: {text}" for name, text in short.items()]
-    return (*counts[:MAX_TASKS], *(text for *_, text in tasks[:MAX_TASKS]))
+    return (*counts[:MAX_TASKS], *descriptions[:MAX_TASKS])
 
 
 def _note_end(
@@ -353,7 +370,7 @@ def _roll_back_drain(view: ClusterView, response: StewardAnswer, nodes: Sequence
     """Wait a limited time for `Moves.advance` to reactivate the paused nodes, and end the request."""
     paused = [node.hostname_or_id for node in nodes if node.availability == "pause"]
     if paused and view.snapshot.utc < response.rollback_until:
-        return _with(view, response, dict.fromkeys(paused, "its drain is being rolled back"))
+        return _with_events(view, response, dict.fromkeys(paused, "its drain is being rolled back"))
     drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
     outcome = f"drained {drained}" if drained else "nothing is drained"
     if drained and response.code == ReasonCode.TASK_FAILED:
@@ -367,22 +384,27 @@ def _roll_back_drain(view: ClusterView, response: StewardAnswer, nodes: Sequence
 
 def _undrain(view: ClusterView, request: Request, response: StewardAnswer, moves: Moves) -> StewardAnswer:
     """Reactivate the nodes, and wait until load balancers report them healthy."""
-    drained = [n for n in view.snapshot.nodes if n.id in response.nodes and n.availability != "active"]
+    nodes = [node for node in view.snapshot.nodes if node.id in response.nodes]
+    drained = [node for node in nodes if node.availability != "active"]
     for node in drained:
         moves.reactivate(node)
     awaited = TargetsView(view).awaited
-    texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
-        node.hostname_or_id: f"it is active; {awaited[node.instance]}"
-        for node in view.snapshot.nodes
-        if node.id in response.nodes and node.instance in awaited
-    }
+    if drained:
+        texts = {node.hostname_or_id: "it is being activated" for node in drained}
+    else:
+        texts = {
+            node.hostname_or_id: f"it is active; {awaited[node.instance]}"
+            for node in nodes
+            if node.instance in awaited
+        }
     if not texts:
         return replace(response, state=DONE)
     response = _note_end(view, request, response)
     if response.code:
         waits = "; ".join(f"{name}: {text}" for name, text in texts.items())
-        return _ended(response, f"{waits}. See `{'status' if drained else 'ingress'}`")
-    return _with(view, response, texts)
+        command = "status" if drained else "ingress"
+        return _ended(response, f"{waits}. See `{command}`")
+    return _with_events(view, response, texts)
 
 
 def _accept_home_change(
@@ -391,34 +413,37 @@ def _accept_home_change(
     if (change := check_home_change(view, request, draft)) is None:
         return None
     response = replace(response, nodes=(change.instance,), changed=change.changes)
-    return _with(view, response, {request.services[0]: change.text})
+    return _with_events(view, response, {request.services[0]: change.text})
 
 
 def _change_home(view: ClusterView, request: Request, response: StewardAnswer) -> StewardAnswer:
     """Wait while `pins/keeper.py` moves or releases the home, and until the task runs in its new place."""
     done, text = awaited_step(view, request, response.nodes[0])
-    response = _with(view, response, {f"{request.services[0]} task": text})
+    response = _with_events(view, response, {f"{request.services[0]} task": text})
     if done:
         return replace(response, state=DONE)
     response = _note_end(view, request, response)
     return _ended(response, f"{text}. See `status`") if response.code else response
 
 
-def _level(
+def _rebalance(
     view: ClusterView, request: Request, response: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
     """Rebalance the services. On cancellation or timeout, restore their replica counts first."""
-    response = response if response.code else _note_end(view, request, response)
+    if not response.code:
+        response = _note_end(view, request, response)
     if response.code:
         widened = [service for service in view.snapshot.workload.services if service.own_count is not None]
         if widened and view.snapshot.utc < response.rollback_until:
-            return _with(view, response, {service.name: "restoring its replica count" for service in widened})
+            return _with_events(
+                view, response, {service.name: "restoring its replica count" for service in widened}
+            )
         return _ended(response, "tasks that have already moved stay on their new nodes")
     step = next_step(view.snapshot, response.levelled, moves, draft)
-    response = replace(_with(view, response, step.texts), levelled=step.moved)
+    response = replace(_with_events(view, response, step.texts), levelled=step.moved)
     return replace(response, state=DONE) if step.done else response
 
 
-def _with(view: ClusterView, response: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
+def _with_events(view: ClusterView, response: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
     at = format_timestamp(view.snapshot.utc)
     return replace(response, state=OPEN, events=response.with_events(at, texts))

@@ -19,9 +19,10 @@ def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
         raise Refused("schema", f"{request.schema}", f"this steward supports schema {SCHEMA}", update)
     if request.kind not in kinds:
         raise Refused("kind", f"{request.kind!r:.40}", f"this steward supports {', '.join(kinds)}", update)
-    if request.cancel or not (request.nodes or request.kind in {"level", PORTS, UNPIN}):
-        subject = "it was cancelled before it began" if request.cancel else "no node was specified"
-        raise Refused("request", request.id, subject, "Nothing was changed")
+    if request.cancel:
+        raise Refused("request", request.id, "it was cancelled before it began", "Nothing was changed")
+    if not request.nodes and request.kind not in {"level", PORTS, UNPIN}:
+        raise Refused("request", request.id, "no node was specified", "Nothing was changed")
 
 
 def resolve_nodes(view: ClusterView, request: Request) -> list[Node]:
@@ -30,16 +31,16 @@ def resolve_nodes(view: ClusterView, request: Request) -> list[Node]:
 
 
 def _resolve_node(view: ClusterView, name: str) -> Node:
-    found = view.snapshot.named(name) or [
-        node for node in view.snapshot.nodes if name and node.address == name
-    ]
-    if not found:
+    matching = view.snapshot.named(name)
+    if name and not matching:
+        matching = [node for node in view.snapshot.nodes if node.address == name]
+    if not matching:
         known = ", ".join(sorted(node.hostname_or_id for node in view.snapshot.nodes))
         raise Refused("node", f"{name!r:.80}", "no such node", f"Available nodes: {known}")
-    if len(found) > 1:
-        ids = ", ".join(node.id for node in found)
-        raise Refused("node", f"{name!r:.80}", f"the name matches {len(found)} nodes", f"Use one of {ids}")
-    return found[0]
+    if len(matching) > 1:
+        ids = ", ".join(node.id for node in matching)
+        raise Refused("node", f"{name!r:.80}", f"the name matches {len(matching)} nodes", f"Use one of {ids}")
+    return matching[0]
 
 
 def require_schedulable(view: ClusterView, nodes: Sequence[Node]) -> None:
@@ -57,12 +58,15 @@ def node_refusals(view: ClusterView, request: Request, nodes: Sequence[Node]) ->
                 "node", node.hostname_or_id, "it is down", "Swarm has already rescheduled its tasks"
             )
     ids = {node.id for node in nodes}
-    others = any(n.ready and n.availability == "active" and n.id not in ids for n in view.snapshot.nodes)
-    if not others and any(node.availability != "drain" for node in nodes):
+    others = (node for node in view.snapshot.nodes if node.id not in ids)
+    another_is_active = any(node.ready and node.availability == "active" for node in others)
+    if not another_is_active and any(node.availability != "drain" for node in nodes):
         names = ", ".join(node.hostname_or_id for node in nodes)
         next_step = "Add or activate another node first"
         yield RequestRefused(ReasonCode.NO_CAPACITY, "nodes", names, "no other node is active", next_step)
-    if not request.interrupt and (unserved := ", ".join(TargetsView(view).last_targets(nodes))):
+    if request.interrupt:
+        return
+    if unserved := ", ".join(TargetsView(view).last_targets(nodes)):
         reason = "no healthy target would be left"
         next_step = "Add another healthy target first, or retry with --interrupt"
         yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "listeners", unserved, reason, next_step)
