@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Container, Sequence
 from contextlib import nullcontext
 
@@ -54,19 +54,21 @@ def forecast_services(
     for task in workload.tasks:
         if task.occupies and task.node in nodes:
             tasks_by_service[task.service].append(task.node)
-    outcomes = {outcome.service: outcome for outcome in without_nodes(now, nodes)} if tasks_by_service else {}
+    if not tasks_by_service:
+        return ()
+    outcomes = {outcome.service: outcome for outcome in without_nodes(now, nodes)}
     zone_of = {node.id: node.zone for node in now.nodes if node.zone}
     forecasts = []
-    for service in sorted(
-        (service for service in workload.services if service.id in tasks_by_service),
-        key=lambda service: service.name,
-    ):
+    affected = [service for service in workload.services if service.id in tasks_by_service]
+    for service in sorted(affected, key=lambda service: service.name):
         fate = Leaving.BLOCKED
         reason = "it is skipped after an error: see `status`"
-        with draft.isolated(f"service {service.name}") if draft else nullcontext():
+        isolation = draft.isolated(f"service {service.name}") if draft else nullcontext()
+        with isolation:
             zones = sorted({zone_of[node] for node in tasks_by_service[service.id] if node in zone_of})
             fate, reason = _fate(service, outcomes.get(service.name), zones)
-            if fate is Leaving.MOVES and (shortage := _address_shortage(now, service.id, nodes)):
+            shortage = _address_shortage(now, service.id, nodes) if fate is Leaving.MOVES else None
+            if shortage:
                 fate = Leaving.NOWHERE
                 reason = shortage
         tasks = len(tasks_by_service[service.id])
@@ -79,7 +81,9 @@ def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> di
     """Return, by name, a warning for each service on the nodes that leaves data or has invalid labels."""
     service_ids = {task.service for task in workload.tasks if task.alive and task.node in nodes}
     notes = {}
-    for service in (service for service in workload.services if service.id in service_ids):
+    for service in workload.services:
+        if service.id not in service_ids:
+            continue
         with draft.isolated(f"service {service.name}"):
             texts = [f"{service.name} has an {error}" for error in invalid_labels(service.labels)]
             mounts = [
@@ -107,7 +111,7 @@ def unplaced_services(
 ) -> dict[str, tuple[str, ...]]:
     """Return by zone the services that would not all fit if it were lost while the nodes are drained."""
     zones = sorted({node.zone for node in now.nodes if node.zone and node.id not in nodes})
-    found = {}
+    unplaced = {}
     for zone in zones:
         lost = nodes | {node.id for node in now.nodes if node.zone == zone}
         names = tuple(
@@ -116,8 +120,8 @@ def unplaced_services(
             if not (outcome.fits or outcome.service in ignored)
         )
         if names:
-            found[zone] = names
-    return found
+            unplaced[zone] = names
+    return unplaced
 
 
 def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[str]) -> tuple[Leaving, str]:
@@ -141,7 +145,9 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
 def _address_shortage(now: Occupancy, service_id: str, nodes: frozenset[str]) -> str | None:
     """Describe a network that has no address for a replacement task while the old task still runs."""
     tight = [network for network in now.networks if network.free < MAX_NEEDED_TO_MOVE]
-    service = next((service for service in now.services if service.id == service_id), None) if tight else None
+    if not tight:
+        return None
+    service = next((service for service in now.services if service.id == service_id), None)
     if service is None:
         return None
     destinations = frozenset(node.id for node in now.nodes if node.id not in nodes and suits(node, service))
@@ -159,18 +165,17 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
     if not zones or not volumes:
         return ""
     where = f"zone {zones[0]}" if len(zones) == 1 else f"zones {' and '.join(zones)}"
-    return f" ({', '.join(f'volume {volume} is in {where}' for volume in volumes)})"
+    places = ", ".join(f"volume {volume} is in {where}" for volume in volumes)
+    return f" ({places})"
 
 
 def _refusals(outcome: PlacementOutcome) -> str:
     """Describe how many tasks cannot be scheduled, and why."""
-    commonest = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MAX_NODES]
+    commonest = Counter(dict(outcome.reasons)).most_common(MAX_NODES)
     reasons = (
         ", ".join(f"{reason} ({counted(nodes, 'node')})" for reason, nodes in commonest) or "no node is left"
     )
-    tasks = (
-        "its task"
-        if outcome.wanted == 1
-        else f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks"
-    )
+    tasks = f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks"
+    if outcome.wanted == 1:
+        tasks = "its task"
     return f"{tasks} cannot be rescheduled: {reasons}"

@@ -87,10 +87,10 @@ class Moves:
     @cached_property
     def _tasks(self) -> Mapping[str, list[ServiceTask]]:
         """Tasks by service ID."""
-        found: dict[str, list[ServiceTask]] = defaultdict(list)
+        by_service: dict[str, list[ServiceTask]] = defaultdict(list)
         for task in self._workload.tasks:
-            found[task.service].append(task)
-        return found
+            by_service[task.service].append(task)
+        return by_service
 
     def hold(self) -> None:
         """Prevent drain rollbacks in this pass, because a rule that may need a drain has failed."""
@@ -129,13 +129,16 @@ class Moves:
             return "its tasks are unknown"
         if self._utc < until and self._targets.is_in(node):
             self._serving.add(node.id)
-            stays = None if ends else self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
+            stays = None
+            if not ends:
+                stays = self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
             if stays is None:
                 self._write(LeaveIngress(node.id, self._utc))
             self._draft.poll_within(TARGET_POLL_SECONDS)
             return stays or "removing it from the load balancer"
         serves_on = self._targets.reason_to_serve_on(node)
-        if serves_on and not (ends and self._utc >= until - LAST_MOVE_SECONDS):
+        is_last_chance = ends and self._utc >= until - LAST_MOVE_SECONDS
+        if serves_on and not is_last_chance:
             self._serving.add(node.id)
         moving = self._reasons_to_wait(node)
         if not moving and not serves_on:
@@ -146,7 +149,8 @@ class Moves:
         if not waits or self._utc >= until:
             self._write(Drain(node.id))
             return None
-        if (drain_until(node) or math.inf) > until + CLOCK_SECONDS:
+        stored_deadline = drain_until(node) or math.inf
+        if stored_deadline > until + CLOCK_SECONDS:
             self._write(Pause(node.id, until))
         self._draft.poll_within(MOVE_POLL_SECONDS if moving else TARGET_POLL_SECONDS)
         return "; ".join(waits)
@@ -189,7 +193,7 @@ class Moves:
         """Count the tasks that have to leave the node. An unknown workload counts as one task."""
         if not self._workload_known:
             return 1
-        return sum(task.occupies and task.node == node.id for task in self._workload.tasks)
+        return _count_tasks(self._workload.tasks, {node.id})
 
     def failure(self, nodes: Iterable[str]) -> str | None:
         """Describe a failed replacement task that blocks the drain of these node IDs, if any."""
@@ -205,18 +209,19 @@ class Moves:
             self._draft.count_moves(self._draft.before.moves)
             self._draft.remember("replacing_since", self._draft.before.replacing_since)
             return
-        paused = [node for node in self._nodes.values() if _is_being_left(node)]
-        left = [node for node in paused if node.id in self._wanted]
+        paused = [node for node in self._nodes.values() if _is_paused_for_drain(node)]
+        draining = [node for node in paused if node.id in self._wanted]
         # A drain may still be needed if operator requests or Spot interruptions could not be read.
-        held = left if self._reasons_known else paused
+        held = draining if self._reasons_known else paused
         moves: dict[str, int] = {}
         replacing: list[str] = []
         for service in self._workload.services:
             with self._draft.isolated(f"service {service.name}"):
-                before = len(self._draft.actions)
-                moves[service.id] = self._move(service, left)
+                actions_before = len(self._draft.actions)
+                moves[service.id] = self._move(service, draining)
                 unwanted = is_aborted(service) or not _leaves(service, held)
-                if service.touched and unwanted and len(self._draft.actions) == before:
+                was_updated = len(self._draft.actions) != actions_before
+                if service.touched and unwanted and not was_updated:
                     replacing += self._restore(service)
         self._draft.count_moves(moves)
         self._draft.remember("replacing_since", replacing)
@@ -242,11 +247,10 @@ class Moves:
             or self._reason_to_leave_alone(service)
         ):
             return moves
-        count = sum(task.occupies and task.node in node_ids for task in tasks)
+        count = _count_tasks(tasks, node_ids)
         mode = MoveMode.STOP_FIRST if self._has_to_stop(service) else MoveMode.START_FIRST
-        self._draft.do(
-            MoveService(service.id, tuple(sorted(leaving)), count, bool(node_ids & self._hurried), mode)
-        )
+        at_once = bool(node_ids & self._hurried)
+        self._draft.do(MoveService(service.id, tuple(sorted(leaving)), count, at_once, mode))
         return moves + 1
 
     def _restore(self, service: SwarmService) -> list[str]:
@@ -254,15 +258,14 @@ class Moves:
         tasks = self._tasks[service.id]
         if in_flight(tasks) or self._replacements(service):
             return self._abort_if_stuck(service)
-        if (
-            service.id not in self._widened
-            # The original settings could replace the remaining tasks stop-first.
-            and not is_being_resized(service, tasks)
-            # `renew_logins.py` restores the services that it manages.
-            and not (service.renews_login and is_in_registry(service.image, self._ecr))
-            # A rebalance may still be in progress if the table could not be read.
-            and (self._requests_known or service.own_count is None)
-        ):
+        if service.id in self._widened:
+            return []
+        if is_being_resized(service, tasks):
+            return []  # The original settings could replace the remaining tasks stop-first.
+        if service.renews_login and is_in_registry(service.image, self._ecr):
+            return []  # `renew_logins.py` restores the services that it manages.
+        # A rebalance may still be in progress if the table could not be read.
+        if self._requests_known or service.own_count is None:
             self._draft.do(RestoreService(service.id))
         return []
 
@@ -293,7 +296,8 @@ class Moves:
         else:
             timed = [task.id for task in stuck]
         self._draft.poll_within(MOVE_POLL_SECONDS)
-        if all(now - self._draft.before.replacing_since.get(move, now) >= STUCK_SECONDS for move in timed):
+        since = self._draft.before.replacing_since
+        if all(now - since.get(key, now) >= STUCK_SECONDS for key in timed):
             if is_aborted(service):
                 # The abort had no effect, and no task of the service can start until this is written.
                 self._draft.do(RestoreService(service.id))
@@ -306,12 +310,14 @@ class Moves:
         """Describe the tasks that have to leave the node before it may be drained."""
         reasons = []
         for service in self._workload.services:
-            if count := sum(task.occupies and task.node == node.id for task in self._tasks[service.id]):
+            count = _count_tasks(self._tasks[service.id], {node.id})
+            if count:
                 reason = f"{service.name} is skipped after an error: see `status`"
                 with self._draft.isolated(f"service {service.name}"):
                     reason = self._reason_to_wait(service, node, count)
-                reasons.append(reason)
-        return list(filter(None, reasons))
+                if reason:
+                    reasons.append(reason)
+        return reasons
 
     def _reason_to_wait(self, service: SwarmService, node: Node, count: int) -> str:
         fate, reason = fate_on_drain(service)
@@ -328,10 +334,14 @@ class Moves:
             return False
         if self._has_to_stop(service):
             return service.limits_restarts and node.id in self._stopping
-        return fate_on_drain(service)[0] is Leaving.MOVES and not self._has_to_serve(service, node)
+        fate, _ = fate_on_drain(service)
+        return fate is Leaving.MOVES and not self._has_to_serve(service, node)
 
     def _has_to_stop(self, service: SwarmService) -> bool:
-        return service.id in self._stops or fate_on_drain(service)[0] in {Leaving.ENDS, Leaving.INTERRUPTED}
+        if service.id in self._stops:
+            return True
+        fate, _ = fate_on_drain(service)
+        return fate in {Leaving.ENDS, Leaving.INTERRUPTED}
 
     def _has_to_serve(self, service: SwarmService, node: Node) -> bool:
         """Return whether connections may still arrive at the service's host port on the node."""
@@ -346,9 +356,10 @@ class Moves:
         if service.update in HALTED:
             # Any write would resume the update.
             failed = [task for task in self._tasks[service.id] if task.error]
-            detail = f": {max(failed, key=lambda task: task.created).error}" if failed else ""
-            whose = "a replacement task failed" if service.touched else "its last update failed"
-            return f"{whose}, and Swarm has paused the update{detail}"
+            latest = max(failed, key=lambda task: task.created, default=None)
+            detail = f": {latest.error}" if latest else ""
+            cause = "a replacement task failed" if service.touched else "its last update failed"
+            return f"{cause}, and Swarm has paused the update{detail}"
         if service.update in UPDATING and not service.touched:
             return "another update is in progress"
         if is_being_resized(service, self._tasks[service.id]):
@@ -362,12 +373,17 @@ def drain_until(node: Node) -> float | None:
     A manually reactivated node may have a stale deadline label, which is ignored.
     """
     try:
-        return finite(node.labels[LABEL_DRAIN_UNTIL]) if _is_being_left(node) else None
+        return finite(node.labels[LABEL_DRAIN_UNTIL]) if _is_paused_for_drain(node) else None
     except ValueError:
         return None
 
 
-def _is_being_left(node: Node) -> bool:
+def _count_tasks(tasks: Iterable[ServiceTask], node_ids: set[str]) -> int:
+    """Count the tasks that occupy these nodes."""
+    return sum(1 for task in tasks if task.occupies and task.node in node_ids)
+
+
+def _is_paused_for_drain(node: Node) -> bool:
     return node.availability == "pause" and LABEL_DRAIN_UNTIL in node.labels
 
 

@@ -30,6 +30,7 @@ from quorate.swarm.state.snapshot import Snapshot
 
 MAX_AT_ONCE = 5  # services rebalanced concurrently; each needs capacity for an extra replica
 STEP_SECONDS = 120.0  # timeout for the extra replica to start
+_MAX_MOVES_PER_REPLICA = 2
 LEFT_ALONE = -1
 """A sentinel move count that marks a service as skipped."""
 
@@ -57,9 +58,12 @@ def services_to_rebalance(workload: Workload, names: Iterable[str]) -> list[Swar
                 f"its tasks cannot be moved without interruption: {reason}",
                 "Omit this service",
             )
-    wanted = set(names) or {
-        name for name, service in by_name.items() if fate_on_drain(service)[0] is Leaving.MOVES
-    }
+    wanted = set(names)
+    if not wanted:
+        for name, service in by_name.items():
+            fate, _ = fate_on_drain(service)
+            if fate is Leaving.MOVES:
+                wanted.add(name)
     return [by_name[name] for name in sorted(wanted)]
 
 
@@ -67,12 +71,12 @@ def forecast_rebalance(
     workload: Workload, now: Occupancy, names: Iterable[str]
 ) -> tuple[ServiceForecast, ...]:
     """Return how many tasks a rebalance would move for each unbalanced service."""
-    leveller = Rebalancer(now)
+    rebalancer = Rebalancer(now)
     services = (
         service for service in services_to_rebalance(workload, names) if not service.has_finished_work
     )
-    found = [(service.name, leveller.moves(service.id)) for service in services]
-    return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
+    planned = [(service.name, rebalancer.moves(service.id)) for service in services]
+    return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in planned if moves)
 
 
 def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> RebalanceStep:
@@ -85,7 +89,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
         "widened_since", (service.id for service in services if service.own_count is not None)
     )
     free_slots = MAX_AT_ONCE - len(since)
-    leveller = Rebalancer(snapshot.occupancy)
+    rebalancer = Rebalancer(snapshot.occupancy)
     for service in services:
         if moved[service.id] == LEFT_ALONE:
             continue
@@ -102,9 +106,10 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 step.texts[service.name] = f"waiting: {waits}"
                 step.done = False
                 continue
-            left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
+            count = moved[service.id]
+            limit = _MAX_MOVES_PER_REPLICA * (service.replicas or 0)
+            left = rebalancer.moves(service.id) if count < limit else 0
             if left == 0:
-                count = moved[service.id]
                 step.texts[service.name] = (
                     f"balanced: {count} of its tasks moved" if count else "already balanced"
                 )
@@ -127,10 +132,11 @@ def _end_round(
     """Check a service's extra replica. Unless it is kept here, `Moves` restores the original count."""
     tasks = [task for task in snapshot.workload.tasks if task.service == service.id]
     running = service_state(service, tasks).count(Phase.RUNNING)
-    if service.replicas != (service.own_count or 0) + 1:
+    widened_count = (service.own_count or 0) + 1
+    if service.replicas != widened_count:
         step.moved[service.id] = LEFT_ALONE
         step.texts[service.name] = f"skipped: another client scaled it to {service.replicas}"
-    elif running >= service.replicas:
+    elif running >= widened_count:
         step.done = False
     elif waited > STEP_SECONDS:
         errors = sorted({task.error for task in tasks if task.error})

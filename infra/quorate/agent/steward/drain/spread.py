@@ -48,12 +48,15 @@ class SpreadWatch:
         now = self.clock()
         nodes = {(node.id, node.state, node.availability, node.reachability) for node in snapshot.nodes}
         if nodes != self._nodes or _is_busy(snapshot):
-            self._nodes, self._read_at, self._began = nodes, now + self.stable_seconds, {}
+            self._nodes = nodes
+            self._read_at = now + self.stable_seconds
+            self._began = {}
         if now < self._read_at:
             return snapshot
         chosen = self._choose(self.read_demand(), now)
         if not chosen:
-            self._read_at = now + max(_READ_SECONDS, (self.clock() - now) / _SHARE_OF_TIME)
+            elapsed = self.clock() - now
+            self._read_at = now + max(_READ_SECONDS, elapsed / _SHARE_OF_TIME)
         return replace(snapshot, spreading=chosen)
 
     def _choose(self, demand: Demand, now: float) -> frozenset[str]:
@@ -61,7 +64,9 @@ class SpreadWatch:
         rebalancer = Rebalancer(demand.occupancy)
         # An extra replica can make a service look spread until Swarm has removed it.
         widened = {service.id for service in demand.services if service.own_count is not None}
-        unsettled = {s.id for s in demand.services if demand.running.get(s.id) != s.replicas}
+        unsettled = {
+            service.id for service in demand.services if demand.running.get(service.id) != service.replicas
+        }
         unfinished = crowded | widened | unsettled
         self._began = {
             key: began
@@ -106,12 +111,10 @@ def _is_busy(snapshot: Snapshot) -> bool:
 
 
 def _can_overlap(service: SwarmService) -> bool:
-    return (
-        (service.spec.get("UpdateConfig") or {}).get("Order") == START_FIRST
-        and fate_on_drain(service)[0] is Leaving.MOVES
-        and service.update not in UPDATING | HALTED
-        and not service.moving_from
-    )
+    if (service.spec.get("UpdateConfig") or {}).get("Order") != START_FIRST:
+        return False
+    fate, _ = fate_on_drain(service)
+    return fate is Leaving.MOVES and service.update not in UPDATING | HALTED and not service.moving_from
 
 
 def _in_too_few_zones(demand: Demand) -> set[str]:
@@ -127,10 +130,10 @@ def _in_too_few_zones(demand: Demand) -> set[str]:
     used = defaultdict(set)
     for task in now.tasks:
         used[task.service].add(zone_of.get(task.node))
-    return {
-        service.id
-        for service in now.services
-        if f"node.labels.{LABEL_ZONE}" in service.spread
-        and service.id in doubled
-        and 0 < len(used[service.id]) < min(service.replicas or 0, len(available))
-    }
+    crowded = set()
+    for service in now.services:
+        if f"node.labels.{LABEL_ZONE}" in service.spread and service.id in doubled:
+            possible_zones = min(service.replicas or 0, len(available))
+            if 0 < len(used[service.id]) < possible_zones:
+                crowded.add(service.id)
+    return crowded

@@ -22,11 +22,14 @@ _CHANGING_SECONDS = 0.05  # the same once it is stopping or starting
 
 @dataclass
 class TaskWatch:
-    """`inspect` returns a task by its ID, or None if Swarm has deleted it."""
+    """Watches the tasks that a drain waits for, one at a time.
+
+    `inspect` returns a task by its ID, or None if Swarm has deleted it.
+    """
 
     inspect: Callable[[str], ServiceTask | None]
     _tasks: list[ServiceTask] = field(default_factory=list)
-    _is_pending: Callable[[ServiceTask], bool] = bool
+    _is_pending: Callable[[ServiceTask], bool] = lambda _task: True
 
     @property
     def interval(self) -> float:
@@ -38,8 +41,11 @@ class TaskWatch:
 
     def follow(self, snapshot: Snapshot, done: Iterable[Action]) -> None:
         """Watch the tasks that are leaving their nodes, or else the replacements that a drain waits for."""
-        self._tasks, self._is_pending = _leaving(snapshot, done), lambda task: task.occupies
-        if not self._tasks and snapshot.requests and (progress := snapshot.requests.progress):
+        self._tasks = _leaving(snapshot, done)
+        self._is_pending = lambda task: task.occupies
+        if self._tasks or not snapshot.requests:
+            return
+        if progress := snapshot.requests.progress:
             tasks = (task for task in snapshot.workload.tasks if task.service in progress.counts)
             self._tasks = list(filter(_is_starting, tasks))
             self._is_pending = _is_starting
@@ -77,4 +83,6 @@ def _leaving(snapshot: Snapshot, done: Iterable[Action]) -> list[ServiceTask]:
 
 
 def _is_starting(task: ServiceTask) -> bool:
-    return (task.stays and task.state != "running") or (task.wanted == "ready" and task.occupies)
+    if task.stays and task.state != "running":
+        return True
+    return task.wanted == "ready" and task.occupies

@@ -33,13 +33,16 @@ LONGEST_SECONDS = longest_wait(TERMINATION_SECONDS)  # the AWS limit for extendi
 SLOW_SECONDS = 300.0  # log advice if no replacement has arrived after this long
 SPOT_DRAIN_SECONDS = 110.0  # the rest of the 120 s Spot notice is for stopping the remaining tasks
 SPOT_POLL_SECONDS = 5.0  # Spot interruption poll interval, as the EC2 User Guide recommends
+_POLL_SECONDS = 1.0
+_SLOW_POLL_SECONDS = 10.0
 
 
 def record_leaving(view: ClusterView, draft: Draft) -> None:
     """Record when each instance began terminating, and its last hook heartbeat."""
     ending = [host.id for host in view.assignments if host.listed.ending and (host.slot or host.pool)]
     since = draft.remember("terminating_since", ending)
-    draft.record("heartbeat_at", {i: at for i, at in draft.before.heartbeat_at.items() if i in since})
+    heartbeats = {instance: at for instance, at in draft.before.heartbeat_at.items() if instance in since}
+    draft.record("heartbeat_at", heartbeats)
     # EC2 never withdraws an interruption, so remember it even if a later response omits it.
     interrupted = {*(view.snapshot.interrupted or ()), *draft.before.interrupted_since}
     draft.remember("interrupted_since", (host.id for host in view.assignments if host.id in interrupted))
@@ -53,13 +56,18 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
         nodes = view.nodes_of(host)
         waited = draft.now - draft.after.terminating_since[host.id]
         # A replacement can take hours if AWS has insufficient capacity.
-        draft.poll_within(1.0 if waited < SLOW_SECONDS else 10.0)
+        draft.poll_within(_POLL_SECONDS if waited < SLOW_SECONDS else _SLOW_POLL_SECONDS)
         if any(node.member for node in nodes):
             # Extend the hook until the manager is demoted (see demote_departing_member).
             _send_heartbeat(host, draft)
-        elif not (assessment := assess_release(view, host, draft)).allowed:
+            continue
+        assessment = assess_release(view, host, draft)
+        if not assessment.allowed:
             _hold(host, assessment, draft)
-        elif all(node.down for node in nodes) and (volumes := _unreleased_volumes(view, host, waited)):
+            continue
+        is_down = all(node.down for node in nodes)
+        volumes = _unreleased_volumes(view, host, waited) if is_down else ""
+        if volumes:
             # A demoted leader can be down until it reconnects. Once removed, it would never stop its tasks.
             text = f"{host.id} terminates once it has released {volumes}"
             _wait(host, text, draft, _drain_seconds(view) + draft.timers.unresponsive)
@@ -79,7 +87,10 @@ def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
     if any(_is_spot(view, host) for host in view.assignments):
         draft.poll_within(SPOT_POLL_SECONDS)
     leaving = _leaving(view, draft)
-    kept = {host.id for host in leaving if host.slot and _keep_for_services(view, host, moves, draft)}
+    kept = set()
+    for host in leaving:
+        if host.slot and _keep_for_services(view, host, moves, draft):
+            kept.add(host.id)
     # The time for which a manager was kept does not count against its drain timeout.
     held = {key: at for key, at in draft.before.kept_at.items() if key in draft.after.terminating_since}
     draft.after = replace(draft.after, kept_at=held | dict.fromkeys(kept, draft.now))
@@ -138,9 +149,8 @@ def _keep_for_services(view: ClusterView, host: Assignment, moves: Moves, draft:
     progress = requests.progress if requests else None
     replacing = progress is not None and progress.roll.current == host.id
     labelled = LABEL_KEPT in node.labels and not replacing
-    unknown = view.plan.managers_schedulable and (
-        requests is None or (replacing and not moves.requests_known)
-    )
+    request_unknown = requests is None or (replacing and not moves.requests_known)
+    unknown = view.plan.managers_schedulable and request_unknown
     if TargetsView(view).serves_for_successor(host, node):
         draft.waits(host.id, f"{host.id} serves until its successor is a healthy target", Code.TERMINATING)
     elif not (labelled or unknown or node.id in moves.postponed):
@@ -173,7 +183,8 @@ def _may_drain_manager(view: ClusterView, host: Assignment, draft: Draft) -> boo
         return False
     if any(drain_until(node) is not None for node in nodes):
         # The drain itself outdates the inventory and degrades replicated services. Only a refusal cancels it.
-        return not ((kept := reason_to_keep(view, host, draft)) and kept.refused)
+        kept = reason_to_keep(view, host, draft)
+        return not kept or not kept.refused
     return assess_release(view, host, draft).allowed
 
 
@@ -187,7 +198,7 @@ def _empty_early(
     for node in nodes:
         if node.member or node.availability == "drain":
             continue
-        draft.poll_within(1.0)
+        draft.poll_within(_POLL_SECONDS)
         # Swarm has already rescheduled the tasks of a down node, so there is nothing to move.
         until = 0.0 if node.down else _drain_deadline(view, assignment, node, draft)
         waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
@@ -211,15 +222,12 @@ def _empty_nodes(
             _wait(assignment, f"{assignment.id} is drained; its tasks are not known", draft, longest)
         elif tasks:
             # Limit the wait, so that a task that never stops cannot block the termination.
-            _wait(
-                assignment,
-                (
-                    f"{assignment.id} is drained, waiting for {tasks} of its tasks to stop: it terminates "
-                    f"at most {(longest + TERMINATION_SECONDS) / 60:.0f} min after the drain began"
-                ),
-                draft,
-                longest,
+            minutes = (longest + TERMINATION_SECONDS) / 60
+            text = (
+                f"{assignment.id} is drained, waiting for {tasks} of its tasks to stop: it terminates "
+                f"at most {minutes:.0f} min after the drain began"
             )
+            _wait(assignment, text, draft, longest)
         else:
             draft.do(Remove(node.id, code=Code.TERMINATING))
 
@@ -252,7 +260,13 @@ def _leaving(view: ClusterView, draft: Draft) -> list[Assignment]:
     """Return the cluster's terminating instances, managers first."""
     known = draft.after.terminating_since.keys() | draft.after.interrupted_since.keys()
     leaving = [host for host in view.assignments if host.id in known]
-    return sorted(leaving, key=lambda host: (host.slot is None, host.slot or host.pool or "", host.id))
+
+    def order(host: Assignment) -> tuple[bool, str, str]:
+        is_worker = host.slot is None
+        group = host.slot or host.pool or ""
+        return is_worker, group, host.id
+
+    return sorted(leaving, key=order)
 
 
 def _wait(assignment: Assignment, text: str, draft: Draft, seconds: float) -> None:
