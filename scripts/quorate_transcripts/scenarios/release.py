@@ -29,6 +29,8 @@ for answer, count in load.tally().answers.items():
 print(load.tally())
 """
 _DETAILS = unless("^shop(-staging)?: ", "^https", "last log", "^    ", "restoring", "^quorate deploy")
+# The tutorial does not create the variables and the staging environment of the other pages.
+_DOWN_DETAILS = r"^\$ |^deleted|^  (variable|destroy)|^key |shop-staging"
 
 _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
@@ -86,5 +88,5 @@ RELEASE: Scenario = (
     *_RELEASES,
     *_VARIABLES,
     *_COMMANDS,
-    Show("local-down", "quorate down --delete-data --yes", omit=r"^\$ |^deleted|^  (variable|destroy)|^key "),
+    Show("local-down", "quorate down --delete-data --yes", omit=_DOWN_DETAILS),
 )
