@@ -1,4 +1,4 @@
-"""The stack files and AWS commands in the README and the AWS tutorial."""
+"""The stack files and AWS commands in the README, the Pulumi guide and the AWS tutorial."""
 
 import json
 import re
@@ -19,9 +19,10 @@ def stack_in(page):
     return yaml.safe_load(block)["config"]
 
 
-def test_the_stack_file_in_the_readme_provisions_five_managers_and_a_pool():
+def test_the_stack_file_in_the_pulumi_guide_provisions_five_managers_and_a_pool():
+    guide = (ROOT / "docs/guides/pulumi.md").read_text()
     # The mocks know only one region.
-    keys = stack_in(README.replace("eu-central-1", "us-east-1").replace("euc1-", "use1-"))
+    keys = stack_in(guide.replace("eu-central-1", "us-east-1").replace("euc1-", "use1-"))
     config = {key: value if isinstance(value, str) else json.dumps(value) for key, value in keys.items()}
     stack, error = run(config, stack="prod", project="mine")
     assert error is None
