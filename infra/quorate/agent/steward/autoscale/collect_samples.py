@@ -25,7 +25,12 @@ from quorate.swarm.state.snapshot import Node
 
 RESPONSE_SECONDS = 4.0  # total response timeout; the node has its own engine and task timeouts
 MAX_BYTES = 1_000_000  # response size limit, about 1,500 tasks
-MAX_CORES, MAX_MEMORY, MAX_METRIC = 2048.0, 2.0**45, 1e18  # larger than any real machine
+# These limits are larger than any real machine.
+MAX_CORES = 2048.0
+MAX_MEMORY = 2.0**45
+MAX_METRIC = 1e18
+
+_MAX_REASON_CHARACTERS = 120
 MAX_PROBLEMS = 20
 FIELDS = {
     series.SERIES_CPU: "cpu",
@@ -82,7 +87,8 @@ class SampleCollector:
 
     def latest(self) -> Mapping[str, TaskSample]:
         """Return the last round's samples by task ID. They expire after two intervals."""
-        return self._round.samples if self._clock() - self._round_at <= 2 * self._interval else {}
+        age = self._clock() - self._round_at
+        return self._round.samples if age <= 2 * self._interval else {}
 
     def step(
         self, nodes: Sequence[Node], services: Sequence[SwarmService], tasks: Sequence[ServiceTask]
@@ -93,11 +99,14 @@ class SampleCollector:
             self._arrived = collect_round(nodes, services, tasks, self._interval, self._port)
 
         if self.due:
-            self._arrived, self._begun_at = SampleRound(), self._clock()
+            self._arrived = SampleRound()
+            self._begun_at = self._clock()
             self._thread = Thread(target=collect, name="samples", daemon=True)
             self._thread.start()
         elif self._thread is not None and not self._thread.is_alive():
-            self._thread, self._round, self._round_at = None, self._arrived, self._begun_at
+            self._thread = None
+            self._round = self._arrived
+            self._round_at = self._begun_at
             return True
         return False
 
@@ -111,28 +120,31 @@ def collect_round(
 ) -> SampleRound:
     """Query all nodes that run tasks of these services concurrently, and wait for the responses."""
     names = {service.id: service.name for service in services}
-    metrics = {service.id: metric for service in services if (metric := _own_metric(service))}
+    metrics = {}
+    for service in services:
+        if metric := _own_metric(service):
+            metrics[service.id] = metric
     running: dict[str, dict[str, ServiceTask]] = defaultdict(dict)
     for task in tasks:
         if task.state == "running" and task.service in names:
             running[task.node][task.id] = task
-    wanted = [node for node in nodes if node.id in running and not node.down]
+    sampled_nodes = [node for node in nodes if node.id in running and not node.down]
     addresses = []
-    for node in wanted:
-        own = {
+    for node in sampled_nodes:
+        node_metrics = {
             task.service: metrics[task.service]
             for task in running[node.id].values()
             if task.service in metrics
         }
-        addresses.append(PageAddress(node.address, port, SampleQuery(interval, own).path))
+        addresses.append(PageAddress(node.address, port, SampleQuery(interval, node_metrics).path))
     samples: dict[str, TaskSample] = {}
     problems: list[str] = []
-    for node, page in zip(wanted, fetch_pages(addresses, RESPONSE_SECONDS, MAX_BYTES), strict=True):
+    for node, page in zip(sampled_nodes, fetch_pages(addresses, RESPONSE_SECONDS, MAX_BYTES), strict=True):
         if page.trouble:
             problems.append(f"cannot read samples from {node.hostname_or_id} on port {port}: {page.trouble}")
             continue
-        found, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
-        samples |= found
+        node_samples, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
+        samples |= node_samples
         problems += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
     if len(problems) > MAX_PROBLEMS:
         problems[MAX_PROBLEMS:] = [f"and {len(problems) - MAX_PROBLEMS} more sampling errors"]
@@ -144,25 +156,29 @@ def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str,
     values: dict[str, dict[str, float]] = defaultdict(dict)
     faults = {}
     for name, labels, value in read_series(text, {*FIELDS, series.SERIES_METRIC_ERROR}):
-        if (task := tasks.get(labels.get("task", ""))) is None:
+        task = tasks.get(labels.get("task", ""))
+        if task is None:
             continue
         if name == series.SERIES_METRIC_ERROR:
-            reason = "".join(filter(str.isprintable, labels.get("reason", "")[:120]))
+            truncated = labels.get("reason", "")[:_MAX_REASON_CHARACTERS]
+            reason = "".join(filter(str.isprintable, truncated))
             faults[task.service] = f"cannot read its metric: {reason}"
-        elif 0 <= value <= _most(FIELDS[name], task):
+        elif 0 <= value <= _largest_plausible(FIELDS[name], task):
             values[task.id][FIELDS[name]] = value
         else:
             faults[task.service] = f"ignoring out-of-range {FIELDS[name]} sample {value:g}"
-    return {task: TaskSample(**found) for task, found in values.items()}, faults
+    return {task: TaskSample(**fields) for task, fields in values.items()}, faults
 
 
-def _most(signal: str, task: ServiceTask) -> float:
+def _largest_plausible(signal: str, task: ServiceTask) -> float:
     """Return the largest plausible value. Twice the limit allows for short or late samples."""
     limits = (task.template.get("Resources") or {}).get("Limits") or {}
     if signal == "cpu":
-        return float(2 * limits.get("NanoCPUs", 0) / 1e9 or MAX_CORES)
+        cores = limits.get("NanoCPUs", 0) / 1e9
+        return float(2 * cores) if cores else MAX_CORES
     if signal == "memory":
-        return float(2 * limits.get("MemoryBytes", 0) or MAX_MEMORY)
+        memory = limits.get("MemoryBytes", 0)
+        return float(2 * memory) if memory else MAX_MEMORY
     return MAX_METRIC
 
 

@@ -29,7 +29,10 @@ def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: 
     )
     size = pool.size
     smallest = pool.planned.smallest
-    wanted = memory.asked.get(pool.name, (size.desired,))[0] - len(size.staying & memory.ended_at.keys())
+    wanted = size.desired
+    if pool.name in memory.asked:
+        wanted, _ = memory.asked[pool.name]
+    wanted -= len(size.staying & memory.ended_at.keys())
     return ScaledPool(
         pool.name, nodes, wanted, size.smallest, size.largest, reason, smallest.cpus, smallest.memory
     )
@@ -41,14 +44,16 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
     name = pool.name
     parts = []
     if count := purchase.for_pending[name]:
-        cured = _tasks(purchase.waiting - purchase.uncured, services)
+        pending = _tasks(purchase.waiting - purchase.uncured, services)
         expected = sum(other.offer.expected for other in pools)
-        beside = f", in addition to {expected} already launching" if expected else ""
-        parts.append(f"{count} for {cured} that cannot be scheduled{beside}")
+        launching = f", in addition to {expected} already launching" if expected else ""
+        parts.append(f"{count} for {pending} that cannot be scheduled{launching}")
     if count := purchase.for_zones[name]:
-        zone, tasks = max(purchase.exposed.items(), key=lambda exposed: exposed[1].total())
+        zone = max(purchase.exposed, key=lambda zone: purchase.exposed[zone].total())
+        tasks = purchase.exposed[zone]
         parts.append(f"{count} because losing {zone} would leave {_tasks(tasks, services)} unschedulable")
-    if purchase.for_headroom[name] and (largest := pool.offer.largest_task(services.values())):
+    largest = pool.offer.largest_task(services.values()) if purchase.for_headroom[name] else None
+    if largest:
         parts.append(
             f"1 as headroom for another task of {largest.name} ({_size(largest.cpus, largest.memory)})"
         )
@@ -64,7 +69,7 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
 def explain_shortage(shortage: Shortage) -> str:
     if not shortage.services:
         return "there would be no headroom for the largest task"
-    names = _some(shortage.services)
+    names = _abbreviate(shortage.services)
     if shortage.zone:
         return f"losing {shortage.zone} would leave tasks of {names} unschedulable"
     return f"tasks of {names} would be unschedulable"
@@ -75,22 +80,24 @@ def explain_lacks(
 ) -> Iterator[str]:
     """Yield a message for each service that stays pending and each unmet headroom requirement."""
     services = purchase.present.services
-    empty = [(pool, load) for pool in pools for load in pool.offer.empty_nodes(services.values()).values()]
-    text = {task.service: task.error for task in demand.pending if task.error and task.service in services}
+    empty: list[tuple[PoolView, NodeLoad]] = []
+    for pool in pools:
+        empty += [(pool, load) for load in pool.offer.empty_nodes(services.values()).values()]
+    errors = {task.service: task.error for task in demand.pending if task.error and task.service in services}
     for service_id, count in purchase.uncured.items():
         cause = _cause(services[service_id], empty)
         yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {cause}"
     # A task with no error has not been evaluated by Swarm yet, because its node has just joined.
     for service_id, count in (pending - purchase.waiting).items():
-        if service_id in text and service_id not in purchase.waiting:
-            room_message = (
-                f"not scaling out because existing nodes have capacity; Swarm reports: {text[service_id]}"
+        if service_id in errors and service_id not in purchase.waiting:
+            cause = (
+                f"not scaling out because existing nodes have capacity; Swarm reports: {errors[service_id]}"
             )
-            yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {room_message}"
-    bound_tasks = Counter(task.service for task in demand.pending if task.bound and task.service in text)
+            yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {cause}"
+    bound_tasks = Counter(task.service for task in demand.pending if task.bound and task.service in errors)
     for service_id, count in bound_tasks.items():
-        own = f"adding nodes does not help a global service; Swarm reports: {text[service_id]}"
-        yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {own}"
+        cause = f"adding nodes does not help a global service; Swarm reports: {errors[service_id]}"
+        yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {cause}"
     for zone, tasks in purchase.still_exposed.items():
         yield f"losing {zone} would leave {_tasks(tasks, services)} unschedulable: no pool can grow"
     for pool in pools:
@@ -100,15 +107,16 @@ def explain_lacks(
 
 def _cause(service: Service, empty: Sequence[tuple[PoolView, NodeLoad]]) -> str:
     """Return why scaling out cannot help the service. `empty` has one new node per pool and zone."""
-    if able := {pool.name: pool for pool, load in empty if takes(load, service)}:
-        return "; ".join(f"pool {name} {pool.reason_not_to_grow}" for name, pool in able.items())
+    if suitable := {pool.name: pool for pool, load in empty if takes(load, service)}:
+        return "; ".join(f"pool {name} {pool.reason_not_to_grow}" for name, pool in suitable.items())
     if not empty:
         return "no autoscaled pool has a reachable zone"
     suited = [load for _, load in empty if suits(load.node, service)]
     if not suited:
         # Omit reservations: the resource filter runs first and would mask the real cause.
         plain = Service("", "", 1, constraints=service.constraints, platforms=service.platforms)
-        return f"no autoscaled pool satisfies its {refusal(empty[0][1], plain)}"
+        _, first_load = empty[0]
+        return f"no autoscaled pool satisfies its {refusal(first_load, plain)}"
     memory = max(load.node.memory - load.memory for load in suited)
     cpus = max(load.node.cpus - load.cpus for load in suited)
     if service.memory > memory:
@@ -120,12 +128,13 @@ def _cause(service: Service, empty: Sequence[tuple[PoolView, NodeLoad]]) -> str:
 
 def _tasks(tasks: Counter[str], services: Mapping[str, Service]) -> str:
     names = [services[service_id].name for service_id, _ in tasks.most_common()]
-    return f"{counted(tasks.total(), 'task')} of {_some(names)}"
+    return f"{counted(tasks.total(), 'task')} of {_abbreviate(names)}"
 
 
-def _some(names: Sequence[str]) -> str:
+def _abbreviate(names: Sequence[str]) -> str:
+    listed = ", ".join(names[:MAX_NAMED])
     more = len(names) - MAX_NAMED
-    return ", ".join(names[:MAX_NAMED]) + (f" and {counted(more, 'other')}" if more > 0 else "")
+    return f"{listed} and {counted(more, 'other')}" if more > 0 else listed
 
 
 def _size(cpus: int, memory: int) -> str:

@@ -38,7 +38,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     before = draft.before.pools
     demand = view.snapshot.demand
     warmup = draft.timers.autoscale_warmup
-    giving = ScaleIn(view, moves, draft)
+    scale_in = ScaleIn(view, moves, draft)
     zones_out = _zones_out(view)
     drill = view.snapshot.drill
     halt = _reason_not_to_scale_in(view, zones_out, warmup)
@@ -46,7 +46,8 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     def continue_drains(memory: PoolMemory) -> PoolMemory:
         if not drill:
             memory = launch_for_volumes(view, draft, memory, zones_out)
-        return giving.advance(balance_zones(view, moves, draft, memory, halt), halt)
+        memory = balance_zones(view, moves, draft, memory, halt)
+        return scale_in.advance(memory, halt)
 
     if not view.plan.autoscaled:
         kept = PoolMemory(
@@ -63,33 +64,37 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         return
     pools, memory = view_pools(view, demand, before, zones_out)
     if drill or demand.leading_seconds < warmup:
-        if not drill:
+        if drill:
+            cause = drill.description
+        else:
             draft.poll_within(warmup - demand.leading_seconds)
-        cause = drill.description if drill else f"the leader was elected less than {warmup:.0f} s ago"
+            cause = f"the leader was elected less than {warmup:.0f} s ago"
         text = f"pool autoscaling is paused: {cause}"
         reported = tuple(explain_pool(view, pool, memory, text) for pool in pools)
         draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(text,))))
         return
 
-    pending, young = _pending(view, demand, draft)
-    now = Simulation.of(_as_capacity(view, demand.occupancy, memory))
+    pending, newly_pending = _pending(view, demand, draft)
+    simulation = Simulation.of(_as_capacity(view, demand.occupancy, memory))
     # During a zone outage, use the zone headroom rather than provisioning for a second outage.
-    purchase = plan_purchase(now, pending, [pool.offer for pool in pools], cover_zones=not zones_out)
+    purchase = plan_purchase(simulation, pending, [pool.offer for pool in pools], cover_zones=not zones_out)
     memory, reasons = launch_nodes(pools, purchase, memory, draft)
     if any(pool.offer.unlaunched or pool.failure for pool in pools):
         draft.poll_within(LAUNCH_POLL_SECONDS)
 
     if not halt:
-        idle = [pool for pool in pools if not giving.busy(pool.name, memory)]
+        idle = [pool for pool in pools if not scale_in.busy(pool.name, memory)]
         memory = cancel_unneeded_launches(idle, purchase, memory, draft, TerminationChecker(view, draft))
-        memory = giving.find(pools, purchase, memory)
+        memory = scale_in.find(pools, purchase, memory)
         # A newly pending task may need the node.
-        memory = memory if young else giving.terminate_drained(pools, purchase, giving.begin(pools, memory))
+        if not newly_pending:
+            memory = scale_in.begin(pools, memory)
+            memory = scale_in.terminate_drained(pools, purchase, memory)
     memory = continue_drains(memory)
 
     halted = [f"scale-in is paused: {halt}"] if halt else []
     notes = (*halted, *explain_lacks(demand, pending, pools, purchase))
-    reasons = {pool.name: _reason(pool, giving, memory, halt) for pool in pools} | reasons
+    reasons = {pool.name: _reason(pool, scale_in, memory, halt) for pool in pools} | reasons
     reported = tuple(explain_pool(view, pool, memory, reasons[pool.name]) for pool in pools)
     draft.remember_pools(replace(memory, reported=reported, notes=notes))
 
@@ -103,9 +108,8 @@ def note_unresponsive_workers(draft: Draft) -> None:
 
 def _zones_out(view: ClusterView) -> frozenset[str]:
     """Return the zones whose nodes are all unresponsive or whose EC2 state is unknown."""
-    used = {slot.zone for slot in view.plan.slots} | {
-        host.listed.zone for host in view.assignments if host.listed.in_service
-    }
+    used = {slot.zone for slot in view.plan.slots}
+    used |= {host.listed.zone for host in view.assignments if host.listed.in_service}
     return frozenset(
         zone
         for zone in view.plan.zones
@@ -125,53 +129,52 @@ def _reason_not_to_scale_in(view: ClusterView, zones_out: frozenset[str], warmup
     if requests is None:
         return "cannot read operator requests from the coordination table"
     workers = [host for host in view.assignments if host.pool and host.listed.in_service]
-    silent = sum(not any(node.ready for node in view.nodes_of(host)) for host in workers)
-    return f"{silent} of {len(workers)} workers are not ready" if 3 * silent > len(workers) else ""
+    unready = [host for host in workers if not any(node.ready for node in view.nodes_of(host))]
+    if len(unready) > len(workers) / 3:
+        return f"{len(unready)} of {len(workers)} workers are not ready"
+    return ""
 
 
 def _pending(view: ClusterView, demand: Demand, draft: Draft) -> tuple[Counter[str], bool]:
     """Count sufficiently old pending tasks by service ID, and return whether newer ones exist."""
     known = {service.id for service in demand.occupancy.services}
-    free = [task for task in demand.pending if not task.bound and task.service in known]
-    left = {task.id: task.since + PENDING_SECONDS - view.snapshot.utc for task in free}
-    if young := [seconds for seconds in left.values() if seconds > 0]:
+    unbound = [task for task in demand.pending if not task.bound and task.service in known]
+    due_in = {task.id: task.since + PENDING_SECONDS - view.snapshot.utc for task in unbound}
+    if delays := [seconds for seconds in due_in.values() if seconds > 0]:
         # An update creates its tasks in quick succession, so handle them in one pass.
-        draft.poll_within(min(max(young), min(young) + 1.0, PENDING_SECONDS))
-    return Counter(task.service for task in free if left[task.id] <= 0), bool(young)
+        batch_due_in = min(max(delays), min(delays) + 1.0)
+        draft.poll_within(min(batch_due_in, PENDING_SECONDS))
+    return Counter(task.service for task in unbound if due_in[task.id] <= 0), bool(delays)
 
 
-def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occupancy:
+def _as_capacity(view: ClusterView, occupancy: Occupancy, memory: PoolMemory) -> Occupancy:
     """Return the occupancy with only usable nodes marked active.
 
     A node being scaled in is usable, because it is reactivated before any launch. A terminating node is not.
     """
-    ending = {
-        node.id for host in view.assignments if is_ending(view, host, memory) for node in view.nodes_of(host)
-    }
-    returning = {node.id for node in now.nodes if LABEL_UNNEEDED in node.labels} - ending
+    ending_hosts = [host for host in view.assignments if is_ending(view, host, memory)]
+    ending = {node.id for host in ending_hosts for node in view.nodes_of(host)}
+    returning = {node.id for node in occupancy.nodes if LABEL_UNNEEDED in node.labels} - ending
     lifted = set(map(constraint_against, returning))
-    return replace(
-        now,
-        nodes=tuple(
-            replace(node, active=node.id in returning) if node.id in ending or node.id in returning else node
-            for node in now.nodes
-        ),
-        services=tuple(
-            replace(
-                service,
-                constraints=tuple(
-                    constraint for constraint in service.constraints if constraint not in lifted
-                ),
-            )
-            for service in now.services
-        ),
-    )
+    nodes = []
+    for node in occupancy.nodes:
+        if node.id in returning:
+            nodes.append(replace(node, active=True))
+        elif node.id in ending:
+            nodes.append(replace(node, active=False))
+        else:
+            nodes.append(node)
+    services = []
+    for service in occupancy.services:
+        constraints = tuple(constraint for constraint in service.constraints if constraint not in lifted)
+        services.append(replace(service, constraints=constraints))
+    return replace(occupancy, nodes=tuple(nodes), services=tuple(services))
 
 
-def _reason(pool: PoolView, giving: ScaleIn, memory: PoolMemory, halt: str) -> str:
+def _reason(pool: PoolView, scale_in: ScaleIn, memory: PoolMemory, halt: str) -> str:
     """Explain the size of a pool that is not scaling out."""
     if pool.hold or pool.failure:
         return f"it {pool.reason_not_to_grow}"
     if pool.offer.expected:
         return f"waiting for {counted(pool.offer.expected, 'more node')}"
-    return f"scale-in is paused: {halt}" if halt else giving.explain(pool, memory)
+    return f"scale-in is paused: {halt}" if halt else scale_in.explain(pool, memory)

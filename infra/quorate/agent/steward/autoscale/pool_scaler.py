@@ -61,7 +61,9 @@ class PoolScaler:
         plan = snapshot.plan
         began = self.clock()
         resizing = self._rebalancing or self._surging or self._volume_may_wait
-        if plan is None or not (plan.autoscaled or resizing) or snapshot.groups is None:
+        autoscaled = plan is not None and bool(plan.autoscaled)
+        needs_demand = autoscaled or resizing
+        if plan is None or snapshot.groups is None or not needs_demand:
             self._left_unread = False
             self._trouble = ""
             return snapshot
@@ -91,16 +93,20 @@ class PoolScaler:
         )
         self._surging = bool(decision.memory.pools.surges)
         for action in decision.actions:
-            if isinstance(action, PoolAction) and (action in done or describe(action) in described):
+            if not isinstance(action, PoolAction):
+                continue
+            if action in done or describe(action) in described:
                 self.log.decided(f"pool {action.pool}", action.reason)
                 self._not_done.pop(action.pool, None)
-            elif isinstance(action, PoolAction):
+            else:
                 text = f"pool {action.pool}: the leader failed to {describe(action)}; see its journal"
                 self._not_done[action.pool] = text, self.clock()
         failed = [text for text, at in self._not_done.values() if self.clock() - at < FORMER_SECONDS]
         memory = decision.memory.pools
         former = self.notes
-        self.reported, self.notes = memory.reported, (*filter(None, [self._trouble]), *failed, *memory.notes)
+        read_errors = [self._trouble] if self._trouble else []
+        self.reported = memory.reported
+        self.notes = (*read_errors, *failed, *memory.notes)
         for note in self.notes:
             if note not in former:
                 self.log.journal.info(note)
@@ -117,14 +123,15 @@ class PoolScaler:
         if began < self._next_watch or self._trouble:
             return False
         try:
-            found = any(task.id not in self._pending for task in self.engine.pending_tasks())
+            newly_pending = any(task.id not in self._pending for task in self.engine.pending_tasks())
         except (Unknown, Failed):
             # The next pass reports the error.
             return False
         finally:
             self._next_watch = began + max(READ_SECONDS, (self.clock() - began) / WATCH_SHARE)
-        self._volume_may_wait |= found
-        return found
+        if newly_pending:
+            self._volume_may_wait = True
+        return newly_pending
 
     def _read(self, snapshot: Snapshot, plan: Plan) -> Demand:
         demand = self.engine.demand()

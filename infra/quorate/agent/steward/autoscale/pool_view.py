@@ -64,18 +64,19 @@ def view_pools(
     view: ClusterView, demand: Demand, before: PoolMemory, zones_out: Set[str]
 ) -> tuple[list[PoolView], PoolMemory]:
     """Return the pools whose groups exist and are not being deleted, and the updated memory."""
-    plain = {pool.name: pool for pool in view.plan.pools}
-    pools = [
-        (planned, plain[planned.name], group)
-        for planned in view.plan.autoscaled
-        if planned.name in plain
-        and (group := view.groups.get(plain[planned.name].group))
-        and not group.closing
-    ]
+    by_name = {pool.name: pool for pool in view.plan.pools}
+    pools = []
+    for planned in view.plan.autoscaled:
+        if planned.name not in by_name:
+            continue
+        definition = by_name[planned.name]
+        group = view.groups.get(definition.group)
+        if group and not group.closing:
+            pools.append((planned, definition, group))
     memory = _remember(view, demand, before, {planned.name: group for planned, _, group in pools})
-    found = [_view_pool(view, demand, memory, zones_out, pool) for pool in pools]
-    failed = {pool.name: view.snapshot.now for pool in found if pool.failure}
-    return found, replace(memory, failed_at={**memory.failed_at, **failed})
+    views = [_view_pool(view, demand, memory, zones_out, pool) for pool in pools]
+    failed = {pool.name: view.snapshot.now for pool in views if pool.failure}
+    return views, replace(memory, failed_at={**memory.failed_at, **failed})
 
 
 def is_ending(view: ClusterView, one: Assignment, memory: PoolMemory) -> bool:
@@ -92,13 +93,12 @@ def _remember(
     joined = {node.labels.get(LABEL_INSTANCE) for node in demand.occupancy.nodes} | view.nodes_labelled.keys()
     staying = {pool: group.size.staying for pool, group in groups.items()}
     listed = frozenset[str]().union(*staying.values())
-    waiting = {
-        pool: now
-        if staying[pool] & joined & before.expected_since.keys()
-        else before.waiting_since.get(pool, now)
-        for pool, group in groups.items()
-        if len(staying[pool] & joined) < group.desired
-    }
+    waiting = {}
+    for pool, group in groups.items():
+        members = staying[pool] & joined
+        if len(members) < group.desired:
+            just_joined = members & before.expected_since.keys()
+            waiting[pool] = now if just_joined else before.waiting_since.get(pool, now)
     return replace(
         before,
         asked={
@@ -129,13 +129,16 @@ def _view_pool(
     zones_out: Set[str],
     pool: tuple[AutoscaledPool, PlannedPool, Group],
 ) -> PoolView:
-    planned, plain, group = pool
+    planned, definition, group = pool
     now = view.snapshot.now
     name = planned.name
     ended = group.size.staying & memory.ended_at.keys()
+    desired = group.desired
+    if name in memory.asked:
+        desired, _ = memory.asked[name]
     size = replace(
         group.size,
-        desired=memory.asked.get(name, (group.desired,))[0] - len(ended),
+        desired=desired - len(ended),
         smallest=max(group.smallest, planned.minimum),
         largest=min(group.largest, planned.maximum),
         # Standby and detaching instances do not count toward the desired capacity.
@@ -152,7 +155,8 @@ def _view_pool(
         instance for instance in newcomers if now - memory.expected_since[instance] >= LAUNCH_SECONDS
     )
     stalled = now - memory.waiting_since.get(name, now) >= LAUNCH_SECONDS
-    failure = _failure(group, demand, name, now - memory.refused_since.get(name, now), stalled=stalled)
+    refused_for = now - memory.refused_since.get(name, now)
+    failure = _failure(group, demand, name, refused_for, stalled=stalled)
     hold = demand.holds.get(name)
     hold = hold if hold and hold.until > view.snapshot.utc else None
     members = [node for node in demand.occupancy.nodes if node.labels.get(LABEL_POOL) == name]
@@ -160,7 +164,7 @@ def _view_pool(
     offer = Offer(
         pool=name,
         price=planned.smallest.price,
-        templates={zone: node_template(planned, plain, zone, members) for zone in zones},
+        templates={zone: node_template(planned, definition, zone, members) for zone in zones},
         room=0 if hold or failure else max(0, size.largest - size.desired),
         sizes=Counter(zone_of.values()),
         members=frozenset(node.id for node in members),

@@ -61,19 +61,20 @@ class Removal:
             healthy = [
                 instance for instance, state in (targets.states(listener) or {}).items() if state == HEALTHY
             ]
-            for node in self._view.nodes_labelled.get(healthy[0], ()) if len(healthy) == 1 else ():
+            if len(healthy) != 1:
+                continue
+            for node in self._view.nodes_labelled.get(healthy[0], ()):
                 pinned[node.id] = f"listener {listener.name}, because it has no other healthy target"
         return pinned
 
     @cached_property
     def updating(self) -> set[str]:
         """The nodes that run a service which a user is updating."""
-        found = (
-            nodes
-            for placement, nodes in self._placements
-            if placement.update in UPDATING and not placement.touched
-        )
-        return set[str]().union(*found)
+        updating: set[str] = set()
+        for service, nodes in self._placements:
+            if service.update in UPDATING and not service.touched:
+                updating |= nodes
+        return updating
 
     @cached_property
     def _placements(self) -> list[tuple[SwarmService, set[str]]]:
@@ -92,9 +93,13 @@ class Removal:
         if request and request.nodes:
             names = set(request.nodes)
             pools = {node.labels.get(LABEL_POOL) for node in snapshot.nodes if node.names & names}
-            request = request if pool in pools else None
-        found = request or (roll if roll and pool in roll.nodes else None)
-        return f"the {found.subject} by {found.by} has been in progress since {found.at}" if found else ""
+            if pool not in pools:
+                request = None
+        if roll and pool not in roll.nodes:
+            roll = None
+        if operation := request or roll:
+            return f"the {operation.subject} by {operation.by} has been in progress since {operation.at}"
+        return ""
 
     def is_empty(self, node: Node) -> bool:
         known = self._view.snapshot.workload_known
@@ -106,9 +111,11 @@ class Removal:
         service_ids = {task.service for task in workload.tasks if task.occupies and task.node == node.id}
         # Use this pass's services: one may have arrived on the node since all tasks were last read.
         services = [service for service in workload.services if service.id in service_ids]
-        pinned = next(filter(None, map(_reason_not_to_move, services)), "")
-        if reason := self._moves.failure([node.id]) or pinned:
+        if reason := self._moves.failure([node.id]):
             return reason
+        for service in services:
+            if reason := _reason_not_to_move(service):
+                return reason
         for service in services:
             if self._moves.moved_too_often(service):
                 return f"another client's updates to {service.name} keep reverting its move"

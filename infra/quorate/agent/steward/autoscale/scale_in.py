@@ -51,11 +51,14 @@ class ScaleIn:
             if reason := self.busy(pool.name, memory) or _reason_to_stay(pool, purchase):
                 self._barred[pool.name] = reason
         limits = {pool.name: pool.size.above_minimum for pool in pools if pool.name not in self._barred}
-        movable = [node for pool in pools if pool.name in limits for node in self._movable(pool, memory)]
+        movable: list[str] = []
+        for pool in pools:
+            if pool.name in limits:
+                movable += self._movable(pool, memory)
         search = UnneededNodes(verified=True)
         if movable:
-            now = self._simulation(purchase, memory)
-            search = find_unneeded(now, [pool.offer for pool in pools], movable, limits, memory.search)
+            simulation = self._simulation(purchase, memory)
+            search = find_unneeded(simulation, [pool.offer for pool in pools], movable, limits, memory.search)
         since = {node: memory.unneeded_since.get(node, self._draft.now) for node in search.nodes}
         return replace(memory, search=search, unneeded_since=since)
 
@@ -66,7 +69,10 @@ class ScaleIn:
         workers = sum(not node.member for node in self._nodes.values())
         limit = max(1, min(MAX_AT_ONCE, workers // SHARE_AT_ONCE))
         waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
-        for node in (self._nodes[instance] for instance in memory.search.nodes if instance not in leaving):
+        for node_id in memory.search.nodes:
+            if node_id in leaving:
+                continue
+            node = self._nodes[node_id]
             pool = by_name[node.labels[LABEL_POOL]]
             left = memory.unneeded_since[node.id] + pool.planned.unneeded_seconds - self._draft.now
             if left > 0 or not memory.search.verified:
@@ -106,10 +112,12 @@ class ScaleIn:
             )
             if note := self._removal.preview(node).note:
                 reason += f". It holds no data {note}"
-            self._draft.do(EndInstance(pool, instance, False, reason))
-            desired[pool], ended_at[instance] = desired[pool] - 1, self._draft.now
+            self._draft.do(EndInstance(pool, instance, replaced=False, reason=reason))
+            desired[pool] -= 1
+            ended_at[instance] = self._draft.now
         leaving = {node: until for node, until in memory.leaving.items() if node not in ids}
-        retry = {pool: retry for pool, retry in memory.scale_in_retry.items() if pool not in dict(drained)}
+        shrunk = {pool for pool, _ in drained}
+        retry = {pool: retry for pool, retry in memory.scale_in_retry.items() if pool not in shrunk}
         return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
 
     end_drained = terminate_drained  # the released name
@@ -119,7 +127,7 @@ class ScaleIn:
         if halt:
             memory = replace(memory, search=UnneededNodes(), unneeded_since={})
         leaving = {}
-        called_off = {}
+        newly_cancelled = {}
         retry = dict(memory.scale_in_retry)
         for node_id, until in memory.leaving.items():
             node = self._nodes.get(node_id)
@@ -129,7 +137,7 @@ class ScaleIn:
             if failure := self._removal.drain_failure(node, until):
                 retry[pool] = memory.scale_in_retry.get(pool, Retry()).failed(self._draft.now, failure)
             if reason := halt or failure or self._reason_to_call_off(node, pool, memory):
-                called_off[node_id] = reason
+                newly_cancelled[node_id] = reason
                 continue
             leaving[node_id] = until
             self._draft.poll_within(1.0)
@@ -138,19 +146,19 @@ class ScaleIn:
             else:
                 seconds = self._draft.now - memory.unneeded_since[node_id]
                 reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: draining it"
-                self._draft.do(MarkUnneeded(pool, node_id, True, reason))
+                self._draft.do(MarkUnneeded(pool, node_id, unneeded=True, reason=reason))
         in_progress = {*leaving, *(rebalancing.node for rebalancing in memory.rebalancing.values())}
-        called_off = {
-            node.id: called_off.get(node.id) or memory.called_off.get(node.id) or "its drain was not finished"
-            for node in self._nodes.values()
-            if LABEL_UNNEEDED in node.labels and node.id not in in_progress and self._stays(node, memory)
-        }
+        called_off = {}
+        for node in self._nodes.values():
+            if LABEL_UNNEEDED in node.labels and node.id not in in_progress and self._stays(node, memory):
+                known_reason = newly_cancelled.get(node.id) or memory.called_off.get(node.id)
+                called_off[node.id] = known_reason or "its drain was not finished"
         for node_id, reason in called_off.items():
             self._reinstate(self._nodes[node_id], reason)
         # Restart the unneeded timer of these nodes.
-        since = {instance: at for instance, at in memory.unneeded_since.items() if instance not in called_off}
+        since = {node_id: at for node_id, at in memory.unneeded_since.items() if node_id not in called_off}
         search = replace(
-            memory.search, nodes=tuple(instance for instance in memory.search.nodes if instance in since)
+            memory.search, nodes=tuple(node_id for node_id in memory.search.nodes if node_id in since)
         )
         return replace(
             memory,
@@ -166,11 +174,11 @@ class ScaleIn:
     def explain(self, pool: PoolView, memory: PoolMemory) -> str:
         """Describe the progress of scale-in, or why the pool is not scaling in."""
         members = pool.offer.members
-        if leaving := [
-            self._nodes[instance].hostname_or_id for instance in memory.leaving if instance in members
-        ]:
+        leaving = [self._nodes[node_id].hostname_or_id for node_id in memory.leaving if node_id in members]
+        if leaving:
             return f"scaling in: draining {', '.join(leaving)}"
-        if (retry := memory.scale_in_retry.get(pool.name)) and retry.at > self._draft.now:
+        retry = memory.scale_in_retry.get(pool.name)
+        if retry and retry.at > self._draft.now:
             return f"retrying in {retry.at - self._draft.now:.0f} s after a failed drain: {retry.reason}"
         if since := [at for node, at in memory.unneeded_since.items() if node in members]:
             seconds = f"{self._draft.now - min(since):.0f} of {pool.planned.unneeded_seconds} s"
@@ -195,34 +203,34 @@ class ScaleIn:
 
     def _movable(self, pool: PoolView, memory: PoolMemory) -> Iterable[str]:
         """Yield the pool's scale-in candidates, excluding manually drained nodes."""
-        free = pool.size.unprotected
-        for node in (self._nodes[instance] for instance in pool.offer.members & self._nodes.keys()):
+        unprotected = pool.size.unprotected
+        for node_id in pool.offer.members & self._nodes.keys():
+            node = self._nodes[node_id]
+            active = node.availability == "active" and LABEL_UNNEEDED not in node.labels
+            leaving = node.id in memory.leaving
+            if not active and not leaving:
+                continue
+            if not node.ready or node.member or node.labels.get(LABEL_POOL) != pool.name:
+                continue
             host = self._view.assignment_of.get(node.instance or "")
-            at_work = node.availability == "active" and LABEL_UNNEEDED not in node.labels
-            if (
-                (at_work or node.id in memory.leaving)
-                and node.ready
-                and not node.member
-                and node.labels.get(LABEL_POOL) == pool.name
-                and host is not None
-                and host.id in free
-                and host.listed.in_service
-                and self._stays(node, memory)
-            ):
-                assessment = self._removal.preview(node)
-                # A replicated service is briefly unhealthy while its own node is drained.
-                if assessment.refused or not (assessment.allowed or node.id in memory.leaving):
-                    self._refused[node.id] = str(assessment)
-                elif node.id not in self._removal.pinned:
-                    yield node.id
+            terminable = host is not None and host.id in unprotected and host.listed.in_service
+            if not terminable or not self._stays(node, memory):
+                continue
+            assessment = self._removal.preview(node)
+            # A replicated service is briefly unhealthy while its own node is drained.
+            if assessment.refused or not (assessment.allowed or leaving):
+                self._refused[node.id] = str(assessment)
+            elif node.id not in self._removal.pinned:
+                yield node.id
 
     def _drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> Iterable[tuple[str, Node]]:
         """Yield the pool name and node for each empty node that is next to be terminated."""
         for pool in pools:
             sizes = Counter(pool.offer.sizes)
-            for node in (
-                self._nodes[instance] for instance in memory.search.nodes if instance in pool.offer.members
-            ):
+            for node_id in memory.search.nodes:
+                if node_id not in pool.offer.members:
+                    continue
+                node = self._nodes[node_id]
                 zone = f"{self._view.zone_of(node)}"
                 if (
                     node.id in memory.leaving
@@ -236,19 +244,25 @@ class ScaleIn:
     def _simulation(self, purchase: NodePurchase, memory: PoolMemory) -> Simulation:
         """Simulate the swarm after all other drains in progress have finished."""
         leaving = self._emptied_by_others(purchase, memory)
-        return purchase.present.without(leaving)[0] if leaving else purchase.present
+        if not leaving:
+            return purchase.present
+        simulation, _ = purchase.present.without(leaving)
+        return simulation
 
     def _emptied_by_others(self, purchase: NodePurchase, memory: PoolMemory) -> set[str]:
         """Return non-empty nodes that are being drained for AWS or an operator."""
-        return {
-            node_id
-            for node_id, load in purchase.present.loads.items()
-            if load.tasks and not load.node.active and (node := self._nodes.get(node_id))
-            if drain_until(node) is not None or not self._stays(node, memory)
-        }
+        draining = set()
+        for node_id, load in purchase.present.loads.items():
+            node = self._nodes.get(node_id)
+            if node is None or not load.tasks or load.node.active:
+                continue
+            if drain_until(node) is not None or not self._stays(node, memory):
+                draining.add(node_id)
+        return draining
 
     def _reason_to_call_off(self, node: Node, pool: str, memory: PoolMemory) -> str:
-        if (assessment := self._removal.check(node, memory)).refused:
+        assessment = self._removal.check(node, memory)
+        if assessment.refused:
             return f"it {assessment.reason}"
         if node.id not in memory.unneeded_since:
             return self._barred.get(pool, "it is needed again")
@@ -265,13 +279,19 @@ class ScaleIn:
             return
         self._draft.poll_within(1.0)
         request = snapshot.requests.open
-        operators = request is not None and request.kind == "drain" and bool(node.names & set(request.nodes))
-        if node.availability != "active" and not operators:
+        drain_requested = (
+            request is not None and request.kind == "drain" and bool(node.names & set(request.nodes))
+        )
+        if node.availability != "active" and not drain_requested:
             self._moves.reactivate(node)
         # Updating an active node would stop any tasks on it that violate a remaining drain constraint.
-        elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
+        elif drain_requested or not any(
+            node.id in service.moving_from for service in snapshot.workload.services
+        ):
             text = f"cancelled the removal of {node.hostname_or_id}: {reason}"
-            self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, text))
+            self._draft.do(
+                MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, unneeded=False, reason=text)
+            )
 
 
 def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:

@@ -54,7 +54,7 @@ def cancel_unneeded_launches(
         if pool.hold or pool.in_doubt or purchase.nodes or pool.name in memory.asked:
             continue
         size = pool.size
-        needed = pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
+        needed = pool.name in purchase.short or pool.name in (draft.before.awaited_successors or ())
         if pool.failure and not needed and size.launched < size.desired:
             reason = (
                 f"{size.desired} -> {counted(size.launched, 'node')}: no task needs them, and {pool.failure}"
@@ -62,9 +62,10 @@ def cancel_unneeded_launches(
             if gate is None or may_lower_capacity(gate, size.unprotected):
                 draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
             continue
-        late = sorted(pool.newcomers if pool.stalled and not needed else pool.overdue)
-        late = [instance for instance in late if gate is None or gate.check(instance).allowed]
-        for number, instance in enumerate(instance for instance in late if instance in size.unprotected):
+        late = pool.newcomers if pool.stalled and not needed else pool.overdue
+        cleared = [instance for instance in sorted(late) if gate is None or gate.check(instance).allowed]
+        terminable = [instance for instance in cleared if instance in size.unprotected]
+        for number, instance in enumerate(terminable):
             # Replace the instance if it is still needed or the group's minimum size requires it.
             replaced = needed or number >= size.above_minimum
             if "Terminate" not in size.suspended and (instance in pool.overdue or not replaced):

@@ -79,9 +79,11 @@ class ScalingReporter:
         if report.empty and self._was_empty:
             return float("inf")
         pause = SCALING_SECONDS if self._reported_decisions == self.log.count else DECISION_SECONDS
-        if (left := self._tried_at + pause - self.clock()) > 0:
-            return left
-        self._tried_at, self._reported_decisions = self.clock(), self.log.count
+        due_in = self._tried_at + pause - self.clock()
+        if due_in > 0:
+            return due_in
+        self._tried_at = self.clock()
+        self._reported_decisions = self.log.count
         try:
             self.leadership.prove(snapshot.node_id)
             report = within_size(replace(report, epoch=self.leadership.epoch or 0))

@@ -81,7 +81,8 @@ class ServiceScaler:
     @property
     def notes(self) -> tuple[str, ...]:
         """Warnings about invalid labels, missing samples and failed updates."""
-        return (*self._notes.values(), *(self.collector.troubles if self._followed else ()))
+        sampling_errors = self.collector.troubles if self._followed else ()
+        return (*self._notes.values(), *sampling_errors)
 
     @property
     def sampling(self) -> bool:
@@ -101,12 +102,14 @@ class ServiceScaler:
         if not self._followed:
             return math.inf
         sample_in = ROUND_SECONDS if self.collector.busy else self.collector.due_in
-        return max(self._retry_at - self.clock(), min(sample_in, self._look_at - self.clock()))
+        retry_in = self._retry_at - self.clock()
+        poll_in = self._look_at - self.clock()
+        return max(retry_in, min(sample_in, poll_in))
 
     def _follow_load(self, nodes: Sequence[Node]) -> None:
         changed = self.clock() >= self._look_at
         if changed or (self._followed and self.collector.due):
-            self._look()
+            self._poll()
         services = [followed.service for followed in self._followed.values()]
         tasks = [task for followed in self._followed.values() for task in followed.tasks]
         sampled = bool(services) and self.collector.step(nodes, services, tasks)
@@ -114,8 +117,9 @@ class ServiceScaler:
         # Decide only on a change or on new samples. The poll before a round just refreshes the tasks.
         if changed or sampled:
             if not changed and self._look_at <= self._looked_at + CHANGE_SECONDS:
-                self._look()  # a service was updated within the last second
-            self._writes, samples = 0, dict(self.collector.latest()) if services else {}
+                self._poll()  # a service was updated within the last second
+            samples = dict(self.collector.latest()) if services else {}
+            self._writes = 0
             self.reported = tuple(self._scale_each(samples))
 
     def _scale_each(self, samples: dict[str, TaskSample]) -> Iterator[ScaledService]:
@@ -131,20 +135,20 @@ class ServiceScaler:
     def _poll_soon(self) -> None:
         self._look_at = min(self._look_at, self._looked_at + CHANGE_SECONDS)
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         """Read the services that have a rule, and their tasks. Restore any service that was left reduced."""
         services = sorted(self.engine.services(), key=lambda service: service.name)
         restore_at = self._restorer.step(services, self.clock())
-        found: dict[str, FollowedService] = {}
-        wrong = {}
+        scaled: dict[str, FollowedService] = {}
+        errors = {}
         for service in services:
             try:
                 rule = rule_of(service)
             except InvalidLabel as error:
-                wrong[f"label {service.id}"] = f"service {service.name} is not scaled: its {error}"
+                errors[f"label {service.id}"] = f"service {service.name} is not scaled: its {error}"
                 continue
             except Exception as error:  # noqa: BLE001 - one service must not stop the others
-                wrong[f"label {service.id}"] = (
+                errors[f"label {service.id}"] = (
                     f"service {service.name} is not scaled: {describe_error(error)}"
                 )
                 continue
@@ -152,63 +156,71 @@ class ServiceScaler:
                 before = self._followed.get(service.id) or FollowedService(service, rule, since=self.clock())
                 # Changing the labels invalidates earlier recommendations, so restart the window.
                 history = before.history if before.rule == rule else replace(before.history, recommended=())
-                found[service.id] = replace(before, service=service, rule=rule, history=history)
+                scaled[service.id] = replace(before, service=service, rule=rule, history=history)
         tasks = defaultdict(list)
-        for task in self.engine.tasks(services=found, wanted="running") if found else ():
-            tasks[task.service].append(task)
-        self._followed = {key: replace(followed, tasks=tasks[key]) for key, followed in found.items()}
-        for about in self._notes.keys() - found.keys() - wrong.keys():
-            self._note(about, "")
-        for about, text in wrong.items():
-            self._note(about, text)
+        if scaled:
+            for task in self.engine.tasks(services=scaled, wanted="running"):
+                tasks[task.service].append(task)
+        self._followed = {key: replace(followed, tasks=tasks[key]) for key, followed in scaled.items()}
+        for subject in self._notes.keys() - scaled.keys() - errors.keys():
+            self._note(subject, "")
+        for subject, text in errors.items():
+            self._note(subject, text)
         if self.clock() >= self._look_at:
             self._look_at = self.clock() + QUIET_SECONDS
-        self._look_at, self._looked_at = min(self._look_at, restore_at), self.clock()
+        self._look_at = min(self._look_at, restore_at)
+        self._looked_at = self.clock()
 
     def _scale(self, followed: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
         """Choose the service's replica count, and apply it unless the update is blocked."""
         service = followed.service
         loads = task_loads(followed.tasks, samples)
-        found = service.replicas or 0
-        own = (intended_count(service) or 0) if service.own_count is None else service.own_count
+        current = service.replicas or 0
+        intended = service.own_count
+        if intended is None:
+            intended = intended_count(service) or 0
         now = self.clock()
         utc = self.log.wall_clock()
-        if followed.count is not None and own > followed.count and now - followed.since < ADOPT_SECONDS:
+        if followed.count is not None and intended > followed.count and now - followed.since < ADOPT_SECONDS:
             # An older `deploy` reduces a service without a label, so the first count may have been temporary.
-            followed.count, followed.history = None, replace(followed.history, recommended=())
+            followed.count = None
+            followed.history = replace(followed.history, recommended=())
         # A deploy resets the count to the value in its file, so continue from the last decision. Without a
         # load target, users choose the count within the limits.
-        followed.count = last = (
-            followed.count if followed.count is not None and followed.rule.targets else own
-        )
+        if followed.count is None or not followed.rule.targets:
+            followed.count = intended
+        last = followed.count
         decision = decide_replicas(followed.rule, last, loads, followed.history, now=now, utc=utc)
         # The window advances while scaling is paused, but only an applied update counts as a scale-up.
         followed.history = replace(followed.history, recommended=decision.history.recommended)
         reason = decision.reason
         note = ""
-        if self._has_samples and (missing := unsampled_signals(followed.rule, loads)):
+        missing = unsampled_signals(followed.rule, loads) if self._has_samples else ""
+        if missing:
             note = f"service {service.name}: cannot scale on {missing} because no task has a sample"
-        if alone := reason_to_leave(service, followed.tasks):
-            reason = f"autoscaling is paused because {alone}; {reason}"
-        elif decision.replicas == found:
-            followed.count = found
+        if blocker := reason_to_leave(service, followed.tasks):
+            reason = f"autoscaling is paused because {blocker}; {reason}"
+        elif decision.replicas == current:
+            followed.count = current
         elif refusal := self._write(followed, decision.replicas):
             note = (
                 f"service {service.name} is not yet scaled to "
                 f"{counted(decision.replicas, 'replica')}: {refusal}"
             )
         else:
-            if found != last:
-                reason = f"another client changed the count from {last} to {found}; {reason}"
+            if current != last:
+                reason = f"another client changed the count from {last} to {current}; {reason}"
             self.log.decided(
-                f"service {service.name}", f"{found} -> {counted(decision.replicas, 'replica')}: {reason}"
+                f"service {service.name}", f"{current} -> {counted(decision.replicas, 'replica')}: {reason}"
             )
-            followed.count = found = decision.replicas
-            followed.history, followed.since = decision.history, -math.inf
-        if not alone:
+            current = decision.replicas
+            followed.count = current
+            followed.history = decision.history
+            followed.since = -math.inf
+        if not blocker:
             self._look_at = min(self._look_at, decision.again_at)
         self._note(service.id, note)
-        return for_report(service, found, loads, reason)
+        return for_report(service, current, loads, reason)
 
     def _write(self, followed: FollowedService, replicas: int) -> str:
         """Set the replica count and return any error message. Raise Unknown if the outcome is unknown."""
@@ -230,10 +242,10 @@ class ServiceScaler:
         self._poll_soon()
         return ""
 
-    def _note(self, about: str, text: str) -> None:
+    def _note(self, subject: str, text: str) -> None:
         """Add a warning to the report and log it once. An empty string clears it."""
         if text:
-            self._notes[about] = text
-            self.log.journal.warning(text, once=f"scale {about}")
-        elif self._notes.pop(about, None):
-            self.log.journal.forget(f"scale {about}")
+            self._notes[subject] = text
+            self.log.journal.warning(text, once=f"scale {subject}")
+        elif self._notes.pop(subject, None):
+            self.log.journal.forget(f"scale {subject}")

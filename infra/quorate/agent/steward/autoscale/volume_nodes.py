@@ -28,12 +28,12 @@ from quorate.plurals import counted
 from quorate.swarm.rules.node_template import node_template, successor_template
 from quorate.swarm.rules.volume_surge import surge_obstacle
 from quorate.swarm.state.demand import Demand
-from quorate.swarm.state.snapshot import Group
+from quorate.swarm.state.snapshot import Group, Node
 from quorate.swarm.state.volume_zone import required_zone
 
 POLL_SECONDS = 3.0
 PENDING_SECONDS = 5.0
-_SIZES = re.compile(r"([0-9]{1,6})/([0-9]{1,6})")
+_SIZES = re.compile(r"(?P<size>[0-9]{1,6})/(?P<peak>[0-9]{1,6})")
 
 
 @dataclass(frozen=True)
@@ -52,14 +52,16 @@ def launch_for_volumes(
     if view.plan.durable_volumes is None:
         return memory
     autoscaled = {pool.name for pool in view.plan.autoscaled}
-    groups = {pool.name: group for pool in view.plan.pools if (group := view.groups.get(pool.group))}
-    surges = {
-        name: surge
-        for name, group in groups.items()
-        if name not in autoscaled and (surge := _follow(view, draft, name, group, memory.surges.get(name)))
-    }
+    surges = {}
+    for pool in view.plan.pools:
+        group = view.groups.get(pool.group)
+        if group is None or pool.name in autoscaled:
+            continue
+        if surge := _follow(view, draft, pool.name, group, memory.surges.get(pool.name)):
+            surges[pool.name] = surge
     memory = replace(memory, surges=surges)
-    if (demand := view.snapshot.demand) is not None:
+    demand = view.snapshot.demand
+    if demand is not None:
         memory = _Launcher(view, draft, demand, zones_out, memory).step()
     for service, message in memory.without_node.items():
         draft.warn("volume-no-node", service, message)
@@ -73,11 +75,12 @@ def _follow(view: ClusterView, draft: Draft, pool: str, group: Group, surge: Sur
     nodes = [node for node in view.snapshot.nodes if node.labels.get(LABEL_POOL) == pool]
     labelled = [node for node in nodes if node.labels.get(LABEL_SURGE)]
     if surge is None:
-        found = [(int(m[2]), int(m[1])) for n in labelled if (m := _SIZES.fullmatch(n.labels[LABEL_SURGE]))]
-        surge = Surge(max(found)[1], max(found)[0], draft.now - SHOWN_SECONDS) if found else None
+        surge = _recover(labelled, draft.now)
     if surge and draft.now - surge.at >= SHOWN_SECONDS:
         # Outside this range, the pool is back at its size or an operator has resized it.
-        surge = surge if max(surge.size, group.smallest) < group.desired <= surge.peak else None
+        in_range = max(surge.size, group.smallest) < group.desired <= surge.peak
+        if not in_range:
+            surge = None
     if surge is None:
         draft.do(*(Label(node.id, {LABEL_SURGE: ""}) for node in labelled))
     elif not any(node.labels[LABEL_SURGE] == surge.label for node in labelled):
@@ -85,9 +88,20 @@ def _follow(view: ClusterView, draft: Draft, pool: str, group: Group, surge: Sur
     return surge
 
 
+def _recover(labelled: list[Node], now: float) -> Surge | None:
+    """Return the largest surge that the nodes' labels record."""
+    surges = []
+    for node in labelled:
+        if label := _SIZES.fullmatch(node.labels[LABEL_SURGE]):
+            surges.append(Surge(int(label["size"]), int(label["peak"]), now - SHOWN_SECONDS))
+    return max(surges, key=lambda surge: (surge.peak, surge.size), default=None)
+
+
 def _label(view: ClusterView, draft: Draft, pool: str, surge: Surge) -> None:
     nodes = (node for node in view.snapshot.nodes if node.labels.get(LABEL_POOL) == pool)
-    if node := min(nodes, key=lambda node: (node.down, node.availability != "active", node.id), default=None):
+    # Prefer a node that is up, and then one that is active.
+    node = min(nodes, key=lambda node: (node.down, node.availability != "active", node.id), default=None)
+    if node:
         draft.do(Label(node.id, {LABEL_SURGE: surge.label}))
 
 
@@ -108,7 +122,9 @@ class _Launcher:
         for need in needs:
             pools = [pool for pool in self.view.plan.pools if self._could_run(pool, need)]
             awaited |= {pool.name for pool in pools}
-            if need.short and (reason := self._launch(pools, need)):
+            if not need.short:
+                continue
+            if reason := self._launch(pools, need):
                 name = need.service.name
                 without_node[name] = (
                     f"{name} is waiting for a node in {need.zone}, its volume's zone: {reason}"
@@ -116,12 +132,10 @@ class _Launcher:
         memory = self.memory
         retry = {pool: retry for pool, retry in memory.surge_retry.items() if pool in awaited}
         # An empty node looks like surplus until the task has been assigned to it.
-        surges = {
-            pool: replace(
-                surge, shrinking=pool not in awaited or retry.get(pool, Retry()).at > self.draft.now
-            )
-            for pool, surge in memory.surges.items()
-        }
+        surges = {}
+        for pool_name, surge in memory.surges.items():
+            backing_off = retry.get(pool_name, Retry()).at > self.draft.now
+            surges[pool_name] = replace(surge, shrinking=pool_name not in awaited or backing_off)
         return replace(memory, surges=surges, surge_retry=retry, without_node=without_node)
 
     def _needs(self) -> list[_Need]:
@@ -137,21 +151,25 @@ class _Launcher:
         waited = utc - min(task.since for task in tasks)
         nodes = tuple(self._as_expected(node, waited) for node in demand.occupancy.nodes)
         old = Counter(task.service for task in tasks if utc - task.since >= PENDING_SECONDS)
-        _, left = Simulation.of(replace(demand.occupancy, nodes=nodes)).with_tasks(old)
-        return [
-            _Need(durable[service.id], zone, service.id in left)
-            for service in sorted(demand.services, key=lambda service: service.name)
-            if any(task.service == service.id for task in tasks)
-            and (zone := required_zone(service.spec)) in zones
-        ]
+        _, unplaced = Simulation.of(replace(demand.occupancy, nodes=nodes)).with_tasks(old)
+        pending = {task.service for task in tasks}
+        needs = []
+        for service in sorted(demand.services, key=lambda service: service.name):
+            if service.id not in pending:
+                continue
+            zone = required_zone(service.spec)
+            if zone in zones:
+                needs.append(_Need(durable[service.id], zone, short=service.id in unplaced))
+        return needs
 
     def _as_expected(self, node: NodeInfo, waited: float) -> NodeInfo:
-        """Count a dead worker until it should have been replaced, because its successor may do."""
-        found = next((other for other in self.view.snapshot.nodes if other.id == node.id), None)
-        host = self.view.assignment_of.get((found and found.instance) or "")
+        """Count a dead worker until it should have been replaced, because its successor may take the task."""
+        instance = next((other.instance for other in self.view.snapshot.nodes if other.id == node.id), None)
+        host = self.view.assignment_of.get(instance or "")
         if host is None or is_ending(self.view, host, self.memory):
             return replace(node, active=False)
-        return replace(node, ready=node.ready or waited < 2 * self.draft.timers.unresponsive)
+        replacement_expected = waited < 2 * self.draft.timers.unresponsive
+        return replace(node, ready=node.ready or replacement_expected)
 
     def _could_run(self, pool: PlannedPool, need: _Need) -> bool:
         """Return whether a new node of the pool in the volume's zone would take the task."""
@@ -160,14 +178,15 @@ class _Launcher:
         if group is None or group.closing or need.zone not in group.zones:
             return False
         members = [node for node in occupancy.nodes if node.labels.get(LABEL_POOL) == pool.name]
-        if planned := next((other for other in self.view.plan.autoscaled if other.name == pool.name), None):
+        planned = next((other for other in self.view.plan.autoscaled if other.name == pool.name), None)
+        if planned:
             template = node_template(planned, pool, need.zone, members)
         elif members:
             template = successor_template(pool, need.zone, members)
         else:
             # Nothing is known about its nodes while the only one is being replaced.
             return group.desired > 0
-        offer = Offer(pool.name, 0.0, {need.zone: template}, 0)
+        offer = Offer(pool.name, price=0.0, templates={need.zone: template}, room=0)
         return takes(offer.empty_nodes(occupancy.services)[need.zone], need.service)
 
     def _launch(self, pools: list[PlannedPool], need: _Need) -> str:
@@ -179,14 +198,15 @@ class _Launcher:
             return ""
         autoscaled = {pool.name for pool in plan.autoscaled}
         groups = {pool.name: self.view.groups[pool.group] for pool in pools}
-        if any(
-            self._is_changing(name, group) or (name in autoscaled and group.desired < group.largest)
-            for name, group in groups.items()
-        ):
-            return ""
+        for name, group in groups.items():
+            scales_itself = name in autoscaled and group.desired < group.largest
+            if self._is_changing(name, group) or scales_itself:
+                return ""
         reasons = []
-        for name in sorted(groups, key=lambda name: name not in self.memory.surges):
-            if not (reason := self._obstacle(name, groups[name], need)):
+        surging_first = sorted(groups, key=lambda name: name not in self.memory.surges)
+        for name in surging_first:
+            reason = self._obstacle(name, groups[name], need)
+            if not reason:
                 self._grow(name, groups[name], need)
                 return ""
             reasons.append(f"pool {name} {reason}")
@@ -201,17 +221,16 @@ class _Launcher:
         memory = self.memory
         hosts = (view.assignment_of[instance.id] for instance in group.instances if instance.stays)
         joined = {node.id for node in self.demand.occupancy.nodes if LABEL_ZONE in node.labels}
-        count = sum(
-            any(node.id in joined for node in view.nodes_of(host))
-            for host in hosts
-            if not is_ending(view, host, memory)
-        )
+        staying = (host for host in hosts if not is_ending(view, host, memory))
+        members = [host for host in staying if any(node.id in joined for node in view.nodes_of(host))]
         surge = memory.surges.get(pool)
         move = memory.rebalancing.get(pool)
         unseen = (
             surge is not None and group.desired != surge.peak and self.draft.now - surge.at < SHOWN_SECONDS
         )
-        return (count != group.desired and not group.launches_nothing) or unseen or bool(move and move.node)
+        resizing = len(members) != group.desired and not group.launches_nothing
+        rebalancing = bool(move and move.node)
+        return resizing or unseen or rebalancing
 
     def _obstacle(self, pool: str, group: Group, need: _Need) -> str:
         """Return why the pool cannot grow. After a surge in vain, this also delays the next one."""
@@ -225,9 +244,11 @@ class _Launcher:
         if retry.at > self.draft.now:
             return retry.reason
         registry = self.view.snapshot.volumes
-        volumes = sum(volume.zone == need.zone for volume in (registry.volumes if registry else ()))
+        registered = registry.volumes if registry else ()
+        volumes = sum(volume.zone == need.zone for volume in registered)
         nodes: dict[str, int] = {
-            zone: sum(i.zone == zone and i.stays for i in group.instances) for zone in group.zones
+            zone: sum(instance.zone == zone and instance.stays for instance in group.instances)
+            for zone in group.zones
         }
         size = surge.size if surge else group.desired
         reason = surge_obstacle(

@@ -37,16 +37,13 @@ MAX_TRIALS = 5  # placement simulations per search
 def balance_zones(view: ClusterView, moves: Moves, draft: Draft, memory: PoolMemory, halt: str) -> PoolMemory:
     """Take the next step in each pool. Nothing is launched, drained or terminated while `halt` is set."""
     removal = Removal(view, moves, draft)
-    pools = {
-        pool.name: pool
-        for pool in view.plan.pools
-        if (group := view.groups.get(pool.group))
-        and "AZRebalance" in group.suspended
-        and group.zones
-        and not group.emptying
-    }
+    pools = {}
+    for pool in view.plan.pools:
+        group = view.groups.get(pool.group)
+        if group and "AZRebalance" in group.suspended and group.zones and not group.emptying:
+            pools[pool.name] = pool
     memory = replace(
-        memory, rebalancing={k: rebalancing for k, rebalancing in memory.rebalancing.items() if k in pools}
+        memory, rebalancing={name: state for name, state in memory.rebalancing.items() if name in pools}
     )
     for name, pool in pools.items():
         state = _Pool(view, draft, removal, memory, pool).step(halt)
@@ -76,11 +73,11 @@ class _Pool:
         self._counts = Counter(self._zone_of.values())
         self._fewest = min(self._counts[zone] for zone in self._group.zones)
         self._surge = memory.surges.get(pool.name)
-        self._ready = [
-            node
-            for host in staying
-            if host.listed.in_service and (node := view.only_ready_node(host)) and node.instance == host.id
-        ]
+        self._ready: list[Node] = []
+        for host in staying:
+            node = view.only_ready_node(host) if host.listed.in_service else None
+            if node and node.instance == host.id:
+                self._ready.append(node)
 
     def step(self, halt: str) -> ZoneBalancing:
         state = replace(self._memory.rebalancing.get(self._name) or self._recover(), searching=False)
@@ -91,7 +88,8 @@ class _Pool:
             )
             self._draft.warn("pool-surplus", self._name, message)
         elif state.retry.reason and (state.node or self._crowded()):
-            zones = ", ".join(f"{z}: {self._counts[z]}" for z in sorted({*self._counts, *self._group.zones}))
+            all_zones = sorted({*self._counts, *self._group.zones})
+            zones = ", ".join(f"{zone}: {self._counts[zone]}" for zone in all_zones)
             message = f"pool {self._name} is not balanced across its zones ({zones}): {state.retry.reason}"
             self._draft.warn("zone-imbalance", self._name, message)
         if not state.node:
@@ -112,8 +110,11 @@ class _Pool:
         for instance in self._zone_of:
             for node in self._view.nodes_labelled.get(instance, ()):
                 label = SIZE_LABEL.fullmatch(node.labels.get(LABEL_UNNEEDED, ""))
-                if label and self._group.desired == int(label[1]) + 1:
-                    return ZoneBalancing(node.id, int(label[1]), since=self._draft.now)
+                if not label:
+                    continue
+                size = int(label[1])
+                if self._group.desired == size + 1:
+                    return ZoneBalancing(node.id, size, since=self._draft.now)
         return ZoneBalancing()
 
     def _replace_stranded(self) -> None:
@@ -135,7 +136,7 @@ class _Pool:
                 assessment = self._removal.checker.check(instance)
                 if assessment.allowed:
                     reason = f"replacing {assessment.name}: it is down, and the pool no longer uses {zone}"
-                    self._draft.do(EndInstance(self._name, instance, True, reason))
+                    self._draft.do(EndInstance(self._name, instance, replaced=True, reason=reason))
                     return
                 if not assessment.pending:
                     self._draft.warn("zone-imbalance", instance, f"{assessment}, so it stays in zone {zone}")
@@ -155,7 +156,9 @@ class _Pool:
             return False
         hold = demand.holds.get(self._name)
         roll = demand.roll
-        return bool((hold and hold.until > self._view.snapshot.utc) or (roll and self._name in roll.nodes))
+        held = hold is not None and hold.until > self._view.snapshot.utc
+        rolling = roll is not None and self._name in roll.nodes
+        return held or rolling
 
     def _start(self, state: ZoneBalancing, halt: str) -> ZoneBalancing:
         now = self._draft.now
@@ -167,12 +170,15 @@ class _Pool:
         )
         if not crowded and settled:
             return ZoneBalancing()
+        keeps_surge = surge is not None and not (surge.shrinking and group.desired > surge.size)
+        awaited = self._draft.before.awaited_successors or ()
+        growing = self._name in self._memory.asked or self._name in awaited
         if (
             halt
             or not settled
-            or (surge and not (surge.shrinking and group.desired > surge.size))
+            or keeps_surge
             or group.suspended & {"Launch", "Terminate"}
-            or self._name in {*self._memory.asked, *(self._draft.before.awaited_successors or ())}
+            or growing
             or self._removal.operation_on(self._name)
             # Scale-in takes nodes from the fullest zone, so it evens out the pool without a launch.
             or any(node.id in self._memory.unneeded_since for node in crowded)
@@ -181,11 +187,8 @@ class _Pool:
             return ZoneBalancing(retry=state.retry)
         state = replace(state, since=state.since or now)
         # An imbalance may be transient, but `pulumi up` is waiting for a removed zone's subnet.
-        delay = (
-            self._draft.timers.autoscale_warmup
-            if self._counts.keys() <= set(group.zones) and not surge
-            else 0.0
-        )
+        in_removed_zone = any(zone not in group.zones for zone in self._counts)
+        delay = 0.0 if in_removed_zone or surge else self._draft.timers.autoscale_warmup
         if now < max(state.retry.at, state.since + delay):
             return state
         return self._launch(state, crowded)
@@ -197,17 +200,20 @@ class _Pool:
             return replace(state, searching=True)
         launched = self._surge is not None
         surge = group.desired < group.largest and not launched
-        node, obstacle = (None, "") if self._taken_over() else self._choose(crowded, must_fit=not surge)
+        node = None
+        obstacle = ""
+        if not self._taken_over():
+            node, obstacle = self._choose(crowded, must_fit=not surge)
         if node is None:
             return replace(state, retry=replace(state.retry, at=now + RECHECK_SECONDS, reason=obstacle))
         if not self._removal.check(node, self._memory).allowed:
             return replace(state, searching=True)
         state = ZoneBalancing(
             node.id,
-            group.desired - launched,
-            surge or launched,
-            now,
-            self._excess,
+            size=group.desired - 1 if launched else group.desired,
+            surge=surge or launched,
+            since=now,
+            excess=self._excess,
             retry=replace(state.retry, reason=""),
         )
         self._label(state)
@@ -228,18 +234,22 @@ class _Pool:
         tasks = Counter(task.node for task in demand.occupancy.tasks)
 
         def cost(node: Node) -> tuple[bool, int, int, str]:
+            """Prefer a zone that the pool has left, then the fullest zone, then the fewest tasks."""
             zone = self._zone_of[f"{node.instance}"]
             return zone in self._group.zones, -self._counts[zone], tasks[node.id], node.id
 
         obstacles = {node.id: self._obstacle(node) for node in sorted(nodes, key=cost)}
-        for node in [self._removal.nodes[key] for key, found in obstacles.items() if not found][:MAX_TRIALS]:
+        candidates = [self._removal.nodes[node_id] for node_id, reason in obstacles.items() if not reason]
+        for node in candidates[:MAX_TRIALS]:
             obstacles[node.id] = self._shortage(node) if must_fit else ""
             if not obstacles[node.id]:
                 return node, ""
-        return None, next(filter(None, obstacles.values()), "no other node can be removed")
+        reasons = (reason for reason in obstacles.values() if reason)
+        return None, next(reasons, "no other node can be removed")
 
     def _obstacle(self, node: Node) -> str:
-        if not (assessment := self._removal.preview(node)).allowed:
+        assessment = self._removal.preview(node)
+        if not assessment.allowed:
             return str(assessment)
         if node.member or node.availability != "active":
             return f"{node.hostname_or_id} is not an active worker"
@@ -251,12 +261,16 @@ class _Pool:
     def _shortage(self, node: Node) -> str:
         demand = self._view.snapshot.demand
         assert demand is not None
-        now = Simulation.of(demand.occupancy)
-        names = ", ".join(sorted(now.services[key].name for key in now.without({node.id})[1]))
-        return names and f"the tasks of {names} on {node.hostname_or_id} do not fit on other nodes"
+        simulation = Simulation.of(demand.occupancy)
+        _, unplaced = simulation.without({node.id})
+        names = ", ".join(sorted(simulation.services[service_id].name for service_id in unplaced))
+        if not names:
+            return ""
+        return f"the tasks of {names} on {node.hostname_or_id} do not fit on other nodes"
 
     def _continue(self, state: ZoneBalancing) -> ZoneBalancing:
-        if self._group.desired != state.size + state.surge:
+        expected = state.size + 1 if state.surge else state.size
+        if self._group.desired != expected:
             if self._draft.now - state.since < SHOWN_SECONDS:
                 return state
             return self._give_up(state, "the desired capacity was not raised, or was changed again")
@@ -278,7 +292,8 @@ class _Pool:
         assessment = self._removal.check(node, self._memory)
         if assessment.pending:
             return state
-        if reason := self._shortage(node) if assessment.allowed else str(assessment):
+        reason = self._shortage(node) if assessment.allowed else str(assessment)
+        if reason:
             return self._undo(state, reason)
         if LABEL_UNNEEDED not in node.labels:
             self._label(state)
@@ -287,11 +302,8 @@ class _Pool:
 
     def _drain(self, state: ZoneBalancing, node: Node) -> ZoneBalancing:
         assessment = self._removal.check(node, self._memory)
-        if (
-            reason := str(assessment)
-            if assessment.refused
-            else self._removal.drain_failure(node, state.until)
-        ):
+        reason = str(assessment) if assessment.refused else self._removal.drain_failure(node, state.until)
+        if reason:
             return self._undo(state, f"the drain of {node.hostname_or_id} was cancelled: {reason}")
         if assessment.allowed and self._removal.is_empty(node) and self._view.snapshot.demand is not None:
             return self._terminate(
@@ -312,7 +324,7 @@ class _Pool:
         return state
 
     def _terminate(self, state: ZoneBalancing, instance: str, reason: str) -> ZoneBalancing:
-        self._draft.do(EndInstance(self._name, instance, not state.surge, reason))
+        self._draft.do(EndInstance(self._name, instance, replaced=not state.surge, reason=reason))
         return replace(state, terminated=instance, terminated_at=self._draft.now)
 
     def _confirm(self, state: ZoneBalancing) -> ZoneBalancing:
@@ -329,14 +341,21 @@ class _Pool:
     @property
     def _excess(self) -> int:
         """A measure of imbalance that every successful move lowers."""
-        outside = 2 * len(self._zone_of) + 1
-        return sum(n * (n if zone in self._group.zones else outside) for zone, n in self._counts.items())
+        # The sum of squares is lowest when the zones are even. A node outside the pool's zones weighs more
+        # than it could add to any of them.
+        outside_weight = 2 * len(self._zone_of) + 1
+        excess = 0
+        for zone, count in self._counts.items():
+            weight = count if zone in self._group.zones else outside_weight
+            excess += count * weight
+        return excess
 
     def _undo(self, state: ZoneBalancing, reason: str) -> ZoneBalancing:
         """Keep the node, and restore the pool's size by removing another one, usually the successor."""
         if not state.surge:
             return self._give_up(state, reason)
-        if (demand := self._view.snapshot.demand) is None:
+        demand = self._view.snapshot.demand
+        if demand is None:
             # Stop the drain now; choosing another node needs a pass that has read the tasks.
             return replace(state, until=0.0, failure=reason)
         tasks = Counter(task.node for task in demand.occupancy.tasks)
