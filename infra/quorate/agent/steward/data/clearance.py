@@ -63,7 +63,9 @@ def clearance(view: ClusterView, action: Termination, draft: Draft) -> Assessmen
     consent = consent_for(view, instance)
     known = checker.preview(instance, delete_volumes=consent)
     # Routine polls notice when the data is removed, so a refusal needs no poll of its own.
-    return known if known.outcome is Outcome.DATA else checker.check(instance, delete_volumes=consent)
+    if known.outcome is Outcome.DATA:
+        return known
+    return checker.check(instance, delete_volumes=consent)
 
 
 def exemption(view: ClusterView, action: Termination) -> Exemption | None:
@@ -74,11 +76,17 @@ def exemption(view: ClusterView, action: Termination) -> Exemption | None:
     return None if host is None else _exemption_of(view, host, action)
 
 
-def _exemption_of(view: ClusterView, host: Assignment, action: Termination) -> Exemption | None:
+def _is_terminated(view: ClusterView, host: Assignment) -> bool:
+    if host.ec2:
+        return host.ec2.ended
     # EC2 eventually stops listing a terminated instance, which its group may still retain.
-    forgotten = host.listed.zone in view.snapshot.zones and (host.listed.terminating or host.listed.retained)
-    forgotten = forgotten and not any(map(responds, view.nodes_of(host)))
-    if host.ec2.ended if host.ec2 else forgotten:
+    zone_was_read = host.listed.zone in view.snapshot.zones
+    departing = host.listed.terminating or host.listed.retained
+    return zone_was_read and departing and not any(map(responds, view.nodes_of(host)))
+
+
+def _exemption_of(view: ClusterView, host: Assignment, action: Termination) -> Exemption | None:
+    if _is_terminated(view, host):
         return Exemption.TERMINATED
     match action:
         case CompleteHook() if host.slot is None and host.listed.terminating and not host.group.retains:
@@ -97,7 +105,10 @@ def consent_for(view: ClusterView, instance: str) -> tuple[str, ...] | None:
     The consent ends with the request, unless the instance has left the swarm and can get no new data.
     """
     requests = view.snapshot.requests
-    request, response = (requests.request, requests.answer) if requests else (None, None)
+    if requests is None:
+        return None
+    request = requests.request
+    response = requests.answer
     if request is None or response is None or response.request != request.id:
         return None
     in_progress = instance == response.roll.current and not response.finished and not request.cancel
@@ -107,6 +118,8 @@ def consent_for(view: ClusterView, instance: str) -> tuple[str, ...] | None:
 def _verdicts(view: ClusterView, action: Termination | SetDesired, draft: Draft) -> Iterator[Assessment]:
     if not isinstance(action, SetDesired):
         yield clearance(view, action, draft)
-    elif action.count < (group := view.groups[action.group]).desired:
+        return
+    group = view.groups[action.group]
+    if action.count < group.desired:
         # Auto Scaling chooses which instances to terminate.
         yield from map(TerminationChecker(view, draft).check, sorted(group.size.unprotected))

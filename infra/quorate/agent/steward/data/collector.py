@@ -26,7 +26,7 @@ _PROMPT_SECONDS = 0.25  # how long a pass waits for the inventories of a new che
 
 @dataclass(frozen=True)
 class Polled:
-    """When a poll of an instance finished, and its nodes' state and the latest requests when it began."""
+    """One poll of an instance: when it finished, and the node state and requests with which it began."""
 
     at: float
     state: object
@@ -64,15 +64,18 @@ class InventoryCollector:
         targets = _targets(snapshot)
         requests = _request_ids(snapshot)
         # A requested result counts however long the last pass took, or a slow leader would never decide.
-        oldest = (self.clock() if self._waiting_since is None else self._waiting_since) - FRESH_SECONDS
+        requested_at = self.clock() if self._waiting_since is None else self._waiting_since
+        oldest = requested_at - FRESH_SECONDS
         fresh = frozenset(
             instance
             for instance, poll_result in polled.items()
             if poll_result.at >= oldest
-            and (poll_result.state, poll_result.requests)
-            == (targets.get(instance, NO_TARGET).state, requests)
+            and poll_result.state == targets.get(instance, NO_TARGET).state
+            and poll_result.requests == requests
         )
-        problems = {**known.problems, **({"table": self._store_problem} if self._store_problem else {})}
+        problems = dict(known.problems)
+        if self._store_problem:
+            problems["table"] = self._store_problem
         return replace(snapshot, inventories=replace(known, fresh=fresh, problems=problems))
 
     def refresh(self, snapshot: Snapshot, requested: Collection[str], epoch: int | None) -> Snapshot:
@@ -82,7 +85,8 @@ class InventoryCollector:
         """
         if self._awaited == _request_ids(snapshot):
             return snapshot
-        self._awaited, deadline = _request_ids(snapshot), Deadline(_PROMPT_SECONDS)
+        self._awaited = _request_ids(snapshot)
+        deadline = Deadline(_PROMPT_SECONDS)
         self._await_poll(deadline)
         self.step(snapshot, requested, epoch)
         self._await_poll(deadline)
@@ -126,7 +130,8 @@ class InventoryCollector:
                 known = replace(known, errors=errors, replicas={}, problems={"poll": problem})
             now = self.clock()
             requests = _request_ids(snapshot)
-            polled = {**polled, **{key: Polled(now, target.state, requests) for key, target in due.items()}}
+            results = {key: Polled(now, target.state, requests) for key, target in due.items()}
+            polled = {**polled, **results}
             gone = _gone(snapshot, {*known.nodes, *polled} - due.keys())
             known = replace(
                 known,
@@ -182,11 +187,12 @@ def _targets(snapshot: Snapshot) -> dict[str, Target]:
         instance.id: instance.address or "" for zone in snapshot.zones.values() for instance in zone.values()
     }
     listed = (instance for group in (snapshot.groups or {}).values() for instance in group.instances)
-    targets = {
-        instance.id: Target(addresses.get(instance.id, ""))
-        for instance in listed
-        if instance.in_service or ((instance.ending or instance.retained) and addresses.get(instance.id))
-    }
+    targets = {}
+    for member in listed:
+        address = addresses.get(member.id, "")
+        awaits_release = member.ending or member.retained
+        if member.in_service or (awaits_release and address):
+            targets[member.id] = Target(address)
     for node in snapshot.nodes:
         if instance := node.instance:
             nodes = (*targets.get(instance, NO_TARGET).nodes, node)
@@ -205,4 +211,7 @@ def _gone(snapshot: Snapshot, instances: set[str]) -> set[str]:
 def _request_ids(snapshot: Snapshot) -> object:
     """Identify the operator's latest requests: each is decided on inventories taken after it was made."""
     requests = snapshot.requests
-    return requests and (requests.last_check, requests.request and requests.request.id)
+    if requests is None:
+        return None
+    request_id = requests.request.id if requests.request else None
+    return requests.last_check, request_id

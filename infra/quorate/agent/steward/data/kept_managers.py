@@ -33,14 +33,16 @@ def reason_to_keep(view: ClusterView, one: Assignment, draft: Draft) -> Assessme
 
 def held_managers(view: ClusterView, draft: Draft) -> dict[str, Assessment]:
     """Return the former managers whose termination the termination check holds back, by instance ID."""
-    return {
-        host.id: assessment
-        for host in view.assignments
-        if host.slot
-        and (host.listed.ending or host.listed.retained)
-        and not any(node.member for node in view.nodes_of(host))
-        and (assessment := reason_to_keep(view, host, draft))
-    }
+    held = {}
+    for host in view.assignments:
+        if not host.slot:
+            continue
+        departing = host.listed.ending or host.listed.retained
+        if not departing or any(node.member for node in view.nodes_of(host)):
+            continue
+        if assessment := reason_to_keep(view, host, draft):
+            held[host.id] = assessment
+    return held
 
 
 def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Assessment]:

@@ -29,37 +29,44 @@ def left_behind(view: ClusterView) -> list[LeftBehind]:
     """Return the data of each replicated service that is on none of the instances that the service uses."""
     checker = TerminationChecker(view, Draft(view.snapshot.now, Memory()))
     places = _places(view)
-    found: dict[tuple[str, str], list[LocalMount]] = defaultdict(list)
+    stranded: dict[tuple[str, str], list[LocalMount]] = defaultdict(list)
     for instance, inventory in view.snapshot.inventories.nodes.items():
         ec2 = view.instances.get(instance)
-        if inventory.from_specs or instance not in view.assignment_of or (ec2 and ec2.ended):
+        terminated = ec2 is not None and ec2.ended
+        if inventory.from_specs or instance not in view.assignment_of or terminated:
             continue
-        for mount in checker.holdings(instance)[0]:
-            for service in mount.services if mount.kind is not MountKind.ANONYMOUS else ():
+        data, _ = checker.holdings(instance)
+        for mount in data:
+            if mount.kind is MountKind.ANONYMOUS:
+                continue
+            for service in mount.services:
                 if places.get(service) and instance not in places[service]:
-                    found[service, instance].append(mount)
+                    stranded[service, instance].append(mount)
     return [
         LeftBehind(service, instance, _describe(view, service, instance, mounts, len(places[service])))
-        for (service, instance), mounts in sorted(found.items())
+        for (service, instance), mounts in sorted(stranded.items())
     ]
 
 
 def _places(view: ClusterView) -> dict[str, set[str]]:
     """Return, by service name, the instance of its pin or else the instances of its tasks."""
     snapshot = view.snapshot
-    replicas = snapshot.inventories.replicas
-    nodes = {name: set(replicas.running_on) for name, replicas in replicas.items() if not replicas.is_global}
-    if (now := snapshot.occupancy) is not None:
-        # This is newer than the inventories, which may predate the last drain.
-        names = {service.id: service.name for service in now.services if service.replicas}
-        nodes = {name: set() for name in names.values()}
-        for task in (task for task in now.tasks if task.service in names):
-            nodes[names[task.service]].add(task.node)
-    instances = {node.id: node.instance or node.id for node in snapshot.nodes}
-    places = {
-        name: {instances.get(service_id, service_id) for service_id in ids} for name, ids in nodes.items()
+    by_service = snapshot.inventories.replicas
+    nodes = {
+        name: set(replicas.running_on) for name, replicas in by_service.items() if not replicas.is_global
     }
-    for name, service in snapshot.pins.services.items() if snapshot.pins else ():
+    occupancy = snapshot.occupancy
+    if occupancy is not None:
+        # This is newer than the inventories, which may predate the last drain.
+        names = {service.id: service.name for service in occupancy.services if service.replicas}
+        nodes = {name: set() for name in names.values()}
+        for task in occupancy.tasks:
+            if task.service in names:
+                nodes[names[task.service]].add(task.node)
+    instances = {node.id: node.instance or node.id for node in snapshot.nodes}
+    places = {name: {instances.get(node_id, node_id) for node_id in ids} for name, ids in nodes.items()}
+    services = snapshot.pins.services if snapshot.pins else {}
+    for name, service in services.items():
         if pin := pin_of(service.spec):
             places[name] = {pin.value}
     return places
@@ -68,7 +75,7 @@ def _places(view: ClusterView) -> dict[str, set[str]]:
 def _describe(view: ClusterView, service: str, instance: str, mounts: list[LocalMount], places: int) -> str:
     listed = ", ".join(map(str, mounts))
     if len(listed) > MAX_MOUNTS_CHARACTERS:
-        listed = f"{listed[: MAX_MOUNTS_CHARACTERS - 3]}..."
+        listed = listed[: MAX_MOUNTS_CHARACTERS - len("...")] + "..."
     name = next((node.hostname_or_id for node in view.nodes_labelled.get(instance, ())), instance)
     pins = view.snapshot.pins
     replicas = view.snapshot.inventories.replicas.get(service)

@@ -60,9 +60,8 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
     try:
         services = engine.services()
         names = {service.name for service in services}
-        invalid = {
-            service.name: "; ".join(found) for service in services if (found := invalid_marks(service.labels))
-        }
+        marks = {service.name: invalid_marks(service.labels) for service in services}
+        invalid = {name: "; ".join(reasons) for name, reasons in marks.items() if reasons}
         stateful = [
             service.id
             for service in services
@@ -86,9 +85,11 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
             nodes[instance] = specs.classify(mounts) if specs else _classify_as_before(mounts, last)
             errors[instance] = problem if mounts else ""
             agents[instance] = read_agent_version(page.body)
-            if (percent := read_disk_percent(page.body)) is not None:
+            percent = read_disk_percent(page.body)
+            if percent is not None:
                 disks[instance] = percent
-            if counts := {name: count for name, count in read_oom_kills(page.body).items() if name in names}:
+            counts = {name: count for name, count in read_oom_kills(page.body).items() if name in names}
+            if counts:
                 kills[instance] = counts
             continue
         if page.error_status == HTTPStatus.NOT_FOUND:
@@ -98,9 +99,11 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
         # an inventory is not one of those: its sampler has failed.
         never_reported = last.from_specs if last else known.restored
         older = page.error_status == HTTPStatus.NOT_FOUND or (page.refused and never_reported)
-        if specs and (last or (target.nodes and (older or never_reported))):
+        needs_first_inventory = bool(target.nodes) and (older or never_reported)
+        if specs and (last or needs_first_inventory):
             nodes[instance] = _infer(specs, target, last)
-            errors[instance] = "" if older else errors[instance]
+            if older:
+                errors[instance] = ""
     return replace(
         known,
         nodes=nodes,
@@ -115,17 +118,18 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
 
 
 def _parse(page: FetchedPage) -> tuple[tuple[LocalMount, ...], str]:
+    if page.trouble:
+        return (), page.trouble
     try:
-        return ((), page.trouble) if page.trouble else (read_inventory(page.body), "")
+        return read_inventory(page.body), ""
     except ValueError:
         return (), "invalid response"
 
 
 def _classify_as_before(mounts: Sequence[LocalMount], last: NodeInventory | None) -> NodeInventory:
     disposable = set(last.disposable if last else ()).intersection(mounts)
-    return NodeInventory(
-        tuple(mount for mount in mounts if mount not in disposable), (), tuple(sorted(disposable))
-    )
+    data = tuple(mount for mount in mounts if mount not in disposable)
+    return NodeInventory(data=data, replicated=(), disposable=tuple(sorted(disposable)))
 
 
 def _infer(specs: ServiceSpecs, target: Target, last: NodeInventory | None) -> NodeInventory:
@@ -136,5 +140,6 @@ def _infer(specs: ServiceSpecs, target: Target, last: NodeInventory | None) -> N
         mounts = [mount for mount in mounts if mount.kind is not MountKind.ANONYMOUS]
     for node in target.nodes:
         mounts += specs.in_use_on(node)
-        mounts += specs.possibly_left_on(node) if last.from_specs else ()
+        if last.from_specs:
+            mounts += specs.possibly_left_on(node)
     return replace(specs.classify(mounts), from_specs=last.from_specs, truncated=last.truncated)

@@ -53,9 +53,9 @@ class TerminationChecker:
         # replaced minutes after it fails, and quorum repair never waits for a poll.
         just_failed = host is not None and host.pool and instance not in self._known.errors
         # Nothing waits for the release of a former manager, so its disk is checked even without a node.
-        released = (
-            host is not None and host.slot and host.running and (host.listed.ending or host.listed.retained)
-        )
+        released = False
+        if host is not None and host.slot and host.running:
+            released = host.listed.ending or host.listed.retained
         needs_poll = (
             assessment.pending or assessment.replicated or just_failed or released or self._responds(instance)
         )
@@ -83,19 +83,26 @@ class TerminationChecker:
             instance, name, data=data, replicated=replicated, note=note, complete=not unknown
         )
         if host is not None and host.listed.protected:
-            reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
+            reason = "is protected from scale-in"
+            if data:
+                reason += f" and holds {_listed(data)}"
             return replace(assessment, outcome=Outcome.PROTECTED, reason=reason, group=host.group.name)
-        if (ec2 := self._view.instances.get(instance)) and ec2.ended:
+        ec2 = self._view.instances.get(instance)
+        if ec2 and ec2.ended:
             return Assessment(instance, name)
-        if delete_volumes is None or delete_volumes:
-            if kept := [mount for mount in data if mount.name not in (delete_volumes or ())]:
+        named = delete_volumes or ()
+        consents_to_all = delete_volumes is not None and not named
+        if not consents_to_all:
+            if kept := [mount for mount in data if mount.name not in named]:
                 return replace(assessment, outcome=Outcome.DATA, reason=f"holds {_listed(kept)}")
             if unknown:
                 polled = instance in self._known.errors or instance in self._known.fresh
                 outcome = Outcome.UNKNOWN if polled else Outcome.PENDING
                 return replace(assessment, outcome=outcome, reason=f"may hold data: {unknown}", note="")
         # Consent to everything is meant for unmarked data. Only naming a replica waives its health check.
-        for mount in (mount for mount in replicated if mount.name not in (delete_volumes or ())):
+        for mount in replicated:
+            if mount.name in named:
+                continue
             for service in mount.services:
                 if reason := self._why_wait(instance, service, leaving, keep_copies):
                     reason = f"holds replicated {mount}, and {reason}"
@@ -131,11 +138,16 @@ class TerminationChecker:
     def _is_replicated(self, instance: str, mount: LocalMount) -> bool:
         """Return whether a mark can be true: a removed or single-task service replicates nothing."""
         own = {node.id for node in self._nodes(instance)}
-        return bool(mount.services) and all(
-            replicas is not None
-            and (replicas.desired > 1 or (replicas.is_global and set(replicas.running_on) - own))
-            for replicas in map(self._known.replicas.get, mount.services)
-        )
+        for service in mount.services:
+            replicas = self._known.replicas.get(service)
+            if replicas is None:
+                return False
+            if replicas.desired > 1:
+                continue
+            other_nodes = set(replicas.running_on) - own
+            if not replicas.is_global or not other_nodes:
+                return False
+        return bool(mount.services)
 
     def _why_unknown(self, instance: str) -> str:
         inventory = self._known.nodes.get(instance)
@@ -146,7 +158,8 @@ class TerminationChecker:
         if inventory is not None:
             if inventory.truncated:
                 return "its last inventory was too long to store in full"
-            return error if self._responds(instance) and not (idle and host and not host.stays) else ""
+            idle_and_departing = idle and host is not None and not host.stays
+            return error if self._responds(instance) and not idle_and_departing else ""
         if idle:
             return ""
         # Nodes join drained, and take tasks only after the steward has labelled them.
@@ -156,23 +169,27 @@ class TerminationChecker:
         return error or "it has not reported an inventory"
 
     def _why_wait(self, instance: str, service: str, leaving: Collection[str], keep_copies: int) -> str:
-        for other in sorted({*leaving, *self._terminating} - {instance} - self._queued_behind(instance)):
+        leaving_first = {*leaving, *self._terminating} - {instance} - self._queued_behind(instance)
+        for other in sorted(leaving_first):
             if self._has_replica(other, service):
                 return f"{other}, which also holds a replica of {service}, is leaving"
         replicas = self._known.replicas[service]
         own = {node.id for node in self._nodes(instance)}
         # Swarm wants no global task on a node that is down, so the counts below would hide that member.
-        for other in self._unresponsive if replicas.is_global and self._responds(instance) else ():
-            if self._has_replica(other, service):
-                return f"{other}, which also holds a replica of {service}, is unresponsive"
+        if replicas.is_global and self._responds(instance):
+            for other in self._unresponsive:
+                if self._has_replica(other, service):
+                    return f"{other}, which also holds a replica of {service}, is unresponsive"
         running = [node for node in replicas.running_on if node in self._serving]
         # The task of an unresponsive node may have nowhere to run until that node is replaced.
         excused = not replicas.is_global and not self._responds(instance)
-        if len(running) < replicas.desired - excused:
+        required = replicas.desired - 1 if excused else replicas.desired
+        if len(running) < required:
             return f"{service} has {len(running)} of {replicas.desired} healthy tasks"
         if replicas.updating:
             return f"{service} is being updated"
-        if (copies := len(set(running) - own)) < keep_copies:
+        copies = len(set(running) - own)
+        if copies < keep_copies:
             return f"the number of other nodes that run {service} is {copies}, below {keep_copies}"
         return ""
 
@@ -182,7 +199,8 @@ class TerminationChecker:
         return {other for other in departing if other > instance} if instance in departing else set()
 
     def _has_replica(self, instance: str, service: str) -> bool:
-        return any(service in mount.services for mount in self.holdings(instance)[1])
+        _, replicated = self.holdings(instance)
+        return any(service in mount.services for mount in replicated)
 
     @cached_property
     def _unresponsive(self) -> list[str]:
@@ -192,10 +210,10 @@ class TerminationChecker:
     def _terminating(self) -> set[str]:
         """Running instances that AWS is about to terminate. A retained one stays until it is cleared."""
         interrupted = self._view.snapshot.interrupted or ()
+        running = (host for host in self._view.assignments if host.running and not host.listed.retained)
         return {
             host.id
-            for host in self._view.assignments
-            if host.running and not host.listed.retained
+            for host in running
             if host.listed.terminating or not host.listed.healthy or host.id in interrupted
         }
 
@@ -203,7 +221,11 @@ class TerminationChecker:
     def _serving(self) -> set[str]:
         """Nodes whose tasks count as copies. Swarm lists a dead node's tasks as running for a while."""
         nodes = self._view.snapshot.nodes
-        return {n.id for n in nodes if n.ready and n.availability != "drain" and not self._view.ended(n)}
+        return {
+            node.id
+            for node in nodes
+            if node.ready and node.availability != "drain" and not self._view.ended(node)
+        }
 
     def _note(self, instance: str) -> str:
         inventory = self._known.nodes.get(instance)

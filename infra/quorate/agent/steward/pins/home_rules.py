@@ -31,7 +31,10 @@ def next_home(
     tasks: Sequence[ServiceTask],
     pin: Pin | None,
 ) -> Home | None:
-    """Return the home to store, or None for none. `service` is without its `pin`, or None if removed."""
+    """Return the home to store, or None if the service has none.
+
+    `service` has its `pin` taken out of its spec. It is None if the service was removed.
+    """
     pinnable = service is not None and not why_not_pinnable(service)
     if home is not None:
         home = _with_consent(view, _as_requested(view, home))
@@ -42,15 +45,16 @@ def next_home(
     mounts = named_mounts(service)
     if home is not None and not home.released:
         return replace(home, mounts=mounts)
-    place = _requested_place(view, service.name) or (
-        _place_after_release(view, home, tasks) if home else _first_place(view, service, tasks, pin)
-    )
+    place = _requested_place(view, service.name)
+    if not place:
+        place = _place_after_release(view, home, tasks) if home else _first_place(view, service, tasks, pin)
     return Home(service.name, place, mounts) if place else home
 
 
 def is_gone(view: ClusterView, instance: str) -> bool:
     """Return whether the instance is terminated, or is listed neither by a group nor by the swarm."""
-    if (ec2 := view.instances.get(instance)) is not None:
+    ec2 = view.instances.get(instance)
+    if ec2 is not None:
         return ec2.ended
     return instance not in view.assignment_of and instance not in view.nodes_labelled
 
@@ -66,8 +70,10 @@ def is_usable(view: ClusterView, instance: str) -> bool:
 
 
 def _is_leaving(view: ClusterView, instance: str) -> bool:
+    if is_gone(view, instance):
+        return True
     host = view.assignment_of.get(instance)
-    return is_gone(view, instance) or (host is not None and (host.listed.terminating or host.listed.retained))
+    return host is not None and (host.listed.terminating or host.listed.retained)
 
 
 def _first_place(
@@ -90,16 +96,23 @@ def _place_after_release(view: ClusterView, home: Home, tasks: Sequence[ServiceT
     # The former home may still be running the old task.
     if instance is None or _is_leaving(view, instance):
         return None
-    return instance if instance != home.place or is_available(view, instance) else None
+    if instance == home.place and not is_available(view, instance):
+        return None
+    return instance
 
 
 def _accepted(view: ClusterView, kind: str, service: str) -> str | None:
     """Return the instance that an accepted, open request of this kind names for the service."""
     requests = view.snapshot.requests
-    request, response = (requests.open, requests.progress) if requests else (None, None)
+    if requests is None:
+        return None
+    request = requests.open
+    response = requests.progress
     if request is None or response is None or request.cancel:
         return None
-    return response.nodes[0] if (request.kind, request.services) == (kind, (service,)) else None
+    if request.kind == kind and request.services == (service,):
+        return response.nodes[0]
+    return None
 
 
 def _requested_place(view: ClusterView, service: str) -> str | None:
@@ -120,7 +133,8 @@ def _with_consent(view: ClusterView, home: Home) -> Home:
     utc = view.snapshot.utc
     if home.released:
         return home
-    if home.consent_until < utc + CONSENT_SECONDS / 2 and _has_consent(view, home):
+    needs_renewal = home.consent_until < utc + CONSENT_SECONDS / 2
+    if needs_renewal and _has_consent(view, home):
         home = replace(home, consent_until=utc + CONSENT_SECONDS)
     if utc >= home.consent_until:
         return replace(home, consent_until=0.0)
@@ -152,7 +166,10 @@ def _has_consent(view: ClusterView, home: Home) -> bool:
         and response.roll.current == home.place
     ):
         consent = request.delete_volumes
-    return consent is not None and (not consent or any(map(home.has_mount, consent)))
+    if consent is None:
+        return False
+    # `--delete-volumes` without names covers every mount.
+    return not consent or any(map(home.has_mount, consent))
 
 
 def _is_obsolete(view: ClusterView, home: Home, service: SwarmService | None) -> bool:
@@ -169,6 +186,6 @@ def _is_obsolete(view: ClusterView, home: Home, service: SwarmService | None) ->
     inventory = known.nodes.get(home.place)
     if inventory is None or inventory.from_specs or inventory.truncated:
         return False
-    return home.place not in known.errors and not any(
-        home.has_mount(mount.name) for mount in inventory.mounts
-    )
+    if home.place in known.errors:
+        return False
+    return not any(home.has_mount(mount.name) for mount in inventory.mounts)

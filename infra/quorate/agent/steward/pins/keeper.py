@@ -86,9 +86,11 @@ class PinKeeper:
             self._changed_at = now
         elif now < self._poll_at:
             return
-        self._seen, self._poll_at, self._unsettled = seen, now + WAIT_SECONDS, False
+        self._seen = seen
+        self._poll_at = now + WAIT_SECONDS
+        self._unsettled = False
         self._reconcile(ClusterView(snapshot, snapshot.plan, snapshot.groups))
-        request = snapshot.requests and snapshot.requests.open
+        request = snapshot.requests.open if snapshot.requests else None
         if request and request.kind in {PIN, UNPIN}:
             self._poll_at = now + BUSY_SECONDS
         elif not self._unsettled:
@@ -120,10 +122,12 @@ class PinKeeper:
             if service.replicas in {0, 1} or LABEL_PIN in service.labels
         ]
         listed: dict[str, list[ServiceTask]] = defaultdict(list)
-        for task in self.engine.tasks(services=ids) if ids else ():
-            listed[task.service].append(task)
+        if ids:
+            for task in self.engine.tasks(services=ids):
+                listed[task.service].append(task)
         tasks = {name: tuple(listed[service.id]) for name, service in services.items()}
-        pending = {task.id for own in tasks.values() for task in own if task.stays and not task.node}
+        all_tasks = (task for service_tasks in tasks.values() for task in service_tasks)
+        pending = {task.id for task in all_tasks if task.stays and not task.node}
         self._waiting = {task: at for task, at in self._waiting.items() if task in pending}
         self._state = PinState(homes, services, tasks)
         self.warnings = [
@@ -151,9 +155,13 @@ class PinKeeper:
         live: SwarmService | None,
         tasks: Sequence[ServiceTask],
     ) -> None:
-        service = unpinned([live], view.plan, view.snapshot.nodes)[0] if live else None
+        service = None
+        live_pin = None
+        if live:
+            (service,) = unpinned([live], view.plan, view.snapshot.nodes)
+            live_pin = pin_of(live.spec)
         before = homes.get(name)
-        home = next_home(view, before, service, tasks, pin_of(live.spec) if live else None)
+        home = next_home(view, before, service, tasks, live_pin)
         if home is not None:
             self._obsolete.pop(name, None)
         if home is None and before is not None:
@@ -171,7 +179,8 @@ class PinKeeper:
             return
         pinnable = not why_not_pinnable(service)
         pin = home.pin(LABEL_INSTANCE) if home and pinnable else None
-        self._unsettled |= pinnable and pin is None and live.replicas == 1
+        if pinnable and pin is None and live.replicas == 1:
+            self._unsettled = True
         if not has_pin(live.spec, pin):
             self._write_pin(view, live, tasks, pin)
         elif rollback_undoes_pin(live) and not live.touched:
@@ -199,12 +208,14 @@ class PinKeeper:
         Swarm stops retrying a pending task after any update of its service (see `pending_tasks.py`), but
         replaces it when its constraints change, even if only in spelling.
         """
-        for task in (task for task in tasks if task.stays and not task.node):
+        pending = [task for task in tasks if task.stays and not task.node]
+        for task in pending:
             if not is_available(view, pin.value):
                 self._waiting[task.id] = math.inf
             elif task.id in self._waiting:
                 self._unsettled = True
-                since = self._waiting[task.id] = min(self._waiting[task.id], self.clock())
+                since = min(self._waiting[task.id], self.clock())
+                self._waiting[task.id] = since
                 if self.clock() - since >= STUCK_SECONDS and not service.touched:
                     apply.update_service(self.engine, service, with_respelled_pin(service.spec, pin))
                     del self._waiting[task.id]
@@ -226,9 +237,8 @@ def _triggers(snapshot: Snapshot) -> object:
     }
     known = snapshot.inventories
     requests = snapshot.requests
-    wanted = requests and (
-        requests.check,
-        requests.open,
-        requests.progress and requests.progress.roll.current,
-    )
-    return nodes, listed, wanted, known.restored, known.nodes
+    request_state = None
+    if requests:
+        replacing = requests.progress.roll.current if requests.progress else None
+        request_state = (requests.check, requests.open, replacing)
+    return nodes, listed, request_state, known.restored, known.nodes

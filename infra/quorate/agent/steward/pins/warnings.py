@@ -41,7 +41,10 @@ def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWar
             if not running:
                 message = f"{stopped}, which takes no tasks. Run `quorate cluster undrain {instance}`"
                 yield ReportedWarning("pin-node-unavailable", name, message)
-        elif not any(may_run_on(unpinned([service], view.plan, ())[0], node) for node in nodes):
+        else:
+            (without_pin,) = unpinned([service], view.plan, ())
+            if any(may_run_on(without_pin, node) for node in nodes):
+                continue
             remedy = (
                 f"Change them, run `{IMPORT_COMMAND}`, or copy the data and `quorate cluster pin {name} NODE`"
             )

@@ -46,10 +46,12 @@ def reason_to_wait(service: SwarmService, tasks: Sequence[ServiceTask], at_home:
     overlaps = (service.spec.get("UpdateConfig") or {}).get("Order") == START_FIRST
     astray = overlaps and any(task.node not in at_home for task in current)
     # A second update does not wait for the task that the first one stops, so both would use the data.
-    if not astray and any(task.alive and task.node in at_home and task not in current for task in tasks):
+    has_previous = any(task.alive and task.node in at_home and task not in current for task in tasks)
+    if has_previous and not astray:
         return "its previous task has not stopped"
     if not live or any(task.node not in at_home for task in live):
         return ""
     # An update now would end the overlap of two tasks, or replace the spec that Swarm rolls back to.
     halted = service.update in HALTED and not any(task.state == "running" for task in live)
-    return "its update has not finished" if in_flight(tasks) or service.update in UPDATING or halted else ""
+    unfinished = in_flight(tasks) or service.update in UPDATING or halted
+    return "its update has not finished" if unfinished else ""
