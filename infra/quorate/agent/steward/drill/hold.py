@@ -39,22 +39,25 @@ def end_drill(snapshot: Snapshot, draft: Draft) -> None:
 
 def require_no_drill(action: Action, snapshot: Snapshot) -> None:
     """Raise Failed if a drill is in progress and the action could be a reaction to its cut."""
-    if snapshot.drill and (
-        isinstance(action, MarkUnhealthy | SetDesired | EndInstance | HandOver)
-        or (isinstance(action, Demote | Remove) and _may_be_cut_off(snapshot, action.node))
-    ):
+    if not snapshot.drill:
+        return
+    if isinstance(action, MarkUnhealthy | SetDesired | EndInstance | HandOver):
+        raise Failed(snapshot.drill.description)
+    if isinstance(action, Demote | Remove) and _may_be_cut_off(snapshot, action.node):
         raise Failed(snapshot.drill.description)
 
 
 def _may_be_cut_off(snapshot: Snapshot, node_id: str) -> bool:
     """Return whether the node is silent, and nothing else shows that it has to leave."""
     node = next(node for node in snapshot.nodes if node.id == node_id)
+    responds = node.ready and node.reachability != "unreachable"
     # No drill starts during a promotion, and one that is stuck would block every quorum repair.
-    if node.instance is None or node.role_changing or (node.ready and node.reachability != "unreachable"):
+    if node.instance is None or node.role_changing or responds:
         return False
     if snapshot.plan is None or snapshot.groups is None:
         return True
     view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
     host = view.assignment_of.get(node.instance)
-    leaves = view.gone(node) or view.superseded(node) or (node.member and view.departing(node))
+    departing_member = node.member and view.departing(node)
+    leaves = view.gone(node) or view.superseded(node) or departing_member
     return host is not None and host.stays and not leaves

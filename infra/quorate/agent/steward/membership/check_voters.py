@@ -19,6 +19,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from threading import Thread
+from typing import Literal
 
 from quorate.contract.engines import engine_release
 from quorate.contract.port_numbers import MANAGER_PORT
@@ -59,14 +60,16 @@ class _Voter:
 
     confirmed: bool = False
     failures: tuple[float, float, str] | None = None
-    asked_at: float = float("-inf")
-    question: Thread | None = None
+    probed_at: float = float("-inf")
+    thread: Thread | None = None
     missing: Node | Proof | None = None
 
     def due(self, now: float) -> bool:
         retry = CATCH_UP_SECONDS if self.missing else RETRY_SECONDS
         pause = CHECK_SECONDS if self.failures is None else retry
-        return now - self.asked_at >= pause and not (self.question and self.question.is_alive())
+        if now - self.probed_at < pause:
+            return False
+        return self.thread is None or not self.thread.is_alive()
 
     def long_failure(self) -> str | None:
         """Return the last error if multiple failed probes span at least UNANSWERED_SECONDS."""
@@ -90,20 +93,26 @@ class VoterCheck:
         leader = next((node for node in nodes if node.id == leader_id), Node(leader_id, ""))
         due = [node for node in others if self._is_due(node)]
         proof = self.last_proof() if due else None
-        for question in [self._ask(node, leader, proof) for node in due]:
-            question.join(WAIT_SECONDS)
-        failed = {name: reason for name, voter in self._voters.items() if (reason := voter.long_failure())}
+        threads = [self._start_probe(node, leader, proof) for node in due]
+        for thread in threads:
+            thread.join(WAIT_SECONDS)
+        failed = {}
+        for name, voter in self._voters.items():
+            if reason := voter.long_failure():
+                failed[name] = reason
         unconfirmed = {name for name, voter in self._voters.items() if not voter.confirmed} - failed.keys()
         silent = [node for node in others if node.id in failed and not self._voters[node.id].missing]
         members = [node for node in nodes if node.reachability is not None]
         problems = []
-        if silent and sum(node.reachable for node in members) - len(silent) < quorum(len(members)):
+        responding = sum(node.reachable for node in members) - len(silent)
+        if silent and responding < quorum(len(members)):
             # A Raft leader steps down without a majority. This node is still the leader, so the probes must
             # be at fault. Heartbeats need no log, so that is no evidence for a voter with another engine.
             problems.append(f"voters: probes failed, using Swarm's reachability: {failed[silent[0].id]}")
             for node in silent:
                 del failed[node.id]
-                if engine_release(node.engine)[:1] != engine_release(leader.engine)[:1]:
+                same_major_version = engine_release(node.engine)[:1] == engine_release(leader.engine)[:1]
+                if not same_major_version:
                     unconfirmed.add(node.id)
         problems += [
             f"voter {name}: Swarm lists it as reachable, but it cannot vote and counts as unreachable: "
@@ -119,7 +128,7 @@ class VoterCheck:
     def _is_due(self, node: Node) -> bool:
         return self._voters[node.id].due(self.clock())
 
-    def _ask(self, node: Node, leader: Node, proof: Proof | None) -> Thread:
+    def _start_probe(self, node: Node, leader: Node, proof: Proof | None) -> Thread:
         """Start a probe in a thread, so that an unresponsive voter cannot block the poll."""
         voter = self._voters[node.id]
         now = self.clock()
@@ -133,14 +142,16 @@ class VoterCheck:
             target = voter.missing
 
         def fail(reason: str) -> None:
-            voter.failures = (voter.failures[0] if voter.failures else now, now, reason)
+            first = now
+            if voter.failures:
+                first, _, _ = voter.failures
+            voter.failures = (first, now, reason)
 
         def probe() -> None:
+            kind: Literal["Config", "Node"] = "Config" if isinstance(target, Proof) else "Node"
             try:
                 # The store comes first, because a leader that cannot commit may not serve the second query.
-                version = stored_version(
-                    address, self.root, target.id, "Config" if isinstance(target, Proof) else "Node"
-                )
+                version = stored_version(address, self.root, target.id, kind)
                 if version is None or version < target.version:
                     voter.confirmed = False
                     voter.missing = target
@@ -154,6 +165,7 @@ class VoterCheck:
                 voter.confirmed = True
                 voter.failures = None
 
-        voter.asked_at, voter.question = now, Thread(target=probe, daemon=True)
-        voter.question.start()
-        return voter.question
+        voter.thread = Thread(target=probe, daemon=True)
+        voter.probed_at = now
+        voter.thread.start()
+        return voter.thread

@@ -38,7 +38,8 @@ def prepare_demotions(view: ClusterView, candidates: Iterable[Node], draft: Draf
     # The quorum comes first: a member that is shutting down must leave Raft while it can still vote.
     instances = [view.instances.get(node.instance or "") for node in due]
     urgent = any(instance and instance.state != "running" for instance in instances)
-    return adjust_heartbeat_period(view.snapshot, [] if urgent else list(filter(may_run_tasks, due)), draft)
+    exposed = [] if urgent else [node for node in due if may_run_tasks(node)]
+    return adjust_heartbeat_period(view.snapshot, exposed, draft)
 
 
 def adjust_heartbeat_period(snapshot: Snapshot, exposed: Sequence[Node], draft: Draft) -> bool:

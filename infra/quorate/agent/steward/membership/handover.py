@@ -73,11 +73,10 @@ def consider_handover(
     silence = before or Silence(look.now)
     if look.now - silence.since < silence_seconds:
         return decision, silence
-    problem = (
-        f"leader {look.instance_id} is not in any planned group: attach it or terminate it"
-        if unlisted
-        else f"leader {look.instance_id} has had no usable response from AWS for {silence_seconds:.0f} s"
-    )
+    if unlisted:
+        problem = f"leader {look.instance_id} is not in any planned group: attach it or terminate it"
+    else:
+        problem = f"leader {look.instance_id} has had no usable response from AWS for {silence_seconds:.0f} s"
 
     def noted(tone: Tone, text: str) -> Decision:
         note = Note("lead", tone, f"{problem}. {text}", Code.AWS_UNREACHABLE)
@@ -88,8 +87,8 @@ def consider_handover(
         # Do not request probes yet: their results would be stale by the time a handover is possible.
         return noted(Tone.REFUSES, f"It remains the leader: {obstacle}"), Silence(silence.since)
     others = [node for node in look.nodes if node.reachable and node.id != look.node_id]
-    wanted = silence.nonce or _open_question(others) or nonce
-    answering = _answering(others, wanted)
+    probe_nonce = silence.nonce or _unanswered_nonce(others) or nonce
+    answering = _answering(others, probe_nonce)
     if answering and silence.answered:
         step = HandOver(look.node_id, timestamps.format_timestamp(now), code=Code.AWS_UNREACHABLE)
         # Drop the other actions, which need a leader that can prove its leadership to AWS.
@@ -98,21 +97,20 @@ def consider_handover(
         extend = [ExtendHeartbeatPeriod()] if exposed and look.swarm_spec.has_short_heartbeat else []
         return replace(handing, actions=(*extend, step)), silence
     # An outage usually clears for all managers together, so poll once more after the first response.
-    silence = Silence(silence.since, wanted, answered=bool(answering))
+    silence = Silence(silence.since, probe_nonce, answered=bool(answering))
     waiting = noted(Tone.UNKNOWN, "It remains the leader until another manager can reach AWS")
-    questions = [
-        Label(node.id, {LABEL_AWS_QUESTION: wanted})
+    probe_requests = [
+        Label(node.id, {LABEL_AWS_QUESTION: probe_nonce})
         for node in others
-        if node.labels.get(LABEL_AWS_QUESTION) != wanted
+        if node.labels.get(LABEL_AWS_QUESTION) != probe_nonce
     ]
-    return replace(waiting, actions=(*questions, *decision.actions)), silence
+    return replace(waiting, actions=(*probe_requests, *decision.actions)), silence
 
 
 def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | None:
     """Return the reason that prevents the leader from stepping down now, or None."""
-    if any(node.role_changing for node in snapshot.nodes) or any(
-        isinstance(action, Promote | Demote) for action in decision.actions
-    ):
+    changing = any(node.role_changing for node in snapshot.nodes)
+    if changing or any(isinstance(action, Promote | Demote) for action in decision.actions):
         return "another membership change is in progress"
     members = [node for node in snapshot.nodes if node.reachability is not None]
     if len(members) < MIN_MEMBERS:
@@ -143,8 +141,9 @@ def _answering(others: Iterable[Node], nonce: str) -> list[Node]:
     return [node for node in others if node.labels.get(LABEL_AWS_ANSWER) == nonce]
 
 
-def _open_question(others: Iterable[Node]) -> str | None:
+def _unanswered_nonce(others: Iterable[Node]) -> str | None:
     """Return an unanswered nonce, so that a restarted steward reuses its earlier request."""
-    wanted = {node.labels.get(LABEL_AWS_QUESTION) for node in others}
+    requests = {node.labels.get(LABEL_AWS_QUESTION) for node in others}
     responses = {node.labels.get(LABEL_AWS_ANSWER) for node in others}
-    return next((nonce for nonce in sorted(wanted - responses - {None}, key=str)), None)
+    unanswered = [nonce for nonce in requests - responses if nonce is not None]
+    return min(unanswered, default=None)

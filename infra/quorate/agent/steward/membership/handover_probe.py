@@ -23,7 +23,8 @@ def require_aws(user_data: UserData, identity: InstanceIdentity, metadata: str) 
     if plan is None:
         raise Unknown("plan: not found in the table")
     groups = aws.groups(sorted({slot.group for slot in plan.slots} | {user_data.group}))
-    if identity.instance not in {instance.id for group in groups.values() for instance in group.instances}:
+    listed = {instance.id for group in groups.values() for instance in group.instances}
+    if identity.instance not in listed:
         raise Unknown(f"groups: incomplete response: no group lists {identity.instance}")
     aws.instances(identity.instance, [])
 

@@ -47,7 +47,7 @@ def _addresses(snapshot: Snapshot) -> tuple[str, ...]:
     An engine joins through the first address that responds. After promotion, it uses only that address to
     join Raft until the engine restarts (see `runManager` in SwarmKit's node.go).
     """
-    managers = [n for n in snapshot.nodes if n.role == "manager" and n.reachable and n.address]
+    managers = [node for node in snapshot.nodes if node.role == "manager" and node.reachable and node.address]
     staying = managers
     if snapshot.plan is not None and snapshot.groups is not None:
         view = ClusterView(snapshot, snapshot.plan, snapshot.groups)

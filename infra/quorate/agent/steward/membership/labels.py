@@ -79,7 +79,8 @@ def drain_unschedulable_managers(view: ClusterView, draft: Draft) -> None:
 
 def _needs_load_balancer(view: ClusterView, node: Node, availability: str | None) -> bool:
     """Return whether the change drains a node that may be a load balancer target."""
-    return bool(view.plan.listeners and node.instance) and availability == "drain" != node.availability
+    may_be_target = bool(view.plan.listeners and node.instance)
+    return may_be_target and availability == "drain" and node.availability != "drain"
 
 
 def expected_labels(view: ClusterView, assignment: Assignment) -> dict[str, str]:
@@ -104,9 +105,10 @@ def _availability(
 ) -> str | None:
     """Return the availability to set along with the labels, or None to leave it unchanged."""
     # A node that lost its labels is not new: it still has its name or other Quorate labels.
-    first = node.instance is None and not node.labels.keys() & labels.keys()
-    rule = labels.get(LABEL_SCHEDULABLE)
-    if not first and node.labels.get(LABEL_SCHEDULABLE, rule) == rule:
+    is_new = node.instance is None and node.labels.keys().isdisjoint(labels)
+    schedulable = labels.get(LABEL_SCHEDULABLE)
+    setting_changed = LABEL_SCHEDULABLE in node.labels and node.labels[LABEL_SCHEDULABLE] != schedulable
+    if not is_new and not setting_changed:
         # Do not undo an operator's drain.
         return None
     runs_tasks = assignment.pool is not None or view.plan.managers_schedulable

@@ -30,13 +30,13 @@ def complete_launches(view: ClusterView, draft: Draft) -> None:
     Only one is completed per pass. In a mass boot, hundreds of nodes wait on purpose, to leave the steward
     its share of Auto Scaling's rate limit.
     """
-    waiting = {
-        host.id: host
-        for host in view.assignments
-        if host.listed.lifecycle == "Pending:Wait"
-        and (node := view.only_ready_node(host)) is not None
-        and node.instance == host.id
-    }
+    waiting = {}
+    for host in view.assignments:
+        if host.listed.lifecycle != "Pending:Wait":
+            continue
+        node = view.only_ready_node(host)
+        if node is not None and node.instance == host.id:
+            waiting[host.id] = host
     since = draft.remember("launching_since", waiting)
     overdue = [host for host in waiting.values() if draft.now - since[host.id] >= LAUNCH_SECONDS]
     if not overdue:

@@ -57,62 +57,68 @@ def demote_gone_member(view: ClusterView, draft: Draft) -> None:
 def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     """Demote one departing member that is no longer needed, and explain why the others must wait."""
     draft.remember("arrived_since", (node.id for node in view.members if node.reachable))
-    free = []
-    for node in view.members:
-        if node.reachability is None or not view.departing(node) or (not node.reachable and view.gone(node)):
-            continue
-        if node.role_changing:
-            # Swarm removes it from Raft once the remaining members form a majority.
-            draft.waits(
-                f"{node.instance}", f"{node.instance} ({node.id}) is being demoted", Code.ROLE_CHANGING
-            )
-        elif (reason := _reason_to_stay(view, node, draft)) is not None:
-            draft.waits(
-                f"{node.instance}",
-                f"{_why_departing(view, node)}: it stays a manager {reason}",
-                Code.AWAITING_SUCCESSOR,
-            )
-        else:
-            free.append(node)
+    redundant = _redundant_members(view, draft)
     # Demote unreachable members first, because they raise the quorum size without voting. Next come members
     # whose removal preserves the survival goal. The leader goes late, because demoting it forces an election.
     # The member that new managers join through goes last.
     last = joined_at(view)
-    free.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
+    redundant.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
     # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
-    first = [node for node in free if _keeps_goal(view, node)] or free
-    prepared = prepare_demotions(view, first, draft)
-    for node in free:
+    preferred = [node for node in redundant if _keeps_goal(view, node)] or redundant
+    prepared = prepare_demotions(view, preferred, draft)
+    for node in redundant:
         draft.poll_within(1.0)
-        about = f"{node.instance}"
+        subject = f"{node.instance}"
         verdict = verdict_on_demotion(view, node, zone_rule=False)
-        draft.one_too_many |= verdict.allowed
+        if verdict.allowed:
+            draft.one_too_many = True
+        unconfirmed = sorted(view.snapshot.unconfirmed - {node.id})
+        awaits_heartbeat = node.reachable and not prepared
+        awaits_newest_member = node.leader and _newest_settles(draft)
+        awaits_others = node is last and len(preferred) > 1
+        must_wait = awaits_heartbeat or awaits_newest_member or awaits_others
         if not verdict.allowed:
             # Its vote is needed until another member recovers or joins.
             draft.refuses(
-                about,
+                subject,
                 f"{_why_departing(view, node)}, but stays a manager: {verdict.reason}",
                 Code.QUORUM_AT_RISK,
             )
-        elif node.reachable and (unconfirmed := sorted(view.snapshot.unconfirmed - {node.id})):
+        elif node.reachable and unconfirmed:
             # The quorum check counted an unconfirmed voter. Wait for the result from check_voters.py.
             draft.poll_within(0.3)
             draft.waits(
-                about,
+                subject,
                 f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} responds "
                 "and holds the Raft log",
                 Code.AWAITING_LOG,
             )
-        elif (
-            draft.may_change_membership
-            and node in first
-            and (prepared or not node.reachable)
-            and not (node.leader and _newest_settles(draft))
-            and not (node is last and len(first) > 1)
-        ):
+        elif draft.may_change_membership and node in preferred and not must_wait:
             draft.do(Demote(node.id, code=Code.DEPARTING))
         else:
-            draft.waits(about, f"{_why_departing(view, node)}: its demotion is queued", Code.QUEUED)
+            draft.waits(subject, f"{_why_departing(view, node)}: its demotion is queued", Code.QUEUED)
+
+
+def _redundant_members(view: ClusterView, draft: Draft) -> list[Node]:
+    """Return the departing members that are no longer needed, and explain why the others stay."""
+    redundant = []
+    for node in view.members:
+        if node.reachability is None or not view.departing(node):
+            continue
+        if not node.reachable and view.gone(node):
+            continue  # `demote_gone_member` handles it.
+        subject = f"{node.instance}"
+        if node.role_changing:
+            # Swarm removes it from Raft once the remaining members form a majority.
+            draft.waits(subject, f"{node.instance} ({node.id}) is being demoted", Code.ROLE_CHANGING)
+            continue
+        reason = _reason_to_stay(view, node, draft)
+        if reason is None:
+            redundant.append(node)
+        else:
+            text = f"{_why_departing(view, node)}: it stays a manager {reason}"
+            draft.waits(subject, text, Code.AWAITING_SUCCESSOR)
+    return redundant
 
 
 def _why_departing(view: ClusterView, node: Node) -> str:
@@ -153,11 +159,11 @@ def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
         # The successor may itself be departing. The next one is promoted after this member has left.
         return None
     # A group that was only scaled to 0 launches a successor as soon as its capacity is restored.
-    return (
-        f"until it has a successor: set the desired capacity of {host.group.name} to 1 again{advice}"
-        if host is not None and host.group.emptying
-        else f"until its successor in {slot.name} is promoted{advice}"
-    )
+    if host is not None and host.group.emptying:
+        condition = f"it has a successor: set the desired capacity of {host.group.name} to 1 again"
+    else:
+        condition = f"its successor in {slot.name} is promoted"
+    return f"until {condition}{advice}"
 
 
 def _advice(waited: float, *, retained: bool) -> str:
@@ -183,7 +189,8 @@ def _newest_settles(draft: Draft) -> bool:
     A demoted leader transfers leadership to an arbitrary member (`longestActive` in SwarmKit's transport.go
     compares against a time that is never set). If that member is not ready, writes stall for half a minute.
     """
-    return draft.now - max(draft.after.arrived_since.values(), default=draft.now) < SETTLE_SECONDS
+    newest_arrival = max(draft.after.arrived_since.values(), default=draft.now)
+    return draft.now - newest_arrival < SETTLE_SECONDS
 
 
 # Promoting new members
@@ -220,14 +227,13 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     last_slot = view.slot_of(last) if last is not None else None
     members = Counter(view.zone_of(node) for node in view.members)
     order = {slot.name: number for number, slot in enumerate(view.plan.slots)}
-    host, node = min(
-        steady,
-        key=lambda pair: (
-            pair[0].slot == last_slot,
-            members[view.zone_of(pair[1])],
-            order[pair[0].slot or ""],
-        ),
-    )
+
+    def rank(candidate: tuple[Assignment, Node]) -> tuple[bool, int, int]:
+        host, node = candidate
+        goes_last = host.slot == last_slot
+        return goes_last, members[view.zone_of(node)], order[host.slot or ""]
+
+    host, node = min(steady, key=rank)
     may_yield = host.slot == last_slot and draft.now - since[_fit_key(host, node)] < YIELD_SECONDS
     if last is not None and may_yield and (len(fit) > 1 or _others_will_join_at(view, last)):
         # Its predecessor would be demoted next, forcing the replacement of all nodes that joined through it.

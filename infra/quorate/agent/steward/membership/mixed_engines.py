@@ -48,11 +48,11 @@ def newer_predecessor(view: ClusterView, slot: str, node: Node) -> Node | None:
 
     An older engine can crash on a newer one's log. Restoring a missing vote is worth that risk.
     """
-    working = (node for node in view.members_of_slot.get(slot, []) if node.reachable)
+    working = (member for member in view.members_of_slot.get(slot, []) if member.reachable)
     return next((member for member in working if is_older(node.engine, member.engine, major=True)), None)
 
 
 def _needs_snapshot(view: ClusterView, node: Node) -> bool:
     # Any member can become the leader during the promotion.
-    old_members = any(is_older(node.engine, STRICT_ENGINE) for node in view.members)
+    old_members = any(is_older(member.engine, STRICT_ENGINE) for member in view.members)
     return old_members and not is_older(node.engine, STRICT_ENGINE)

@@ -26,10 +26,12 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
         if node is None or node.instance != host.id or node.id in written or drain_until(node) is not None:
             continue
         paused = node.availability == "pause" and LABEL_DEPARTING in node.labels
-        if not paused and not (node.availability == "active" and node.member):
+        active_member = node.availability == "active" and node.member
+        if not paused and not active_member:
             continue
         replaceable = (host.listed.ending or host.listed.retained) and _others_can_take_over(view, node)
-        if not replaceable or ((kept := reason_to_keep(view, host, draft)) and kept.refused):
+        kept = reason_to_keep(view, host, draft) if replaceable else None
+        if not replaceable or (kept and kept.refused):
             if paused:
                 moves.reactivate(node)
         # Swarm stops the load balancer's health service only on an active node.
@@ -39,16 +41,19 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
 
 def _others_can_take_over(view: ClusterView, node: Node) -> bool:
     """Return whether a node that stays meets the constraints of each service that may run on this one."""
-    others = [
-        other
-        for host in view.assignments
-        if host.stays and host.planned and (other := view.only_ready_node(host)) and other is not node
-        if other.availability == "active"
-    ]
+    others = []
+    for host in view.assignments:
+        if not host.stays or not host.planned:
+            continue
+        other = view.only_ready_node(host)
+        if other and other is not node and other.availability == "active":
+            others.append(other)
+    if not others:
+        return False
     workload = view.snapshot.workload
     service_ids = {task.service for task in workload.tasks if task.alive and task.node == node.id}
-    return bool(others) and all(
-        any(may_run_on(service, other) for other in others)
-        for service in workload.services
-        if service.id in service_ids or may_run_on(service, node)
-    )
+    for service in workload.services:
+        affected = service.id in service_ids or may_run_on(service, node)
+        if affected and not any(may_run_on(service, other) for other in others):
+            return False
+    return True

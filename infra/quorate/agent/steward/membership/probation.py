@@ -26,7 +26,9 @@ def holds_promotion(view: ClusterView, slot: PlannedSlot, instance: str, node: N
         draft.refuses(slot.name, text, MembershipCode.SUCCESSOR_REJECTED)
         return True
     requests = view.snapshot.requests
-    progress = requests.progress if requests and requests.open and requests.open.unattended else None
+    if requests is None or requests.open is None or not requests.open.unattended:
+        return False
+    progress = requests.progress
     if progress is None or progress.roll.slot != slot.name or progress.roll.approved == instance:
         return False
     draft.waits(slot.name, f"{instance} is tested before its promotion", MembershipCode.SUCCESSOR_UNTESTED)

@@ -22,14 +22,16 @@ def record_gone(view: ClusterView, draft: Draft) -> None:
     """
     draft.remember("leading_since", [view.snapshot.node_id])
     ended = [node for node in view.members if view.ended(node)]
-    found = [*ended, *gone_members(view), *_gone_nodes(view)]
-    since = draft.remember("gone_since", (node.id for node in found))
+    gone = [*ended, *gone_members(view), *_gone_nodes(view)]
+    since = draft.remember("gone_since", (node.id for node in gone))
     if any(draft.now - at < GONE_SECONDS for at in since.values()):
         draft.poll_within(GONE_SECONDS / 2)
     if any(draft.now - since[node.id] < MISSED_SECONDS for node in ended):
         draft.poll_within(ENDED_SECONDS / 2)
     for node in ended:
-        if (left := ENDED_SECONDS - (draft.now - since[node.id])) > 0:
+        elapsed = draft.now - since[node.id]
+        left = ENDED_SECONDS - elapsed
+        if left > 0:
             # This poll is too early to confirm the termination, so poll again as soon as one can.
             draft.poll_within(max(left, _SHORTEST_SECONDS))
 
@@ -70,13 +72,8 @@ def may_count_dead(view: ClusterView, draft: Draft) -> bool:
 
 def remove_gone_nodes(view: ClusterView, draft: Draft) -> None:
     """Remove non-voting nodes that are confirmed gone, and entries left by interrupted joins."""
-    draft.do(
-        *(
-            Remove(node.id, code=Code.INSTANCE_GONE)
-            for node in _gone_nodes(view)
-            if gone_twice(view, node, draft)
-        )
-    )
+    confirmed = [node for node in _gone_nodes(view) if gone_twice(view, node, draft)]
+    draft.do(*(Remove(node.id, code=Code.INSTANCE_GONE) for node in confirmed))
     # An interrupted join leaves an entry with no address or hostname, which can never match an instance.
     unfinished = [
         node.id
@@ -84,10 +81,5 @@ def remove_gone_nodes(view: ClusterView, draft: Draft) -> None:
         if not node.member and not node.ready and not node.address and not node.hostname
     ]
     since = draft.remember("unfinished_since", unfinished)
-    draft.do(
-        *(
-            Remove(node, code=Code.JOIN_INTERRUPTED)
-            for node in unfinished
-            if draft.now - since[node] >= UNFINISHED_SECONDS
-        )
-    )
+    overdue = [node_id for node_id in unfinished if draft.now - since[node_id] >= UNFINISHED_SECONDS]
+    draft.do(*(Remove(node_id, code=Code.JOIN_INTERRUPTED) for node_id in overdue))

@@ -35,21 +35,19 @@ class _Replacement:
     def __init__(self, view: ClusterView, draft: Draft) -> None:
         self._view = view
         self._draft = draft
-        self._silent = {
-            host.id: (host, problem)
-            for host in view.assignments
-            if _should_respond(host) and (problem := _silence(view, host)) is not None
-        }
+        self._silent: dict[str, tuple[Assignment, str]] = {}
+        for host in filter(_should_respond, view.assignments):
+            problem = _silence(view, host)
+            if problem is not None:
+                self._silent[host.id] = (host, problem)
         keys = (_silence_key(view, host) for host, _ in self._silent.values())
         self._since = draft.remember("silent_since", keys)
         self._marked = {
             key: at for key, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS
         }
         self._busy_roles = _roles_being_replaced(view, draft, self._marked.keys() & self._silent.keys())
-        self._checker, self._brake = (
-            TerminationChecker(view, draft),
-            ReplacementBrake(view, draft, self._silent, self._marked),
-        )
+        self._checker = TerminationChecker(view, draft)
+        self._brake = ReplacementBrake(view, draft, self._silent, self._marked)
         self._may_replace = draft.may_change_membership
         self._pauses: set[str] = set()
 
@@ -73,9 +71,8 @@ class _Replacement:
         mark = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE)
         timeout = draft.timers.unresponsive
         needs_check = not exemption(view, mark)
-        spared = (
-            _termination_refusal(checker, host, self._marked) if needs_check else None
-        ) or _operator_drain(view, checker, host)
+        refusal = _termination_refusal(checker, host, self._marked) if needs_check else None
+        spared = refusal or _operator_drain(view, checker, host)
         text = f"{host.id} is running, but {problem} after {timeout:.0f} s"
         zone = host.ec2.zone if host.ec2 else "unknown"
         if draft.now - self._since[_silence_key(view, host)] < timeout:
@@ -100,29 +97,36 @@ class _Replacement:
     ) -> None:
         view = self._view
         draft = self._draft
-        first = host.id not in self._marked
-        if not self._may_replace or (first and _role(host) in self._busy_roles):
+        first_attempt = host.id not in self._marked
+        if not self._may_replace or (first_attempt and _role(host) in self._busy_roles):
             # One manager and one worker at a time.
             draft.waits(host.id, f"{text}: waiting until no other instance is being replaced", Code.QUEUED)
-        elif first and _is_worker(view, host) and (reason := self._brake.reason_to_wait(host)):
-            draft.waits(host.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
-            self._pauses.add(reason)
-        elif first and _is_worker(view, host) and self._brake.awaits_reconnections:
-            draft.waits(host.id, f"{text}: waiting briefly in case it reconnects", Code.QUEUED)
-        elif reason := _reason_against_replacing(view, host):
+            return
+        if first_attempt and _is_worker(view, host):
+            if reason := self._brake.reason_to_wait(host):
+                draft.waits(host.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
+                self._pauses.add(reason)
+                return
+            if self._brake.awaits_reconnections:
+                draft.waits(host.id, f"{text}: waiting briefly in case it reconnects", Code.QUEUED)
+                return
+        if reason := _reason_against_replacing(view, host):
             # It may still be alive, so the zone goal applies as well.
             draft.refuses(host.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
-        elif needs_check and not (assessment := self._checker.check(host.id, leaving=self._marked)).allowed:
-            draft.waits(host.id, f"{text}: {assessment}", Code.TERMINATION_BLOCKED)
-        else:
-            draft.do(mark)
-            draft.waits(
-                host.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it", Code.UNRESPONSIVE
-            )
-            self._marked[host.id] = draft.now
-            self._may_replace = False
-            if _is_worker(view, host):
-                self._brake.record_replacement(host)
+            return
+        if needs_check:
+            assessment = self._checker.check(host.id, leaving=self._marked)
+            if not assessment.allowed:
+                draft.waits(host.id, f"{text}: {assessment}", Code.TERMINATION_BLOCKED)
+                return
+        draft.do(mark)
+        draft.waits(
+            host.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it", Code.UNRESPONSIVE
+        )
+        self._marked[host.id] = draft.now
+        self._may_replace = False
+        if _is_worker(view, host):
+            self._brake.record_replacement(host)
 
 
 def _should_respond(host: Assignment) -> bool:
@@ -138,14 +142,16 @@ def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[st
     never finish, because its zone has failed, the termination check holds it, or it is kept for its services.
     """
     held = held_managers(view, draft)
-    return {
-        _role(host)
-        for host in view.assignments
-        if (not host.listed.healthy or host.listed.terminating or host.id in marked)
-        and not any(node.reachable or LABEL_KEPT in node.labels for node in view.nodes_of(host))
-        and host.listed.zone in view.answering_zones
-        and host.id not in held
-    }
+    roles = set()
+    for host in view.assignments:
+        leaving = not host.listed.healthy or host.listed.terminating or host.id in marked
+        if not leaving:
+            continue
+        if any(node.reachable or LABEL_KEPT in node.labels for node in view.nodes_of(host)):
+            continue
+        if host.listed.zone in view.answering_zones and host.id not in held:
+            roles.add(_role(host))
+    return roles
 
 
 def _role(host: Assignment) -> str:
@@ -188,7 +194,9 @@ def _silence_key(view: ClusterView, host: Assignment) -> str:
     """
     if view.snapshot.drill:
         return f"{host.id} during a drill"
-    return host.id if host.ec2 and host.ec2.zone in view.answering_zones else f"{host.id} with its zone"
+    if host.ec2 and host.ec2.zone in view.answering_zones:
+        return host.id
+    return f"{host.id} with its zone"
 
 
 def _silence(view: ClusterView, host: Assignment) -> str | None:

@@ -27,7 +27,10 @@ RECONNECT_SECONDS = 30.0  # an engine gives up on a session after 5 s, and waits
 
 
 class ReplacementBrake:
-    """The brake for one pass. `unresponsive` and `marked` (as unhealthy, by this leader) are instance IDs."""
+    """The limit on worker replacements in one pass.
+
+    `unresponsive` and `marked` hold instance IDs. This leader has marked the latter unhealthy.
+    """
 
     def __init__(
         self, view: ClusterView, draft: Draft, unresponsive: Collection[str], marked: Collection[str]
@@ -43,17 +46,18 @@ class ReplacementBrake:
         self._ready = {host.id for host in staying if any(node.ready for node in view.nodes_of(host))}
         self._joined = self._ready | {host.id for host in staying if host.listed.in_service}
         # A zone that EC2 has only just failed to describe is not known to be out.
-        self._zones = {*view.answering_zones, *(draft.before.zone_polled_at.keys() - view.snapshot.zones)}
-        self._awaited = {pool.name: found for pool in view.plan.pools if (found := self._follow(pool))}
+        just_unread = draft.before.zone_polled_at.keys() - view.snapshot.zones
+        self._zones = {*view.answering_zones, *just_unread}
+        self._awaited: dict[str, AwaitedSuccessor] = {}
+        for pool in view.plan.pools:
+            if successor := self._follow(pool):
+                self._awaited[pool.name] = successor
         self._remember()
-        resumed = dict.fromkeys((draft.before.awaited_successors or {}).keys() - self._awaited, draft.now)
-        recent = {
-            pool: at for pool, at in draft.before.resumed_at.items() if draft.now - at < RECONNECT_SECONDS
-        }
-        draft.record("resumed_at", recent | resumed)
+        self._record_resumed_pools()
 
         counted = {host.id for host in staying if host.listed.zone in view.answering_zones} & self._joined
         # A worker counts until it has a successor, so that replacing it does not release the brake.
+        # The pool's name stands in for a worker whose ID this leader does not know.
         replaced = {awaited.replaced or pool for pool, awaited in self._awaited.items() if awaited.confirmed}
         self._affected = len(counted.intersection(unresponsive) | replaced)
         self._total = len(counted | replaced)
@@ -70,7 +74,9 @@ class ReplacementBrake:
         successor = f"the successor of {replaced}" if replaced else "a new node"
         reason = f"automatic replacement is paused until {successor} is Ready in pool {pool}"
         share = f"{self._affected} of {self._total} workers are unresponsive"
-        return f"{reason} ({share}, the limit is {MAX_UNRESPONSIVE_SHARE:.0%})" if self._exceeded else reason
+        if self._exceeded:
+            reason += f" ({share}, the limit is {MAX_UNRESPONSIVE_SHARE:.0%})"
+        return reason
 
     @property
     def awaits_reconnections(self) -> bool:
@@ -90,6 +96,17 @@ class ReplacementBrake:
     def _remember(self) -> None:
         self._draft.after = replace(self._draft.after, awaited_successors=dict(self._awaited))
 
+    def _record_resumed_pools(self) -> None:
+        """Remember for RECONNECT_SECONDS when each pool stopped waiting for its successor."""
+        draft = self._draft
+        resumed_at = {
+            pool: at for pool, at in draft.before.resumed_at.items() if draft.now - at < RECONNECT_SECONDS
+        }
+        for pool in draft.before.awaited_successors or ():
+            if pool not in self._awaited:
+                resumed_at[pool] = draft.now
+        draft.record("resumed_at", resumed_at)
+
     def _joined_in(self, pool: str) -> frozenset[str]:
         return frozenset(host.id for host in self._pools[pool] if host.id in self._joined)
 
@@ -106,10 +123,14 @@ class ReplacementBrake:
             return replace(awaited, joined=joined) if awaited.replaced in self._marked else None
         if awaited is None and len(joined) < group.desired:
             condemned = next((host.id for host in self._pools[pool.name] if self._condemned(host)), None)
-            if condemned or before is None:
+            is_first_pass = before is None
+            if condemned or is_first_pass:
                 awaited = AwaitedSuccessor(joined, condemned, confirmed=condemned is not None)
+        if awaited is None:
+            return None
         ready = joined & self._ready
-        if awaited is None or ready - awaited.joined or len(ready) >= group.desired:
+        ready_successors = ready - awaited.joined
+        if ready_successors or len(ready) >= group.desired:
             return None
         if awaited.replaced is None and self._joined == self._ready:
             # Every worker responds, so the shortage that this leader inherited has another cause.

@@ -28,8 +28,9 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
     changing = [node for node in view.members if node.role_changing]
     since = draft.remember("stuck_since", (node.id for node in changing))
     for node in changing:
-        if draft.now - since[node.id] < STUCK_SECONDS:
-            if node.instance and draft.now - since[node.id] >= STUCK_SECONDS - INVENTORY_LEAD_SECONDS:
+        waited = draft.now - since[node.id]
+        if waited < STUCK_SECONDS:
+            if node.instance and waited >= STUCK_SECONDS - INVENTORY_LEAD_SECONDS:
                 draft.refresh_inventories.add(node.instance)
             continue
         if node.reachability is None:
@@ -45,15 +46,15 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
     for node in changing:
         # Role changes are asynchronous and require the node to respond.
         draft.poll_within(0.3)
-        if node.reachability is None and _is_workers(view, node):
+        if node.reachability is None and _is_in_pool(view, node):
             _note_promoted_worker(node, draft.now - since[node.id], draft)
             continue
-        turn = "become a manager" if node.role == "manager" else "become a worker"
-        draft.waits(node.id, f"waiting for node {node.id} ({node.address}) to {turn}", Code.ROLE_CHANGING)
+        change = "become a manager" if node.role == "manager" else "become a worker"
+        draft.waits(node.id, f"waiting for node {node.id} ({node.address}) to {change}", Code.ROLE_CHANGING)
     return not changing
 
 
-def _is_workers(view: ClusterView, node: Node) -> bool:
+def _is_in_pool(view: ClusterView, node: Node) -> bool:
     """Return whether the node's instance belongs to a pool."""
     assignment = view.assignment_of.get(node.instance or "")
     return assignment is not None and assignment.pool is not None
@@ -95,7 +96,8 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
             draft.do(AbandonLaunch(host.group.name, host.id, code=Code.PROMOTION_FAILED))
         elif host.listed.healthy:
             mark = MarkUnhealthy(host.id, code=Code.PROMOTION_FAILED)
-            if (assessment := clearance(view, mark, draft)).allowed:
+            assessment = clearance(view, mark, draft)
+            if assessment.allowed:
                 draft.do(mark)
             else:
                 # The node blocks every membership change, so it is removed regardless. Without a node, the

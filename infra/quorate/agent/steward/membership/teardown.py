@@ -33,26 +33,22 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
     """
     own = view.assignment_of.get(view.snapshot.instance_id)
     draft.poll_within(1.0)
-    ours = [host for host in view.assignments if host.slot or host.pool]
-    others = [host for host in ours if host is not own and not _has_ended(host)]
+    hosts = [host for host in view.assignments if host.slot or host.pool]
+    others = [host for host in hosts if host is not own and not _has_ended(host)]
     workers = [host for host in others if host.pool]
-    in_turn = workers or others
-    last = [] if workers or own is None else [own]
-    retained = [host for host in (*in_turn, *last) if host.listed.retained]
+    batch = workers or others
+    retained = [host for host in batch if host.listed.retained]
+    if not workers and own is not None and own.listed.retained:
+        retained.append(own)
     draft.do(*(EndRetained(host.id, code=Code.TEARDOWN) for host in retained))
     if workers or not retained:
-        draft.do(
-            *(
-                CompleteHook(host.group.name, host.id, code=Code.TEARDOWN)
-                for host in in_turn
-                if host.listed.terminating_wait
-            )
-        )
-    to_come = sorted({host.id for host in (*in_turn, *retained) if not host.listed.terminating_wait})
-    if to_come:
+        waiting = [host for host in batch if host.listed.terminating_wait]
+        draft.do(*(CompleteHook(host.group.name, host.id, code=Code.TEARDOWN) for host in waiting))
+    awaited = sorted({host.id for host in (*batch, *retained) if not host.listed.terminating_wait})
+    if awaited:
         draft.waits(
             "dissolve",
-            f"destroying the cluster: waiting for AWS to terminate {', '.join(to_come)}",
+            f"destroying the cluster: waiting for AWS to terminate {', '.join(awaited)}",
             Code.TEARDOWN,
         )
     elif workers:

@@ -14,7 +14,9 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
     match action:
         case actions.Label(node, labels, availability):
             named = " ".join(f"{key}={value}" for key, value in sorted(labels.items()))
-            return f"label {node}: {named}{f', {availability}' if availability else ''}"
+            if availability:
+                named += f", {availability}"
+            return f"label {node}: {named}"
         case actions.Promote(node) | actions.Demote(node) | actions.Drain(node) | actions.Remove(node):
             return f"{type(action).__name__.lower()} {node}"
         case actions.Pause(node, _):
@@ -30,8 +32,12 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
         case actions.DeregisterTarget(target_group, instance):
             return f"deregister {instance} from {target_group}"
         case actions.MoveService(service, leaving, tasks, at_once, mode):
-            how = (" in parallel" if at_once else "") + (f" ({mode})" if mode else "")
-            return f"move {counted(tasks, 'task')} of service {service} away from {', '.join(leaving)}{how}"
+            text = f"move {counted(tasks, 'task')} of service {service} away from {', '.join(leaving)}"
+            if at_once:
+                text += " in parallel"
+            if mode:
+                text += f" ({mode})"
+            return text
         case actions.WidenService(service):
             return f"add a temporary replica to rebalance service {service}"
         case actions.RestoreService(service):
@@ -61,7 +67,8 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
         case actions.SetDesired(_, group, count):
             return f"set the desired capacity of {group} to {count}"
         case actions.EndInstance(_, instance, replaced):
-            return f"terminate {instance} and {'keep' if replaced else 'decrement'} the desired capacity"
+            verb = "keep" if replaced else "decrement"
+            return f"terminate {instance} and {verb} the desired capacity"
         case actions.ForceSnapshots():
             return "take a Raft snapshot after every entry"
         case actions.RestoreSnapshots():
@@ -77,6 +84,6 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
         case actions.RequestBackup():
             return "request a backup"
         case actions.MarkUnneeded(_, node, unneeded):
-            return f"mark {node} as {'unneeded' if unneeded else 'needed'}"
+            return f"mark {node} as unneeded" if unneeded else f"mark {node} as needed"
         case _:
             assert_never(action)

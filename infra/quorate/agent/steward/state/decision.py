@@ -155,6 +155,7 @@ class Draft:
 
     def keep_unwritten_memory(self) -> None:
         """Carry over the memory of rules that were skipped in this pass."""
+        # A field that no rule has written is still the very object that the draft started with.
         blank = vars(self._blank)
         after = vars(self.after)
         kept = {name: value for name, value in vars(self.before).items() if after[name] is blank[name]}

@@ -34,9 +34,10 @@ def bridge_failed_zones(snapshot: Snapshot, draft: Draft) -> None:
     recent = _recently_polled(draft)
     before = draft.before
     after = draft.after
-    if recent.keys() - snapshot.zones.keys():
+    just_failed = recent.keys() - snapshot.zones.keys()
+    if just_failed:
         responsive = {
-            node.instance for node in snapshot.nodes if node.ready and node.reachable == node.member
+            node.instance for node in snapshot.nodes if node.ready and (node.reachable or not node.member)
         }
         silent = {key: since for key, since in before.silent_since.items() if key not in responsive}
         draft.after = replace(
@@ -44,7 +45,8 @@ def bridge_failed_zones(snapshot: Snapshot, draft: Draft) -> None:
             silent_since={**silent, **after.silent_since},
             launching_since={**before.launching_since, **after.launching_since},
         )
-    draft.record("zone_polled_at", recent | dict.fromkeys(map(str, snapshot.zones), draft.now))
+    polled_now = {str(zone): draft.now for zone in snapshot.zones}
+    draft.record("zone_polled_at", recent | polled_now)
 
 
 def _recently_polled(draft: Draft) -> dict[str, float]:

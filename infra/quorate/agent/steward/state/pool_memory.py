@@ -22,7 +22,8 @@ class Retry:
     reason: str = ""
 
     def failed(self, now: float, reason: str) -> Retry:
-        delay = min(MAX_RETRY_SECONDS, 2 * self.delay or FIRST_RETRY_SECONDS)
+        delay = 2 * self.delay if self.delay else FIRST_RETRY_SECONDS
+        delay = min(delay, MAX_RETRY_SECONDS)
         return Retry(now + delay, delay, reason)
 
 

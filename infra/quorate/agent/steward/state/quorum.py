@@ -30,8 +30,8 @@ def verdict_on_promotion(view: ClusterView, node: Node) -> Verdict:
 def goal_holds(view: ClusterView) -> bool:
     """Return whether the cluster meets its survival goal, or False if unknown."""
     raft = _raft(view)
-    found = _by_zone(view, view.zone_of(raft[0])) if raft else None
-    return found is not None and holds(len(raft), found.reachable, found.goal)
+    by_zone = _by_zone(view, view.zone_of(raft[0])) if raft else None
+    return by_zone is not None and holds(len(raft), by_zone.reachable, by_zone.goal)
 
 
 def _raft(view: ClusterView) -> list[Node]:
@@ -49,15 +49,15 @@ def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
     """Return the member counts per zone, or None if any member's zone is unknown."""
     raft = _raft(view)
     zones = list(view.plan.zones)
-    held = [view.zone_of(node) for node in raft]
-    zones += sorted({member for member in held if member is not None and member not in zones})
-    if zone is None or zone not in zones or None in held:
+    member_zones = [view.zone_of(node) for node in raft]
+    zones += sorted({zone_id for zone_id in member_zones if zone_id is not None and zone_id not in zones})
+    if zone is None or zone not in zones or None in member_zones:
         return None
-    members = Counter(held)
+    members = Counter(member_zones)
     reachable = Counter(view.zone_of(node) for node in raft if node.reachable)
     return ZoneView(
-        members=tuple(members[member] for member in zones),
-        reachable=tuple(reachable[member] for member in zones),
+        members=tuple(members[zone_id] for zone_id in zones),
+        reachable=tuple(reachable[zone_id] for zone_id in zones),
         zone=zones.index(zone),
         goal=Goal(view.plan.survive),
     )

@@ -63,16 +63,16 @@ class ClusterView:
     def assignments(self) -> tuple[Assignment, ...]:
         planned: dict[str, PlannedSlot | PlannedPool] = {slot.group: slot for slot in self.plan.slots}
         planned |= {pool.group: pool for pool in self.plan.pools}
-        found = []
+        assignments = []
         for group in self.groups.values():
             slot, pool = self.plan.assignment_of(group.name)
-            found += [
+            assignments += [
                 Assignment(
                     group, instance, self.instances.get(instance.id), slot, pool, planned.get(group.name)
                 )
                 for instance in group.instances
             ]
-        return tuple(found)
+        return tuple(assignments)
 
     @cached_property
     def assignment_of(self) -> dict[str, Assignment]:
@@ -82,21 +82,21 @@ class ClusterView:
     @cached_property
     def nodes_at(self) -> dict[str, list[Node]]:
         """Nodes by the address that the managers see."""
-        found: dict[str, list[Node]] = defaultdict(list)
+        by_address: dict[str, list[Node]] = defaultdict(list)
         for node in self.snapshot.nodes:
             # Nodes without an address must not match each other.
             if node.address:
-                found[node.address].append(node)
-        return found
+                by_address[node.address].append(node)
+        return by_address
 
     @cached_property
     def nodes_labelled(self) -> dict[str, list[Node]]:
         """Nodes by the instance ID in their label."""
-        found: dict[str, list[Node]] = defaultdict(list)
+        by_instance: dict[str, list[Node]] = defaultdict(list)
         for node in self.snapshot.nodes:
             if node.instance is not None:
-                found[node.instance].append(node)
-        return found
+                by_instance[node.instance].append(node)
+        return by_instance
 
     def nodes_of(self, assignment: Assignment) -> list[Node]:
         """Return the instance's nodes, matched by label or, if unlabelled, by address."""
@@ -138,12 +138,12 @@ class ClusterView:
     @cached_property
     def members_of_slot(self) -> dict[str, list[Node]]:
         """Members by their slot."""
-        found: dict[str, list[Node]] = defaultdict(list)
+        by_slot: dict[str, list[Node]] = defaultdict(list)
         for node in self.members:
             slot = self.slot_of(node)
             if slot is not None:
-                found[slot].append(node)
-        return found
+                by_slot[slot].append(node)
+        return by_slot
 
     def departing(self, node: Node) -> bool:
         """Return whether a member is due to be replaced or removed.
@@ -234,9 +234,9 @@ class ClusterView:
         if group is None:
             # A group is deleted after its last instance terminates. Trust this only for groups removed from
             # the plan: if a planned group is missing, the response is faulty.
-            return all(planned.name != slot for planned in self.plan.slots) and all(
-                planned.name != pool for planned in self.plan.pools
-            )
+            slot_is_planned = any(planned.name == slot for planned in self.plan.slots)
+            pool_is_planned = any(planned.name == pool for planned in self.plan.pools)
+            return not slot_is_planned and not pool_is_planned
         if any(instance.id == node.instance for instance in group.instances):
             # Auto Scaling still lists the instance, which contradicts EC2.
             return False
@@ -262,15 +262,16 @@ class ClusterView:
         if node.member or not node.down or not node.address:
             # An address match never justifies a demotion, and a node that is not down is still in use.
             return False
-        return sum(other.ready for other in self.nodes_at[node.address] if other.id != node.id) == 1
+        successors = [other for other in self.nodes_at[node.address] if other.ready and other.id != node.id]
+        return len(successors) == 1
 
 
 def labelled_assignments(nodes: tuple[Node, ...]) -> set[tuple[str | None, str | None]]:
     """Return the (slot, pool) pairs in node labels, including those removed from the plan."""
-    found: set[tuple[str | None, str | None]] = set()
+    pairs: set[tuple[str | None, str | None]] = set()
     for node in nodes:
         slot = node.labels.get(LABEL_SLOT)
         pool = node.labels.get(LABEL_POOL)
         if node.labels.get(LABEL_ROLE) and (slot or pool):
-            found.add((slot, None) if slot else (None, pool))
-    return found
+            pairs.add((slot, None) if slot else (None, pool))
+    return pairs
