@@ -38,7 +38,7 @@ class TagVolume:
 
 @dataclass(frozen=True)
 class ModifyVolume:
-    """`changes` are parameters of EC2's ModifyVolume."""
+    """Change a volume's size or performance. `changes` are parameters of EC2's ModifyVolume."""
 
     volume_id: str
     changes: tuple[tuple[str, int | str], ...]

@@ -38,6 +38,7 @@ FIRST_RETRY_SECONDS = 0.25
 MAX_RETRY_SECONDS = 30.0
 REPEAT_SECONDS = 30.0  # until a write that succeeded is repeated, if the rules still see no effect
 NO_GRANTS = Grants(0)
+_MAX_TAG_CHARACTERS = 255
 
 
 class Superseded(Failed):
@@ -53,7 +54,7 @@ class _Attempt:
 
 @dataclass
 class VolumeApplier:
-    """`epoch` returns the epoch that the leader's main loop holds."""
+    """The writer for the volume rules. `epoch` returns the epoch that the leader's main loop holds."""
 
     engine: Engine
     ebs: Ebs
@@ -83,7 +84,8 @@ class VolumeApplier:
 
     def forget(self) -> None:
         """Assume that another leader has written since."""
-        self._grants, self._proved_at = None, float("-inf")
+        self._grants = None
+        self._proved_at = float("-inf")
 
     def store(self, snapshot: Snapshot, registry: VolumeRegistry, replaces: int) -> None:
         self._prove(snapshot)
@@ -164,7 +166,8 @@ class VolumeApplier:
         """Commit a Raft write and renew the epoch. Only the main loop starts a new one."""
         if self.clock() - self._proved_at <= PROOF_SECONDS:
             return
-        if (epoch := self.epoch()) is None:
+        epoch = self.epoch()
+        if epoch is None:
             raise Failed("this leader has no epoch yet")
         commit_proof(self.engine, snapshot.node_id)
         if not self.table.hold_epoch(snapshot.node_id, epoch):
@@ -175,7 +178,8 @@ class VolumeApplier:
 def _tags(plan: Plan, name: str) -> dict[str, str]:
     """Return the tags of a new volume or snapshot. Some accounts deny its creation without the stack's."""
     assert plan.durable_volumes is not None
-    identity = {TAG_DATA_OF: plan.cluster, TAG_VOLUME: name, "Name": f"{plan.cluster}/{name}"[:255]}
+    display_name = f"{plan.cluster}/{name}"[:_MAX_TAG_CHARACTERS]
+    identity = {TAG_DATA_OF: plan.cluster, TAG_VOLUME: name, "Name": display_name}
     return dict(plan.durable_volumes.tags) | identity
 
 
@@ -188,11 +192,14 @@ def _describe(action: VolumeAction) -> str:
         case AttachVolume(volume_id, instance, device):
             text = f"attach {volume_id} to {instance} as {device}"
         case DetachVolume(volume_id, instance, force):
-            text = f"detach {volume_id} from {instance}{' by force' if force else ''}"
+            text = f"detach {volume_id} from {instance}"
+            if force:
+                text += " by force"
         case TagVolume(volume_id):
             text = f"tag {volume_id}"
         case ModifyVolume(volume_id, changes):
-            text = f"modify {volume_id}: {', '.join(f'{name} {value}' for name, value in changes)}"
+            parameters = ", ".join(f"{name} {value}" for name, value in changes)
+            text = f"modify {volume_id}: {parameters}"
         case UpdateService(service):
             text = f"update service {service.name}"
         case _:

@@ -28,8 +28,8 @@ _DEVICES = tuple(f"/dev/xvd{first}{second}" for first in "bc" for second in asci
 def advance_attachment(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     """Take every step that needs no further input."""
     if volume.holder and view.node_of(volume.holder) is None and not view.drilling:
-        draft.lasted("silent", volume.holder)
-    for _ in Phase:
+        draft.lasted("silent", volume.holder)  # Keep the timer running for `_cause_to_force`.
+    for _ in range(len(Phase)):  # At most one full cycle in each step.
         _RULES[volume.phase](view, draft, volume)
         after = draft.volume(volume.key)
         if after is None or after.phase is volume.phase:
@@ -51,8 +51,10 @@ def claimants(view: VolumeView, volume: DurableVolume) -> list[str]:
 def attachment_state(view: VolumeView, volume: DurableVolume) -> str:
     """Return the state of the recorded attachment. The device name tells it from an earlier one."""
     ebs = view.ebs.get(volume.volume_id)
-    found = ebs.attachment if ebs else None
-    return found.state if found and (found.instance, found.device) == (volume.holder, volume.device) else ""
+    attachment = ebs.attachment if ebs else None
+    if attachment and attachment.instance == volume.holder and attachment.device == volume.device:
+        return attachment.state
+    return ""
 
 
 def attach_action(volume: DurableVolume) -> AttachVolume:
@@ -98,12 +100,14 @@ def _when_attaching(view: VolumeView, draft: VolumeDraft, volume: DurableVolume)
     accepted = view.succeeded(action) or attachment_state(view, volume) in {"attaching", "attached"}
     if volume.holder not in claimants(view, volume) or _is_stuck(view, draft, volume, accepted=accepted):
         draft.enter(volume, Phase.RELEASE)
-    elif not (accepted and _grant(view, draft, volume)) and not attachment_state(view, volume):
+        return
+    granted = accepted and _grant(view, draft, volume)
+    if not granted and not attachment_state(view, volume):
         draft.do(action)
 
 
 def _when_preparing(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
-    if not volume.ready and (response := view.response(volume)) and response.done:
+    if not volume.ready and _holder_is_done(view, volume):
         volume = draft.put(replace(volume, ready=True))
         draft.event("prepared", volume, f"{volume.volume_id} has a file system")
     if _should_release(view, draft, volume):
@@ -124,7 +128,7 @@ def _when_releasing(view: VolumeView, draft: VolumeDraft, volume: DurableVolume)
     state = attachment_state(view, volume)
     if volume.holder in wanted and state == "attached" and _grant(view, draft, volume):
         return
-    if (response := view.response(volume)) and response.done:
+    if _holder_is_done(view, volume):
         # The generation stays, so the node's grant does not change.
         draft.put(replace(volume, phase=Phase.DETACH))
         draft.event("released", volume, f"released by {volume.holder}")
@@ -136,12 +140,19 @@ def _when_releasing(view: VolumeView, draft: VolumeDraft, volume: DurableVolume)
             draft.watch(volume)
 
 
+def _holder_is_done(view: VolumeView, volume: DurableVolume) -> bool:
+    """Return whether the holder has carried out its current grant."""
+    response = view.response(volume)
+    return response is not None and response.done
+
+
 def _when_detaching(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     draft.watch(volume)
     stuck = draft.lasted("detaching", volume.key, volume.generation) >= STUCK_DETACH_SECONDS
     if volume.volume_id not in view.ebs:
         return
-    if not (state := attachment_state(view, volume)):
+    state = attachment_state(view, volume)
+    if not state:
         draft.put(replace(volume, phase=Phase.FREE, holder=""))
     elif volume.forced or stuck or state not in {"detaching", "busy"}:
         draft.do(detach_action(volume, stuck=stuck))
@@ -194,7 +205,8 @@ def _is_stuck(view: VolumeView, draft: VolumeDraft, volume: DurableVolume, *, ac
         return False
     ebs = view.ebs[volume.volume_id]
     waited = draft.lasted("unattached", volume.key, volume.holder, volume.device)
-    contradicted = not state and (accepted or (ebs is not None and ebs.attachment is not None))
+    has_attachment = ebs is not None and ebs.attachment is not None
+    contradicted = not state and (accepted or has_attachment)
     lost = contradicted and draft.lasted("lost", volume.key, volume.device) >= STALE_SECONDS
     return lost or waited >= STUCK_ATTACH_SECONDS
 

@@ -94,7 +94,8 @@ class BackgroundMover:
 
     def attach(self, snapshot: Snapshot, warnings: list[ReportedWarning]) -> Snapshot:
         """Return the snapshot with the volumes for the report, and add their warnings to `warnings`."""
-        self._reported = status = self._mover.status if self._term else VolumeStatus()
+        status = self._mover.status if self._term else VolumeStatus()
+        self._reported = status
         warnings += status.warnings
         return replace(snapshot, reported_volumes=status.volumes)
 
@@ -109,7 +110,10 @@ class BackgroundMover:
             mover.resync()
             services.wait(0.0)  # subscribe before the first read
             observer.services_changed = True
-            while not ended.is_set() and (snapshot := self._snapshot):
+            while not ended.is_set():
+                snapshot = self._snapshot
+                if snapshot is None:
+                    break
                 due = mover.step(snapshot) + time.monotonic()
                 wake = MOVE_WAKE_SECONDS if observer.has_durable_services else WAKE_SECONDS
                 while not ended.is_set():

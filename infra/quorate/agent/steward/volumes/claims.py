@@ -48,7 +48,8 @@ def find_claims(
         service = names.get(task.service)
         if not (node and service and task.alive and task.wanted in _CLAIMING):
             continue
-        if node.instance and (zone := node.labels.get(LABEL_ZONE)):
+        zone = node.labels.get(LABEL_ZONE)
+        if node.instance and zone:
             mounts = {mount.volume_name(service, task.slot): mount for mount in durable_mounts(task.template)}
             for name, mount in mounts.items():
                 claims.setdefault(name, []).append(Claim(name, service, node.instance, zone, mount.options))
@@ -58,9 +59,10 @@ def find_claims(
 def find_unscheduled(services: Iterable[SwarmService], tasks: Iterable[ServiceTask]) -> dict[str, str]:
     """Return, by volume name, the service of a task that needs the volume but has no node."""
     names = {service.id: service.name for service in services}
-    return {
-        mount.volume_name(names[task.service], task.slot): names[task.service]
-        for task in tasks
-        if task.service in names and task.state == "pending" and task.wanted in _CLAIMING
-        for mount in durable_mounts(task.template)
-    }
+    unscheduled = {}
+    for task in tasks:
+        if task.service in names and task.state == "pending" and task.wanted in _CLAIMING:
+            service = names[task.service]
+            for mount in durable_mounts(task.template):
+                unscheduled[mount.volume_name(service, task.slot)] = service
+    return unscheduled

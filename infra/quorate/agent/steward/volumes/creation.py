@@ -49,13 +49,16 @@ def register_tagged(draft: VolumeDraft, found: Iterable[EbsVolume]) -> None:
     A copy that was made with a volume's tags has the same serial, and loses to the original.
     """
     known = {volume.volume_id for volume in draft.registry.volumes}
-    ranked = sorted(
-        found, key=lambda ebs: (ebs.tags.get(TAG_STATE) != READY, -ebs.serial, ebs.created, ebs.id)
-    )
-    for ebs in ranked:
+    for ebs in sorted(found, key=_precedence):
         if ebs.exists and ebs.id not in known and VOLUME_NAME.fullmatch(ebs.name):
             volume = draft.register(ebs)
             draft.event("registered", volume, f"found {ebs.id} in {ebs.zone} by its tags ({volume.role})")
+
+
+def _precedence(ebs: EbsVolume) -> tuple[bool, int, float, str]:
+    """Sort ready volumes first, then the highest serial, then the oldest."""
+    unready = ebs.tags.get(TAG_STATE) != READY
+    return unready, -ebs.serial, ebs.created, ebs.id
 
 
 def register_name(view: VolumeView, draft: VolumeDraft, claims: Sequence[Claim]) -> None:
@@ -145,8 +148,12 @@ def _add_blank(view: VolumeView, draft: VolumeDraft, claim: Claim) -> None:
 
 def _zone_of_service(view: VolumeView, draft: VolumeDraft, service: str) -> str:
     """Return the zone of the service's other volumes, because one constraint places all of its tasks."""
-    names = (name for name, claims in view.claims.items() if any(c.service == service for c in claims))
-    return next((volume.zone for name in names if (volume := draft.registry.active(name))), "")
+    for name, claims in view.claims.items():
+        if not any(claim.service == service for claim in claims):
+            continue
+        if volume := draft.registry.active(name):
+            return volume.zone
+    return ""
 
 
 def advance_creation(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
@@ -174,7 +181,10 @@ def advance_creation(view: VolumeView, draft: VolumeDraft, volume: DurableVolume
 
 def is_missing(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> bool:
     """Return whether EC2 has consistently reported that the volume does not exist."""
-    if volume.volume_id not in view.ebs or ((ebs := view.ebs[volume.volume_id]) and ebs.exists):
+    if volume.volume_id not in view.ebs:
+        return False
+    ebs = view.ebs[volume.volume_id]
+    if ebs and ebs.exists:
         return False
     if ebs is None and draft.lasted("missing", volume.key) < MISSING_SECONDS:
         draft.watch(volume)
@@ -186,7 +196,8 @@ def _create(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None
     action = CreateVolume(volume.key, volume)
     outcome = view.outcomes.get(action, Outcome())
     if outcome.created:
-        draft.watch(draft.put(replace(volume, volume_id=outcome.created)))
+        created = draft.put(replace(volume, volume_id=outcome.created))
+        draft.watch(created)
     elif outcome.code.startswith(_FINAL_ERRORS):
         _fail(draft, volume, outcome.error)
     else:
@@ -194,11 +205,8 @@ def _create(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None
 
 
 def _fail(draft: VolumeDraft, volume: DurableVolume, failure: str) -> None:
-    draft.event(
-        "failed",
-        draft.put(replace(volume, failure=failure[:MAX_CHARACTERS])),
-        f"cannot be created: {failure}",
-    )
+    failed = draft.put(replace(volume, failure=failure[:MAX_CHARACTERS]))
+    draft.event("failed", failed, f"cannot be created: {failure}")
 
 
 def _may_retry(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> bool:

@@ -27,6 +27,7 @@ from quorate.swarm.state.ebs import EbsVolume
 MIN_POLL_SECONDS = 0.1
 MAX_POLL_SECONDS = 5.0
 POLL_SHARE = 0.05  # polling prolongs a wait by at most this share
+_KEY_CHARACTERS = 32
 
 
 @dataclass(frozen=True)
@@ -52,7 +53,8 @@ class VolumeDraft:
 
     def __post_init__(self) -> None:
         self.registry = self.view.registry
-        self.revision = max(self.registry.revision + 1, int(self.view.utc * 1000))
+        utc_milliseconds = int(self.view.utc * 1000)
+        self.revision = max(self.registry.revision + 1, utc_milliseconds)
         """The revision under which a changed registry is stored."""
         self.since: dict[object, float] = {}
         self.actions: list[VolumeAction] = []
@@ -113,9 +115,11 @@ class VolumeDraft:
         """Give a ready, staged volume to the tasks, and retire the volume that it replaces."""
         volume = self.volume(key)
         assert volume is not None and volume.ready
-        if (replaced := self.registry.active(volume.name)) and replaced.key != key:
+        replaced = self.registry.active(volume.name)
+        if replaced and replaced.key != key:
             self.retire(replaced.key)
-        serial = max(self.revision, *(other.serial + 1 for other in self.registry.named(volume.name)))
+        highest_serial = max(other.serial for other in self.registry.named(volume.name))
+        serial = max(self.revision, highest_serial + 1)
         self.put(replace(volume, role=Role.ACTIVE, serial=serial, held=False, prepare_on=""))
         self.event("activated", volume, f"{volume.volume_id} in {volume.zone} is now the current volume")
 
@@ -158,7 +162,9 @@ class VolumeDraft:
 
     def lasted(self, *condition: object) -> float:
         """Return for how many seconds consecutive steps have reported this condition."""
-        return self.view.now - self.since.setdefault(condition, self.started.get(condition, self.view.now))
+        if condition not in self.since:
+            self.since[condition] = self.started.get(condition, self.view.now)
+        return self.view.now - self.since[condition]
 
     def watch(self, volume: DurableVolume) -> None:
         """Describe the volume again soon."""
@@ -188,4 +194,4 @@ class VolumeDraft:
 
     def _new_key(self, name: str) -> str:
         unique = f"{self.view.cluster}/{name}/{self.revision}/{len(self.registry.volumes)}"
-        return hashlib.sha256(unique.encode()).hexdigest()[:32]
+        return hashlib.sha256(unique.encode()).hexdigest()[:_KEY_CHARACTERS]

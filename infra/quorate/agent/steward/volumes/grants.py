@@ -19,14 +19,13 @@ _STATES = {
 def grants_of(registry: VolumeRegistry, refusals: Mapping[str, Mapping[str, str]]) -> dict[str, Grants]:
     """Return the grants of each instance that has any, or that must refuse a Mount."""
     granted = [volume for volume in registry.volumes if volume.phase in _STATES]
-    return {
-        instance: Grants(
-            registry.revision,
-            tuple(_grant(volume) for volume in granted if volume.holder == instance),
-            {name: reason[:MAX_CHARACTERS] for name, reason in refusals.get(instance, {}).items()},
-        )
-        for instance in {volume.holder for volume in granted} | refusals.keys()
-    }
+    holders = {volume.holder for volume in granted}
+    by_instance = {}
+    for instance in holders | refusals.keys():
+        grants = tuple(_grant(volume) for volume in granted if volume.holder == instance)
+        reasons = {name: reason[:MAX_CHARACTERS] for name, reason in refusals.get(instance, {}).items()}
+        by_instance[instance] = Grants(registry.revision, grants, reasons)
+    return by_instance
 
 
 def _grant(volume: DurableVolume) -> Grant:

@@ -16,6 +16,7 @@ from quorate.agent.steward.failures import describe_error
 _T = TypeVar("_T")
 
 RETRY_SECONDS = 2.0
+_BACKOFF_FACTOR = 4  # a failed read delays the next one by this multiple of its duration
 Start = Callable[[Callable[[], None]], None]
 """Starts a job, which may end before or after the call returns."""
 
@@ -69,7 +70,8 @@ class Listing(Generic[_T]):
             self._query = query
         self._collect()
         age = self._clock() - self._latest.retry_from if self._latest else math.inf
-        if not self._running and age >= (RETRY_SECONDS if self.error else seconds):
+        interval = RETRY_SECONDS if self.error else seconds
+        if not self._running and age >= interval:
             self._start(self._job(read))
             self._running = True
             self._collect()
@@ -77,14 +79,17 @@ class Listing(Generic[_T]):
 
     def clear(self) -> None:
         """Discard the latest result, and that of a read in progress."""
-        self._query, self._latest, self._number = None, None, self._number + 1
+        self._query = None
+        self._latest = None
+        self._number += 1
         self._collect()
 
     def _collect(self) -> None:
         if response := self._arrived:
             self._arrived = None
             self._running = False
-            self._latest = response if response.number == self._number else self._latest
+            if response.number == self._number:
+                self._latest = response
 
     def _job(self, read: Callable[[], _T]) -> Callable[[], None]:
         number = self._number
@@ -94,7 +99,8 @@ class Listing(Generic[_T]):
             try:
                 value = read()
             except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
-                retry_from = self._clock() + 4 * (self._clock() - began)
+                failed_at = self._clock()
+                retry_from = failed_at + _BACKOFF_FACTOR * (failed_at - began)
                 self._arrived = _Response(number, retry_from, error=describe_error(error))
             else:
                 self._arrived = _Response(number, self._clock(), value)

@@ -76,7 +76,9 @@ class Mover:
         registry = self._load(snapshot)
         changed = self.observer.services_changed
         view = replace(self.observer.read(snapshot, registry, self._last), outcomes=self.applier.outcomes)
-        last = self._last if self._last and view.now - self._last.view.now <= MAX_GAP_SECONDS else None
+        last = self._last
+        if last and view.now - last.view.now > MAX_GAP_SECONDS:
+            last = None
         if changed or (last and _swarm_state(last.view) != _swarm_state(view)):
             self._alert_until = view.now + ALERT_SECONDS
         draft = VolumeDraft(view, last.since if last else {}, self.timers)
@@ -84,12 +86,15 @@ class Mover:
             rebuild(draft, self.observer.ebs.tagged_volumes(view.cluster), self.observer.table.read_request())
         else:
             decide_volumes(view, draft)
-        self._last, self.status = draft, self._summarize(view, draft)
+        self.status = self._summarize(view, draft)
+        self._last = draft
 
         registry = self._store(snapshot, draft)
         if registry.volumes or draft.refusals or self.applier.has_published:
             self.applier.publish(snapshot, grants_of(registry, draft.refusals), registry.revision, view.utc)
-        if self.applier.run(snapshot, draft.actions) or registry is not view.registry:
+        acted = self.applier.run(snapshot, draft.actions)
+        stored = registry is not view.registry
+        if acted or stored:
             return 0.0
         return self._pause(view, draft)
 
@@ -97,11 +102,13 @@ class Mover:
         """Return the registry. The main loop reads it too, which reveals any other writer at no cost."""
         known = self._registry
         polled = snapshot.volumes
-        if known and snapshot.now > self._synced_at and (polled and polled.revision) != known.revision:
+        polled_revision = polled.revision if polled else None
+        poll_is_newer = snapshot.now > self._synced_at
+        if known and poll_is_newer and polled_revision != known.revision:
             self.resync()
         if self._registry is None:
             now = self.observer.clock()
-            current = polled if snapshot.now > self._synced_at else None
+            current = polled if poll_is_newer else None
             self._registry = current or self.observer.table.read_registry() or NO_REGISTRY
             self._synced_at = now
             self._owned = False
@@ -114,7 +121,8 @@ class Mover:
         fails, so no action can rest on a record that has been replaced.
         """
         before = draft.view.registry
-        is_idle = before is not NO_REGISTRY and not (before.volumes or draft.refusals or draft.actions)
+        has_work = bool(before.volumes or draft.refusals or draft.actions)
+        is_idle = before is not NO_REGISTRY and not has_work
         if draft.registry == before and (self._owned or is_idle):
             return before
         registry = replace(draft.registry, revision=draft.revision)

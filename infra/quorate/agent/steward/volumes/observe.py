@@ -36,13 +36,15 @@ ROUTINE_SECONDS = 60.0  # volumes and responses that nothing waits for
 SNAPSHOTS_SECONDS = HISTORY_SECONDS
 INSTANCES_SECONDS = 2.0  # unresponsive holders
 FAILED_READ_SECONDS = 2.0
-MIN_TAGS_SECONDS, MAX_TAGS_SECONDS = 0.5, 15.0  # volumes and snapshots by tag
+MIN_TAGS_SECONDS = 0.5  # volumes and snapshots by tag
+MAX_TAGS_SECONDS = 15.0
 TAGS_SHARE = 0.1
+_BACKOFF_FACTOR = 4  # a failed read delays the next one by this multiple of its duration
 
 
 @dataclass
 class VolumeObserver:
-    """`problems` has the error of each source whose last read failed."""
+    """The reader for the volume rules. `problems` has the error of each source whose last read failed."""
 
     engine: Engine
     ebs: Ebs
@@ -108,12 +110,14 @@ class VolumeObserver:
 
     def _read_swarm(self, snapshot: Snapshot, registry: VolumeRegistry, *, awaiting: bool) -> None:
         operating = is_operating(registry, snapshot.volume_request)
-        if self._is_due("services", 1.0 if operating else SERVICES_SECONDS) or self.services_changed:
+        interval = 1.0 if operating else SERVICES_SECONDS
+        if self._is_due("services", interval) or self.services_changed:
             self.services_changed = True  # until the read succeeds
             self._services = tuple(self.engine.services())
             self._read_at["services"] = self.clock()
             self.services_changed = False
-        requests = (snapshot.volume_request, registry.operation and registry.operation.request)
+        last_request = registry.operation.request if registry.operation else None
+        requests = (snapshot.volume_request, last_request)
         names = {request.name for request in requests if request and operating}
         # During an update, tasks can still have the mounts of the previous spec.
         watched = [
@@ -125,11 +129,16 @@ class VolumeObserver:
         ]
         tasks = tuple(self.engine.tasks(services=watched)) if watched else ()
         if snapshot.now > self._nodes_at:
-            self._nodes, self._nodes_at = snapshot.nodes, snapshot.now
+            self._nodes = snapshot.nodes
+            self._nodes_at = snapshot.now
         is_old = awaiting and self.clock() - self._nodes_at >= NODES_SECONDS
         if self.nodes_changed or is_old or tasks != self._tasks:
-            self._nodes_at, self._nodes, self.nodes_changed = self.clock(), self.engine.nodes(), False
-        self._tasks, self.has_durable_services = tasks, bool(watched)
+            began = self.clock()
+            self._nodes = self.engine.nodes()
+            self._nodes_at = began
+            self.nodes_changed = False
+        self._tasks = tasks
+        self.has_durable_services = bool(watched)
 
     def _read_volumes(
         self, registry: VolumeRegistry, watched: Mapping[str, float]
@@ -146,22 +155,27 @@ class VolumeObserver:
             source = f"the volumes in {zone}"
             unread = source not in self.problems and not ids <= self._zones.get(zone, {}).keys()
             if unread or self._is_due(source, watched.get(zone, ROUTINE_SECONDS)):
-                found = self._try(source, partial(self.ebs.volumes, ids))
-                self._zones[zone] = {} if found is None else dict.fromkeys(ids) | {v.id: v for v in found}
+                described = self._try(source, partial(self.ebs.volumes, ids))
+                if described is None:
+                    self._zones[zone] = {}
+                else:
+                    # A volume that EC2 does not list maps to None.
+                    self._zones[zone] = dict.fromkeys(ids) | {ebs.id: ebs for ebs in described}
         return {volume_id: ebs for volumes in self._zones.values() for volume_id, ebs in volumes.items()}
 
     def _read_mounts(self, registry: VolumeRegistry, awaited: Mapping[str, float]) -> Mapping[str, Mounts]:
         """A failed read keeps the old responses: each counts only for its own generation."""
         source = "the nodes' mounts"
-        holders = {volume.holder for volume in registry.volumes} - {""}
+        holders = {volume.holder for volume in registry.volumes if volume.holder}
         # A new container can fail to mount a volume that its node already has.
         starting = any(task.alive and task.state != "running" for task in self._tasks)
         seconds = min(awaited.values(), default=MAX_TAGS_SECONDS if starting else ROUTINE_SECONDS)
         if not holders:
             self.problems.pop(source, None)
         elif self._is_due(source, seconds):
-            found = self._try(source, partial(self.table.read_mounts, sorted(holders)))
-            self._mounts = self._mounts if found is None else found
+            mounts = self._try(source, partial(self.table.read_mounts, sorted(holders)))
+            if mounts is not None:
+                self._mounts = mounts
         return self._mounts
 
     def _read_tags(self, view: VolumeView, *, restored: bool) -> None:
@@ -170,13 +184,20 @@ class VolumeObserver:
         listing = "the tagged volumes"
         unknown = sorted(name for name in view.claims if registry.active(name) is None)
         search = (unknown, view.request, registry.operation) if unknown or view.operating else None
-        is_new = search != self._search[0]
-        self._search = (search, view.now) if is_new else self._search
-        seconds = min(MAX_TAGS_SECONDS, max(MIN_TAGS_SECONDS, (view.now - self._search[1]) * TAGS_SHARE))
-        found = self.snapshots.search(view, 0.0 if is_new else seconds, restored=restored)
+        last_search, since = self._search
+        is_new = search != last_search
+        if is_new:
+            since = view.now
+            self._search = (search, since)
+        elapsed = view.now - since
+        seconds = min(MAX_TAGS_SECONDS, max(MIN_TAGS_SECONDS, elapsed * TAGS_SHARE))
+        result = self.snapshots.search(view, 0.0 if is_new else seconds, restored=restored)
+        snapshots, elsewhere = result or (None, None)
+        owners_were_reread = result is not None and elsewhere is not self._elsewhere
         # A volume that was adopted since the last read is no longer another cluster's, so it must be listed.
-        is_outdated = restored and bool(unknown) and found is not None and found[1] is not self._elsewhere
-        self._snapshots, self._elsewhere = found or (None, None)
+        is_outdated = restored and bool(unknown) and owners_were_reread
+        self._snapshots = snapshots
+        self._elsewhere = elsewhere
         if search is None:
             self._tagged = None
             self.problems.pop(listing, None)
@@ -196,9 +217,11 @@ class VolumeObserver:
         for instance in sorted(silent):
             source = f"instance {instance}"
             if self._is_due(source, INSTANCES_SECONDS):
-                found = self._try(source, partial(self.ebs.instances, own_instance, [instance]))
-                state = found[instance].state if found and instance in found else "terminated"
-                if found is not None and state in {"stopped", "terminated"}:
+                described = self._try(source, partial(self.ebs.instances, own_instance, [instance]))
+                if described is None:
+                    continue
+                state = described[instance].state if instance in described else "terminated"
+                if state in {"stopped", "terminated"}:
                     stopped.add(instance)
         for source in [source for source in self._read_at if source.startswith("instance ")]:
             if source.removeprefix("instance ") not in silent:
@@ -213,15 +236,16 @@ class VolumeObserver:
     def _try(self, source: str, read: Callable[[], _T]) -> _T | None:
         began = self.clock()
         try:
-            found = read()
+            result = read()
         except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
             # A call that times out must not use up the time of the zones that work.
             took = self.clock() - began
-            self.problems[source], self._read_at[source] = describe_error(error), self.clock() + 4 * took
+            self.problems[source] = describe_error(error)
+            self._read_at[source] = self.clock() + _BACKOFF_FACTOR * took
             return None
         self.problems.pop(source, None)
         self._read_at[source] = began
-        return found
+        return result
 
 
 def _is_watched(template: Raw, names: set[str]) -> bool:

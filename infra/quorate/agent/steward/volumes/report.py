@@ -44,6 +44,7 @@ class VolumeReporter:
                 known = reported.get(volume.name) or ReportedVolume(volume.name)
                 reported[volume.name] = _with_details(view, volume, known)
                 warnings += _file_system_warnings(view, volume)
+        # Volumes with a problem come first, because the report truncates the list.
         volumes = sorted(reported.values(), key=lambda volume: (not _has_trouble(volume), volume.name))
         warnings += (warning for volume in volumes for warning in _warnings(volume, view.utc))
         return VolumeStatus(tuple(volumes[:MAX_NAMES]), (*warnings, *_policy_warnings(view)))
@@ -54,7 +55,10 @@ class VolumeReporter:
             if served or view.now - seen > RESTART_SECONDS:
                 del self._waits[name]
         for name, reason in draft.waiting.items():
-            since = self._waits[name][0].waiting_since if name in self._waits else view.utc
+            since = view.utc
+            if name in self._waits:
+                earlier, _ = self._waits[name]
+                since = earlier.waiting_since
             short_name, text = shortened_texts([name, reason])
             stopped = draft.stopped_services.get(name)
             services = (stopped,) if stopped else _services(view, name)
@@ -67,8 +71,10 @@ def waits_long(volume: ReportedVolume, utc: float) -> bool:
 
 
 def _services(view: VolumeView, name: str) -> tuple[str, ...]:
-    services = {claim.service for claim in view.claims.get(name, ())} | {view.unscheduled.get(name, "")}
-    return tuple(sorted(services - {""})[:MAX_SERVICES])
+    services = {claim.service for claim in view.claims.get(name, ())}
+    if unscheduled := view.unscheduled.get(name):
+        services.add(unscheduled)
+    return tuple(sorted(services)[:MAX_SERVICES])
 
 
 def _has_trouble(volume: ReportedVolume) -> bool:
@@ -85,9 +91,11 @@ def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVol
         snapshot = view.last_snapshots.get(volume.volume_id)
         interval = SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
         last = snapshot.started if snapshot else 0.0
-        since = last or (ebs.created if ebs else view.utc)
+        created = ebs.created if ebs else view.utc
+        age = view.utc - (last or created)
+        is_late = interval > 0 and age - LATE_SECONDS > interval
         # A damaged volume has no schedule, and its own warning.
-        overdue = volume.ready and not volume.damaged and 0 < interval < view.utc - since - LATE_SECONDS
+        overdue = volume.ready and not volume.damaged and is_late
     is_stranded = reported.waiting and volume.ready and not volume.held and view.is_zone_down(volume.zone)
     return replace(
         reported,
@@ -107,7 +115,9 @@ def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVol
 
 def _usage(response: MountStatus | None) -> dict[str, int]:
     """Return the used percentage of each resource of a mounted file system."""
-    if response is None or not 0 <= response.used_bytes <= response.size_bytes > 0:
+    if response is None or response.size_bytes <= 0:
+        return {}
+    if not 0 <= response.used_bytes <= response.size_bytes:
         return {}
     space = 100 * response.used_bytes // response.size_bytes
     return {"space": space, "inodes": min(100, response.inode_percent)}
@@ -116,7 +126,9 @@ def _usage(response: MountStatus | None) -> dict[str, int]:
 def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[ReportedWarning]:
     name = volume.name
     response = view.response(volume)
-    resource, percent = max(_usage(response).items(), key=lambda entry: entry[1], default=("", 0))
+    usage = _usage(response)
+    resource = max(usage, key=lambda resource: usage[resource], default="")
+    percent = usage.get(resource, 0)
     if percent > VOLUME_FULL_PERCENT:
         message = (
             f"volume {name} has used {percent}% of its {resource}. Delete files, or raise `size` above "

@@ -22,7 +22,11 @@ _RETRY_SECONDS = 6 * 3600.0  # until a replacement that has not completed is tak
 def record_damage(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     """Remember a node's verdict on the file system, because it ends with the node's grant."""
     response = view.response(volume)
-    if response and (response.damaged or response.size_bytes) and response.damaged != volume.damaged:
+    if response is None:
+        return
+    # A file system counts as intact only while it is mounted, which is when the node reports its size.
+    has_verdict = response.damaged or bool(response.size_bytes)
+    if has_verdict and response.damaged != volume.damaged:
         draft.put(replace(volume, damaged=response.damaged))
 
 
@@ -53,7 +57,8 @@ def keep_last_snapshot(view: VolumeView, draft: VolumeDraft, volume: DurableVolu
 
 
 def _take_snapshot(view: VolumeView, draft: VolumeDraft, volume: DurableVolume, reason: str) -> None:
-    if volume.damaged or (volume.replaced_at and view.utc - volume.replaced_at < _RETRY_SECONDS):
+    recently_taken = bool(volume.replaced_at) and view.utc - volume.replaced_at < _RETRY_SECONDS
+    if volume.damaged or recently_taken:
         return
     action = TakeSnapshot(volume.volume_id, volume.name, f"{reason}/{volume.replaced_at:.0f}")
     if view.succeeded(action):

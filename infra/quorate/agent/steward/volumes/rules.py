@@ -39,10 +39,11 @@ def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
             with draft.isolated(f"volume {name}"):
                 register_name(view, draft, claims)
 
-    for key, name in [(volume.key, volume.name) for volume in draft.registry.volumes]:
-        with draft.isolated(f"volume {name}"):
+    for recorded in draft.registry.volumes:
+        with draft.isolated(f"volume {recorded.name}"):
             for step in _STEPS:
-                if volume := draft.volume(key):
+                # An earlier step may have changed or removed the record.
+                if volume := draft.volume(recorded.key):
                     step(view, draft, volume)
 
     explain_missing_zones(view, draft)
@@ -51,6 +52,11 @@ def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
 
     # A deleted name that has new data is protected again.
     registry = draft.registry
-    unused = tuple(name for name in registry.deleted if not ((new := registry.active(name)) and new.ready))
+    unused = tuple(name for name in registry.deleted if not _has_ready_volume(draft, name))
     if unused != registry.deleted:
         draft.registry = replace(registry, deleted=unused)
+
+
+def _has_ready_volume(draft: VolumeDraft, name: str) -> bool:
+    volume = draft.registry.active(name)
+    return volume is not None and volume.ready

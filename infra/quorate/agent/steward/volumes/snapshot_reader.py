@@ -17,8 +17,9 @@ _Found = tuple[tuple[EbsSnapshot, ...], Mapping[str, str]]
 
 
 class SnapshotReader:
-    """`connect` returns a client for one listing, because clients are not thread-safe.
+    """The background reader of snapshots and their policies.
 
+    `connect` returns a client for one listing, because clients are not thread-safe.
     The methods return the latest results, and start the reads that are due.
     """
 
@@ -47,9 +48,10 @@ class SnapshotReader:
 
     def search(self, view: VolumeView, seconds: float, *, restored: bool) -> _Found | None:
         """Return the snapshots of the names that the rules ask about, and other clusters with those names."""
+        claimed_at = self._claimed_at | dict.fromkeys(view.claims, view.now)
         self._claimed_at = {
             name: at
-            for name, at in (self._claimed_at | dict.fromkeys(view.claims, view.now)).items()
+            for name, at in claimed_at.items()
             if view.registry.active(name) is None and view.now - at < _CLAIM_GAP_SECONDS
         }
         unknown = sorted(self._claimed_at)
@@ -59,7 +61,10 @@ class SnapshotReader:
         if not unknown and not requests:
             self._search.clear()
             return None
-        names = {*unknown, *(name for request in requests for name in (request.name, request.origin))} - {""}
+        names = set(unknown)
+        for request in requests:
+            names.update((request.name, request.origin))
+        names.discard("")
         every_name = any(not request.name for request in requests)
 
         def read() -> _Found:
@@ -85,7 +90,7 @@ class SnapshotReader:
 
     def policy_errors(self, view: VolumeView) -> Mapping[str, str]:
         used = {volume.options.snapshots for volume in view.registry.volumes if volume.role is Role.ACTIVE}
-        policies = tuple(entry for entry in view.config.policies if entry[0] in used)
+        policies = tuple((schedule, policy) for schedule, policy in view.config.policies if schedule in used)
         if not policies:
             self._policies.clear()
             return {}

@@ -29,7 +29,8 @@ def follow_options(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) 
     if options != volume.options:
         draft.put(replace(volume, options=options))
     if changes := _changes(options, ebs):
-        draft.do(action := ModifyVolume(ebs.id, changes))
+        action = ModifyVolume(ebs.id, changes)
+        draft.do(action)
         if failure := view.failure(action):
             draft.warn("volume-options", volume.name, f"its options are not applied yet: {failure}")
         else:
@@ -53,7 +54,8 @@ def mirror_tags(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> 
     ebs = view.ebs.get(volume.volume_id)
     if ebs is None or not ebs.usable or _has_tags(view, volume):
         return
-    draft.do(action := _tagging(view, volume))
+    action = _tagging(view, volume)
+    draft.do(action)
     draft.watch(volume)
     if error := view.failure(action):
         draft.warn("volume-tags", volume.name, f"cannot tag {ebs.id}: {error}")
@@ -64,7 +66,8 @@ def add_stack_tags(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) 
     ebs = view.ebs.get(volume.volume_id)
     if ebs is None or not ebs.usable or set(view.config.tags) <= ebs.tags.items():
         return
-    draft.do(action := TagVolume(ebs.id, view.config.tags))
+    action = TagVolume(ebs.id, view.config.tags)
+    draft.do(action)
     if error := view.failure(action):
         draft.warn("volume-tags", volume.name, f"cannot give {ebs.id} the stack's tags: {error}")
 

@@ -73,8 +73,10 @@ class VolumeView:
     @cached_property
     def last_snapshots(self) -> Mapping[str, EbsSnapshot]:
         """The latest completed snapshot by volume ID."""
-        completed = (s for s in (*(self.history or ()), *(self.snapshots or ())) if s.completed)
-        return {snapshot.volume_id: snapshot for snapshot in sorted(completed, key=lambda s: s.started)}
+        known = list(self.history or ()) + list(self.snapshots or ())
+        completed = [snapshot for snapshot in known if snapshot.completed]
+        oldest_first = sorted(completed, key=lambda snapshot: snapshot.started)
+        return {snapshot.volume_id: snapshot for snapshot in oldest_first}
 
     @cached_property
     def healthy_zones(self) -> list[str]:
@@ -104,11 +106,10 @@ class VolumeView:
 
     def response(self, volume: DurableVolume) -> MountStatus | None:
         """Return the holder's response to its current grant."""
-        current = (volume.volume_id, volume.generation)
-        responses = self.mounts.get(volume.holder, Mounts()).volumes
-        return next(
-            (status for status in responses if (status.volume_id, status.generation) == current), None
-        )
+        for status in self.mounts.get(volume.holder, Mounts()).volumes:
+            if status.volume_id == volume.volume_id and status.generation == volume.generation:
+                return status
+        return None
 
     def succeeded(self, action: VolumeAction) -> bool:
         return action in self.outcomes and not self.outcomes[action].error

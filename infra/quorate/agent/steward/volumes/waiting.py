@@ -17,6 +17,8 @@ from quorate.contract.codec import without_control_characters
 from quorate.contract.durable_volumes import DurableVolume, Phase, Role
 from quorate.contract.labels import LABEL_ZONE_PIN
 
+_MAX_ERROR_CHARACTERS = 200
+
 
 def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -> None:
     """Note a reason for each task that is waiting, and warn about a volume that is lost or impaired."""
@@ -25,8 +27,9 @@ def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -
     loss = _loss(view, draft, volume)
     if loss and volume.ready:
         draft.warn("volume-lost", volume.name, loss)
-    if (response := view.response(volume)) and response.error and not response.damaged:
-        error = without_control_characters(response.error[:200])
+    response = view.response(volume)
+    if response and response.error and not response.damaged:
+        error = without_control_characters(response.error[:_MAX_ERROR_CHARACTERS])
         draft.warn("volume-node-error", volume.name, f"{volume.holder} reports: {error}")
     if volume.name in view.unscheduled and volume.name not in view.claims:
         draft.waiting[volume.name] = f"no node in its zone, {volume.zone}, can run the task"
@@ -54,9 +57,10 @@ def explain_missing_zones(view: VolumeView, draft: VolumeDraft) -> None:
     """Explain why a service from another stack's backup has no node: its volume's zone was left out."""
     zones = {service.name: service.labels.get(LABEL_ZONE_PIN, "") for service in view.services}
     for name, service in view.unscheduled.items():
-        if zones[service] not in {"", *view.zones} and not draft.registry.active(name):
+        zone = zones[service]
+        if zone and zone not in view.zones and not draft.registry.active(name):
             draft.waiting[name] = (
-                f"it was in {zones[service]:.40}, which this cluster does not use. See "
+                f"it was in {zone:.40}, which this cluster does not use. See "
                 "`quorate docs restore restore-during-a-zone-outage`"
             )
 
@@ -81,15 +85,17 @@ def _reason(view: VolumeView, volume: DurableVolume, claim: Claim) -> str:
         return _with_ec2(view, volume, f"it is in use on {volume.holder}, and only one task can use it")
     if volume.phase is Phase.USE:
         attached = attachment_state(view, volume) == "attached" or volume.volume_id not in view.ebs
-        if (response := view.response(volume)) and response.error and not response.size_bytes:
+        response = view.response(volume)
+        if response and response.error and not response.size_bytes:
             return f"{volume.holder} cannot mount it"
         return "" if attached else f"attaching it to {volume.holder}"
     return _with_ec2(view, volume, _progress(view, volume))
 
 
 def _with_ec2(view: VolumeView, volume: DurableVolume, reason: str) -> str:
-    unknown = volume.volume_id and volume.volume_id not in view.ebs
-    return f"EC2 has not described {volume.volume_id} in {volume.zone}" if unknown else reason
+    if volume.volume_id and volume.volume_id not in view.ebs:
+        return f"EC2 has not described {volume.volume_id} in {volume.zone}"
+    return reason
 
 
 def _progress(view: VolumeView, volume: DurableVolume) -> str:

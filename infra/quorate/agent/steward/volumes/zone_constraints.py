@@ -23,7 +23,9 @@ from quorate.swarm.state.volume_zone import excluding_constraints, with_volume_z
 def constrain_services(view: VolumeView, draft: VolumeDraft) -> None:
     """Write the missing and stale zone constraints, and warn about services that cannot have one."""
     # A run cannot be changed, and its job gets the same warnings.
-    for service in (service for service in view.services if not service.run_of):
+    for service in view.services:
+        if service.run_of:
+            continue
         with draft.isolated(f"service {service.name}"):
             if durable_mounts(service.template) or LABEL_ZONE_PIN in service.labels:
                 _constrain(view, draft, service, [task for task in view.tasks if task.service == service.id])
@@ -35,9 +37,11 @@ def _constrain(
     view: VolumeView, draft: VolumeDraft, service: SwarmService, tasks: Sequence[ServiceTask]
 ) -> None:
     names = volume_names(service, durable_mounts(service.template), tasks)
-    zones = {name: volume.zone for name in names if (volume := draft.registry.active(name))}
+    volumes = {name: draft.registry.active(name) for name in names}
+    zones = {name: volume.zone for name, volume in volumes.items() if volume}
     if names and not zones:
         return  # The first task decides, unless `deploy` has chosen a zone.
+    # A service that no longer has durable volumes gets an empty zone, which removes its constraint.
     name, zone = next(iter(zones.items()), ("", ""))
     if others := [f"{other} is in {place}" for other, place in zones.items() if place != zone]:
         message = (
@@ -46,7 +50,8 @@ def _constrain(
         )
         draft.warn("volume-zone-conflict", name, message)
         return
-    if zone and (excluding := excluding_constraints(service.spec, zone)):
+    excluding = excluding_constraints(service.spec, zone) if zone else None
+    if excluding:
         message = (
             f"it is in {zone}, but service {service.name} requires {' and '.join(excluding):.300}. Remove "
             f"that constraint, or run `quorate cluster volume move {name}`"
@@ -57,7 +62,7 @@ def _constrain(
     if spec == service.spec and not (zone and _rollback_undoes(service, zone)):
         return
     if may_run_again(service, tasks):
-        if zone and service.labels.get(LABEL_ZONE_PIN, zone) != zone:
+        if _is_pinned_elsewhere(service, zone):
             message = f"it is in {zone} now, and an update could rerun {service.name}. Deploy that again"
             draft.warn("volume-zone-conflict", name, message)
     elif _is_due(view, service, tasks, zone):
@@ -66,10 +71,17 @@ def _constrain(
 
 def _is_due(view: VolumeView, service: SwarmService, tasks: Sequence[ServiceTask], zone: str) -> bool:
     """Return whether to update now. A service that cannot reach its volume has nothing to lose."""
-    if zone and service.labels.get(LABEL_ZONE_PIN, zone) != zone:
+    if _is_pinned_elsewhere(service, zone):
         return True
-    in_zone = {node.id for node in view.nodes if not node.down and zone in {"", node.labels.get(LABEL_ZONE)}}
-    return not reason_to_wait(service, tasks, in_zone)
+    nodes = [node for node in view.nodes if not node.down]
+    if zone:
+        nodes = [node for node in nodes if node.labels.get(LABEL_ZONE) == zone]
+    return not reason_to_wait(service, tasks, {node.id for node in nodes})
+
+
+def _is_pinned_elsewhere(service: SwarmService, zone: str) -> bool:
+    pinned_zone = service.labels.get(LABEL_ZONE_PIN)
+    return bool(zone) and pinned_zone is not None and pinned_zone != zone
 
 
 def _rollback_undoes(service: SwarmService, zone: str) -> bool:

@@ -103,7 +103,7 @@ def _validate(request: VolumeRequest, utc: float) -> None:
 
 def _continue(run: Run) -> None:
     procedure = _PROCEDURES.get(run.request.kind)
-    steps = [*(procedure.steps if procedure else ()), _RESUME]
+    steps = [*procedure.steps, _RESUME] if procedure else [_RESUME]
     step = next((step for step in steps if step.name == run.operation.step), None)
     if step is None:
         _abort(run, FAILED, "the new leader does not know this step. Upgrade the managers")
@@ -145,8 +145,8 @@ def _abort(run: Run, outcome: str, reason: str) -> None:
         run.update(outcome=outcome, reason=reason, notes=())
         _enter(run, _RESUME)
         return
-    reasons = filter(None, (run.operation.reason, reason, "The leader keeps trying to start the service"))
-    run.update(outcome=outcome, reason=". ".join(reasons))
+    sentences = (run.operation.reason, reason, "The leader keeps trying to start the service")
+    run.update(outcome=outcome, reason=". ".join(sentence for sentence in sentences if sentence))
     _finish(run)
 
 
@@ -166,7 +166,9 @@ def _finish(run: Run) -> None:
 
 
 def _record(run: Run, action: str, detail: str) -> None:
-    message = f"{run.request.subject} {action}{f': {detail}' if detail else ''}"
+    message = f"{run.request.subject} {action}"
+    if detail:
+        message += f": {detail}"
     run.draft.events.append(VolumeEvent(action, run.name, run.request.kind, message))
 
 

@@ -39,10 +39,11 @@ def _select(run: Run, volumes: Iterable[DurableVolume]) -> None:
 
 
 def _snapshot_source(run: Run) -> DurableVolume:
-    if not (wanted := run.request.retired_volume):
+    wanted = run.request.retired_volume
+    if not wanted:
         return run.active
     for volume in run.draft.registry.named(run.name):
-        if (volume.volume_id, volume.role) == (wanted, Role.RETIRED) and volume.ready:
+        if volume.volume_id == wanted and volume.role is Role.RETIRED and volume.ready:
             return volume
     raise Abort(
         f"{run.name} has no retired volume {wanted!r:.40} with data. Check `quorate cluster volume list`"
@@ -72,10 +73,12 @@ def _plan_detach(run: Run) -> None:
     chosen = stuck or attached
     if request.force and attached and not stuck:
         _refuse_repeated_force(run, volumes)
-    if chosen and request.node not in {"", chosen[0].holder}:
+    holder = chosen[0].holder if chosen else ""
+    if chosen and request.node and request.node != holder:
         raise Abort(f"{run.name} has left {request.node}. Check `quorate cluster volume list`")
     for volume in chosen:
-        if volume.role is Role.ACTIVE and (claims := run.view.claims.get(run.name)) and not request.force:
+        claims = run.view.claims.get(run.name) if volume.role is Role.ACTIVE else None
+        if claims and not request.force:
             raise Abort(
                 f"{claims[0].service} needs {run.name}. Stop the service, or pass --force if "
                 f"{volume.holder} does not release the volume"
@@ -83,7 +86,7 @@ def _plan_detach(run: Run) -> None:
         how = " by force: like a power cut, this loses unsynced writes" if request.force else ""
         run.effect(f"detach {volume.volume_id} from {volume.holder}{how}")
     _select(run, chosen)
-    run.resolve(node=chosen[0].holder if chosen else "")
+    run.resolve(node=holder)
     if request.force:
         for volume in chosen:
             run.draft.put(replace(volume, operator_forced_at=run.view.utc))
@@ -92,7 +95,7 @@ def _plan_detach(run: Run) -> None:
 
 def _refuse_repeated_force(run: Run, volumes: Iterable[DurableVolume]) -> None:
     """A repetition would cut the power of the task that the first run has given the volume to."""
-    forced_at = max(v.operator_forced_at for v in volumes)
+    forced_at = max(volume.operator_forced_at for volume in volumes)
     claims = run.view.claims.get(run.name)
     if claims and run.view.utc - forced_at < REPETITION_SECONDS:
         raise Abort(
@@ -125,12 +128,14 @@ def _plan_delete(run: Run) -> None:
     if not request.retired_only and run.name not in draft.registry.deleted:
         run.effect(f"let the next task that mounts {run.name} start on an empty volume")
         run.note(f"its snapshots remain, and are billed: see `quorate cluster volume snapshots {run.name}`")
-    _select(run, filter(None, (active, *retired)))
+    _select(run, [active, *retired] if active else retired)
 
 
 def _require_unused(run: Run) -> None:
     users = [service.name for service in durable_users(run)]
-    if users := users or [claim.service for claim in run.view.claims.get(run.name, ())]:
+    if not users:
+        users = [claim.service for claim in run.view.claims.get(run.name, ())]
+    if users:
         raise Abort(f"{users[0]} mounts {run.name}. Remove the service first, or pass --retired")
 
 
@@ -146,30 +151,41 @@ def _retire(run: Run) -> bool:
     active = None if run.request.retired_only else draft.registry.active(run.name)
     if active:
         _require_unused(run)
-    # The current volume comes last, so that its snapshot is the operation's.
-    volumes = [*(v for v in _selected(run) if v.role is Role.RETIRED), *filter(None, [active])]
+    volumes = [volume for volume in _selected(run) if volume.role is Role.RETIRED]
+    if active:
+        # The current volume comes last, so that the operation records its snapshot.
+        volumes.append(active)
+    # Build a list, so that every snapshot starts without waiting for the previous one.
     completed = [complete_snapshot(run, volume) for volume in volumes if _has_data(run, volume)]
     if not all(completed):
         return False
     if active:
         draft.retire(active.key)
-    # With --retired, the remains of an incomplete deletion can go, but the preview has not mentioned an
-    # empty volume.
-    others = [name for name in draft.registry.deleted if name != run.name]
-    deleted = others if run.request.retired_only else [*others, run.name]
+    deleted = [name for name in draft.registry.deleted if name != run.name]
+    # A deleted name starts on an empty volume. With --retired, the preview has not announced that, so the
+    # name is taken off the list, even after an incomplete deletion.
+    if not run.request.retired_only:
+        deleted.append(run.name)
     draft.registry = replace(draft.registry, deleted=tuple(deleted[-MAX_VOLUMES:]))
     return True
 
 
 def _await_tags(run: Run) -> bool:
-    """Otherwise a rebuilt registry could hand out a volume that the operator is about to delete."""
-    described = ((volume, run.view.ebs.get(volume.volume_id)) for volume in _selected(run))
-    return all(is_tagged(run.view, volume) for volume, ebs in described if ebs and ebs.usable)
+    """Return whether the selected volumes are tagged as retired.
+
+    Until then, a rebuilt registry could hand out a volume that the operator is about to delete.
+    """
+    for volume in _selected(run):
+        ebs = run.view.ebs.get(volume.volume_id)
+        if ebs and ebs.usable and not is_tagged(run.view, volume):
+            return False
+    return True
 
 
 def _plan_adopt(run: Run) -> None:
     known = {volume.volume_id for volume in run.draft.registry.volumes}
-    new = {*run.request.volume_ids, *(ebs.id for ebs in run.tagged)} - known
+    tagged = {ebs.id for ebs in run.tagged}
+    new = tagged.union(run.request.volume_ids) - known
     if len(known) + len(new) > MAX_VOLUMES:
         raise Abort(f"the cluster would exceed its limit of {MAX_VOLUMES} volumes. Delete unused ones")
     if new:

@@ -46,6 +46,7 @@ from quorate.swarm.state.volumes import local_mounts
 NODE_ERROR_SECONDS = 10.0  # until an error that the copying node keeps reporting ends the import
 UNATTENDED_SECONDS = 60.0  # until `status` says that the import depends on the operator's command
 _MAX_OBSTACLES = 20  # the reason is stored in the volume registry's table item
+_MAX_ERROR_CHARACTERS = 300
 
 
 def _plan(run: Run) -> None:
@@ -71,8 +72,9 @@ def _plan(run: Run) -> None:
     require_room(run, zone)
     aliases = (source.hostname_or_id, source.id)
     run.resolve(node=source.instance, node_aliases=aliases, target=target.instance, zone=zone)
-    for service in (service for service in services if service.replicas):
-        run.effect(f"stop {service.name} until the copy has its first snapshot")
+    for service in services:
+        if service.replicas:
+            run.effect(f"stop {service.name} until the copy has its first snapshot")
     route = "" if target is source else f", through this machine and {target.hostname_or_id}"
     run.effect(f"copy {run.name} from {source.hostname_or_id} to a durable volume in {zone}{route}")
     run.effect(f"remove the local volume from {source.hostname_or_id}")
@@ -98,13 +100,17 @@ def _service_obstacles(run: Run, service: SwarmService, services: Sequence[Swarm
             "and deploy it with the driver"
         )
         return
-    obstacles = (
-        (len(services) > 1, f"{' and '.join(user.name for user in services):.200} share it"),
-        ((service.replicas or 0) > 1, f"{service.name} has {service.replicas} replicas"),
-        (starts_first(service.spec), f"{service.name} updates start-first"),
-        (scale_labels(service.labels), f"{service.name} is autoscaled"),
-    )
-    for reason in (reason for applies, reason in obstacles if applies):
+    reasons = []
+    if len(services) > 1:
+        names = " and ".join(user.name for user in services)
+        reasons.append(f"{names:.200} share it")
+    if (service.replicas or 0) > 1:
+        reasons.append(f"{service.name} has {service.replicas} replicas")
+    if starts_first(service.spec):
+        reasons.append(f"{service.name} updates start-first")
+    if scale_labels(service.labels):
+        reasons.append(f"{service.name} is autoscaled")
+    for reason in reasons:
         yield f"a durable volume serves one task at a time, but {reason}. Change that first"
 
 
@@ -115,7 +121,7 @@ def _holders(run: Run) -> set[str]:
     return {
         instance
         for instance, inventory in run.view.inventories.nodes.items()
-        if any((mount.kind, mount.name) == (MountKind.VOLUME, run.name) for mount in inventory.mounts)
+        if any(mount.kind == MountKind.VOLUME and mount.name == run.name for mount in inventory.mounts)
     }
 
 
@@ -123,7 +129,8 @@ def _choose_source(run: Run, services: Sequence[SwarmService]) -> Node:
     view = run.view
     wanted = run.request.node
     # An inventory can be older than a task.
-    used = {task.node for service in services for task in tasks_of(run, service) if task.alive}
+    tasks = (task for service in services for task in tasks_of(run, service))
+    used = {task.node for task in tasks if task.alive}
     holders = _holders(run) | {node.instance for node in view.nodes if node.instance and node.id in used}
     if wanted:
         named = (node for node in view.nodes if wanted in {node.instance, node.hostname, node.id})
@@ -138,7 +145,8 @@ def _choose_source(run: Run, services: Sequence[SwarmService]) -> Node:
     if len(holders) > 1:
         raise Abort(f"{run.name} exists on {', '.join(sorted(holders)):.300}. Choose the copy with --node")
     (instance,) = holders
-    if (source := view.node_of(instance)) is None:
+    source = view.node_of(instance)
+    if source is None:
         raise Abort(f"{instance} has the volume, but is down. Repeat the command once it is back")
     if used - {source.id}:
         run.note(f"its service now runs on another copy of {run.name}, whose data is not imported")
@@ -155,14 +163,18 @@ def _choose_target(run: Run, source: Node, services: Sequence[SwarmService]) -> 
         refuse_zone(run, f"the cluster does not use zone {zone!r:.40}")
     if required and zone not in required:
         raise Abort(f"the other volumes of its service are in {min(required)}. Omit --zone")
-    nodes = [node for node in nodes if zone in {"", node.labels[LABEL_ZONE]}]
+    if zone:
+        nodes = [node for node in nodes if node.labels[LABEL_ZONE] == zone]
     if not nodes:
+        place = f" in {zone}" if zone else ""
         raise Abort(
-            f"no node{f' in {zone}' if zone else ''} has the volume plugin and meets the constraints of its "
+            f"no node{place} has the volume plugin and meets the constraints of its "
             "service. Publish current images, and add a node with `quorate cluster scale`"
         )
     nearby = [node for node in nodes if node.labels[LABEL_ZONE] == source.labels.get(LABEL_ZONE)]
-    return source if nearby and source.has_volume_plugin else min(nearby or nodes, key=lambda node: node.id)
+    if nearby and source.has_volume_plugin:
+        return source
+    return min(nearby or nodes, key=lambda node: node.id)
 
 
 def _stop(run: Run) -> bool:
@@ -198,7 +210,8 @@ def _copy(run: Run) -> bool:
             raise Abort(f"{instance} went down during the copy. Repeat the import")
     response = run.view.response(run.staged)
     if response and response.error and run.lasted("error") >= NODE_ERROR_SECONDS:
-        raise Abort(f"{request.target} reports: {without_control_characters(response.error[:300])}")
+        error = without_control_characters(response.error[:_MAX_ERROR_CHARACTERS])
+        raise Abort(f"{request.target} reports: {error}")
     if request.is_streamed:
         _warn_if_unattended(run)
     return False
@@ -222,12 +235,13 @@ def _switch(run: Run) -> bool:
 def _with_driver(run: Run, spec: Raw) -> Raw:
     driver = {"Name": DRIVER, "Options": run.active.options.to_driver_opts()}
     template = spec["TaskTemplate"]
-    mounts = [
-        {**mount, "VolumeOptions": {**(mount.get("VolumeOptions") or {}), "DriverConfig": driver}}
-        if (mount.get("Type"), mount.get("Source")) == ("volume", run.name)
-        else mount
-        for mount in template["ContainerSpec"]["Mounts"]
-    ]
+    mounts = []
+    for mount in template["ContainerSpec"]["Mounts"]:
+        if mount.get("Type") == "volume" and mount.get("Source") == run.name:
+            options = mount.get("VolumeOptions") or {}
+            mounts.append({**mount, "VolumeOptions": {**options, "DriverConfig": driver}})
+        else:
+            mounts.append(mount)
     container = {**template["ContainerSpec"], "Mounts": mounts}
     return {**spec, "TaskTemplate": {**template, "ContainerSpec": container}}
 

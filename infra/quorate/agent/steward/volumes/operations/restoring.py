@@ -43,13 +43,16 @@ def _plan_restore(run: Run) -> None:
     origin = request.origin or run.name
     snapshot = _choose_snapshot(run, origin)
     if replaced and origin != run.name:
-        if replaced.snapshot != snapshot.id or request.zone not in {"", replaced.zone}:
+        other_zone = bool(request.zone) and request.zone != replaced.zone
+        if replaced.snapshot != snapshot.id or other_zone:
             raise Abort(f"volume {run.name} already exists. Pass an unused name to --as")
         run.note(f"{run.name} was already created from {snapshot.id}, and keeps its writes since")
         return
-    latest_first = sorted(registry.named(origin), key=lambda volume: -volume.serial)
-    model = registry.active(origin) or next(iter(latest_first), None)
-    zone = request.zone or (model.zone if model else "")
+    latest = max(registry.named(origin), key=lambda volume: volume.serial, default=None)
+    model = registry.active(origin) or latest
+    zone = request.zone
+    if not zone and model:
+        zone = model.zone
     if not zone:
         refuse_zone(run, f"{origin} has no volume whose zone could be used")
     if not request.zone and model and model.volume_id and model.volume_id not in run.view.ebs:
@@ -65,7 +68,16 @@ def _plan_restore(run: Run) -> None:
         run.effect(f"retire {replaced.volume_id or 'the empty volume'}, which keeps all later writes")
     if replaced and replaced.ready:
         run.note(f"to undo the restore, start with `quorate cluster volume snapshot {run.name} --retired`")
-    for service in (service for service in durable_users(run) if service.replicas != 0):
+    _describe_restarts(run)
+    if problem := _placement_problem(run):
+        run.note(problem)
+    _note_zone_conflicts(run)
+
+
+def _describe_restarts(run: Run) -> None:
+    for service in durable_users(run):
+        if service.replicas == 0:
+            continue
         run.effect(f"restart {service.name} on the restored data")
         run.note(
             f"after the restore, {service.name} is down until it has restarted, and this command does not "
@@ -79,29 +91,40 @@ def _plan_restore(run: Run) -> None:
             )
         if service.may_give_up:
             run.note(f"the restart policy of {service.name} may leave it stopped: then deploy it again")
-    if problem := _placement_problem(run):
-        run.note(problem)
-    _note_zone_conflicts(run)
 
 
 def _choose_snapshot(run: Run, origin: str) -> EbsSnapshot:
     """Return the requested snapshot, or else the latest one of the data that is in use."""
     wanted = run.request.snapshot
     current = run.draft.registry.active(origin)
-    found = [s for s in run.snapshots if s.name == origin and s.completed and wanted in {"", s.id}]
-    if not found:
+    candidates = [snapshot for snapshot in run.snapshots if snapshot.name == origin and snapshot.completed]
+    if wanted:
+        candidates = [snapshot for snapshot in candidates if snapshot.id == wanted]
+    if not candidates:
+        requested_id = f" {wanted!r:.40}" if wanted else ""
         raise Abort(
-            f"{origin} has no completed snapshot{f' {wanted!r:.40}' if wanted else ''}. "
+            f"{origin} has no completed snapshot{requested_id}. "
             f"Check `quorate cluster volume snapshots {origin}`"
         )
-    own = [s for s in found if current and (s.volume_id == current.volume_id or s.id == current.snapshot)]
-    found = [s for s in found if wanted or OF_RETIRED not in s.tags.get(TAG_REQUEST, "")]
-    if not (own or found):
+    of_current = []
+    if current:
+        of_current = [
+            snapshot
+            for snapshot in candidates
+            if snapshot.volume_id == current.volume_id or snapshot.id == current.snapshot
+        ]
+    if of_current:
+        candidates = of_current
+    elif not wanted:
+        candidates = [
+            snapshot for snapshot in candidates if OF_RETIRED not in snapshot.tags.get(TAG_REQUEST, "")
+        ]
+    if not candidates:
         raise Abort(
             f"{origin} has only snapshots of retired volumes. Pass --snapshot with one from `quorate cluster "
             f"volume snapshots {origin}`"
         )
-    return max(own or found, key=lambda snapshot: snapshot.started)
+    return max(candidates, key=lambda snapshot: snapshot.started)
 
 
 def _plan_move(run: Run) -> None:
@@ -150,7 +173,8 @@ def _create(run: Run) -> bool:
     if not run.operation.staged:
         assert request.options is not None
         snapshot = run.operation.snapshot or request.snapshot
-        size = max([request.options.size, *(found.size for found in run.snapshots if found.id == snapshot)])
+        snapshot_sizes = [listed.size for listed in run.snapshots if listed.id == snapshot]
+        size = max([request.options.size, *snapshot_sizes])
         options = replace(request.options, size=size)
         staged = run.draft.stage(run.name, request.zone, options, snapshot=snapshot)
         if request.kind == MOVE:
@@ -167,7 +191,7 @@ def _await_old_writer(run: Run) -> bool:
     holders = [
         volume.holder
         for volume in run.draft.registry.named(run.name)
-        if (volume.role, volume.phase) == (Role.RETIRED, Phase.RELEASE) and run.view.node_of(volume.holder)
+        if volume.role is Role.RETIRED and volume.phase is Phase.RELEASE and run.view.node_of(volume.holder)
     ]
     if holders and run.lasted() >= OLD_WRITER_SECONDS:
         raise Abort(
@@ -193,9 +217,14 @@ def _snapshot(run: Run) -> bool:
 
 
 def _stop(run: Run) -> bool:
-    if not run.active.held and (problem := _placement_problem(run)):
-        raise Abort(problem)  # The first snapshot can take hours.
-    return stop_services(run, durable_users(run)) & release(run, [run.active])
+    if not run.active.held:
+        # Check again, because the first snapshot can take hours.
+        problem = _placement_problem(run)
+        if problem:
+            raise Abort(problem)
+    stopped = stop_services(run, durable_users(run))
+    released = release(run, [run.active])
+    return stopped and released
 
 
 _CREATE = Step(

@@ -95,15 +95,17 @@ class Run:
 
     def write(self, action: VolumeAction, subject: str) -> None:
         """Request a write, and abort if it keeps failing."""
-        if (error := self.view.failure(action)) and self.lasted("failing", subject) >= FAILING_SECONDS:
+        error = self.view.failure(action)
+        if error and self.lasted("failing", subject) >= FAILING_SECONDS:
             raise Abort(f"cannot {subject}: {error}")
         self.draft.do(action)
 
 
 @dataclass(frozen=True)
 class Step:
-    """`advance` returns whether the step is complete. A `final` step is past the point of no return.
+    """One stage of an operation.
 
+    `advance` returns whether the step is complete. A `final` step is past the point of no return.
     `advice` is the next step after a timeout.
     """
 
@@ -117,7 +119,10 @@ class Step:
 
 @dataclass(frozen=True)
 class Procedure:
-    """`plan` validates a request and describes its effects. The steps run only if it has any."""
+    """The definition of one kind of operation.
+
+    `plan` validates a request and describes its effects. The steps run only if it has any.
+    """
 
     plan: Callable[[Run], None]
     steps: Sequence[Step]
@@ -144,6 +149,7 @@ def start_snapshot(run: Run, volume: DurableVolume) -> EbsSnapshot | None:
     if not taken:
         run.write(TakeSnapshot(volume.volume_id, volume.name, tag), f"take a snapshot of {volume.volume_id}")
         return None
+    # Prefer a completed snapshot, and then one that has not failed.
     best = min(taken, key=lambda snapshot: (not snapshot.completed, snapshot.state == "error", snapshot.id))
     if best.state == "error":
         raise Abort(f"EC2 reports that snapshot {best.id} has failed. Repeat the command")

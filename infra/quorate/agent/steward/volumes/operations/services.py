@@ -45,13 +45,15 @@ def tasks_of(run: Run, service: SwarmService) -> list[ServiceTask]:
 def eligible_nodes(run: Run, services: Sequence[SwarmService]) -> list[Node]:
     """Return the nodes with the plugin that could run these services, wherever their volumes are."""
     unconstrained = [replace(service, spec=with_volume_zone(service.spec, "")) for service in services]
-    return [
-        node
-        for node in run.view.nodes
-        if node.ready and node.availability == "active" and node.has_volume_plugin
-        if node.instance and node.instance not in run.view.leaving and node.labels.get(LABEL_ZONE)
-        if all(may_run_on(service, node) for service in unconstrained)
-    ]
+    eligible = []
+    for node in run.view.nodes:
+        if not node.ready or node.availability != "active" or not node.has_volume_plugin:
+            continue
+        if not node.instance or node.instance in run.view.leaving or not node.labels.get(LABEL_ZONE):
+            continue
+        if all(may_run_on(service, node) for service in unconstrained):
+            eligible.append(node)
+    return eligible
 
 
 def require_restartable(run: Run, service: SwarmService) -> None:
@@ -66,16 +68,19 @@ def require_restartable(run: Run, service: SwarmService) -> None:
             f"{service.name} is global, a job or has finished, so it cannot be stopped and restarted. "
             "Remove the service first, and deploy it again afterwards"
         )
-    if per_slot and max(slots, default=0) > service.replicas > 0:
+    highest_slot = max(slots, default=0)
+    if per_slot and 0 < service.replicas < highest_slot:
         raise Abort(
             f"a restart would renumber the slots of {service.name}, and so change their volumes. "
-            f"Scale it to {max(slots)} first"
+            f"Scale it to {highest_slot} first"
         )
 
 
 def stop_services(run: Run, services: Sequence[SwarmService]) -> bool:
     """Scale the services to zero, and return whether their tasks have stopped on all responsive nodes."""
-    for service in (service for service in services if service.replicas != 0):
+    for service in services:
+        if service.replicas == 0:
+            continue
         if service.id not in run.operation.stopped:
             require_restartable(run, service)
             run.update(stopped={**run.operation.stopped, service.id: intended_count(service)})
@@ -95,7 +100,9 @@ def start_services(run: Run) -> bool:
     waiting = [service for service in run.view.services if service.id in stopped and service.replicas == 0]
     for service in waiting:
         update_service(run, service, started_spec(run.draft, service, stopped[service.id], run.name))
-    return not stopped or (not waiting and run.lasted("started") >= SETTLE_SECONDS)
+    if not stopped:
+        return True
+    return not waiting and run.lasted("started") >= SETTLE_SECONDS
 
 
 def update_service(run: Run, service: SwarmService, spec: Raw) -> None:

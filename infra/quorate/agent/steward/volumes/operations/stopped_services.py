@@ -19,13 +19,14 @@ from quorate.swarm.state.reduced_count import counted_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_zone import with_volume_zone
 
-_LABEL = re.compile(rf"([1-9][0-9]{{0,8}})/({VOLUME_NAME.pattern})")
+_LABEL = re.compile(rf"(?P<replicas>[1-9][0-9]{{0,8}})/(?P<name>{VOLUME_NAME.pattern})")
 
 
 def stopped_spec(service: SwarmService, replicas: int, name: str) -> Raw:
     """Return the spec without tasks, and with the label that stores `replicas` and the volume's name."""
     spec = counted_spec(service, 0)
-    return {**spec, "Labels": {**(spec.get("Labels") or {}), LABEL_STOPPED: f"{replicas}/{name}"}}
+    labels = spec.get("Labels") or {}
+    return {**spec, "Labels": {**labels, LABEL_STOPPED: f"{replicas}/{name}"}}
 
 
 def started_spec(draft: VolumeDraft, service: SwarmService, replicas: int, name: str) -> Raw:
@@ -48,8 +49,8 @@ def watch_stopped_services(draft: VolumeDraft) -> None:
                     "follow it, or run `quorate cluster volume cancel`"
                 )
                 _wait(draft, service, request.name, reason)
-            elif found := _LABEL.fullmatch(service.labels.get(LABEL_STOPPED, "")):
-                _start(draft, service, int(found[1]), found[2])
+            elif label := _LABEL.fullmatch(service.labels.get(LABEL_STOPPED, "")):
+                _start(draft, service, int(label["replicas"]), label["name"])
 
 
 def _start(draft: VolumeDraft, service: SwarmService, replicas: int, name: str) -> None:
@@ -62,14 +63,16 @@ def _start(draft: VolumeDraft, service: SwarmService, replicas: int, name: str) 
         remedy = f"Deploy the service with `driver: {DRIVER}`, and remove the local volume from its node"
         _wait(draft, service, name, f"its import was cut short after the copy. {remedy}")
     else:
-        draft.do(action := UpdateService(service, started_spec(draft, service, replicas, name)))
+        action = UpdateService(service, started_spec(draft, service, replicas, name))
+        draft.do(action)
         error = draft.view.failure(action)
         _wait(draft, service, name, f"cannot start the service: {error}" if error else "starting the service")
 
 
 def _wait(draft: VolumeDraft, service: SwarmService, name: str, reason: str) -> None:
     if service.replicas == 0:
-        draft.waiting[name], draft.stopped_services[name] = reason, service.name
+        draft.waiting[name] = reason
+        draft.stopped_services[name] = service.name
 
 
 def _without_label(spec: Raw) -> Raw:
