@@ -19,7 +19,10 @@ JOIN_SHARE = 0.1  # the same while nodes join
 
 @dataclass
 class AddressCounter:
-    """Counts periodically, and when a node joins. `count` is None until then, and after a failed read."""
+    """The leader's count of overlay addresses, refreshed periodically and when a node joins.
+
+    `count` is None before the first read, and after a failed one.
+    """
 
     networks: Networks
     clock: Callable[[], float]
@@ -33,13 +36,16 @@ class AddressCounter:
         """Count again if it is due or forced."""
         began = self.clock()
         ids = frozenset(node.id for node in nodes if node.ready)
-        if not force and began < self._counted_at + self._interval(joined=not ids <= self._counted_nodes):
+        joined = not ids.issubset(self._counted_nodes)
+        if not force and began < self._counted_at + self._interval(joined=joined):
             return
         self.count = None
-        found = AddressCount(self.networks.count())
-        self._without_ingress = self._find_without_ingress(found.ingress, nodes)
-        self.count = AddressCount(found.networks, self._without_ingress)
-        self._counted_at, self._duration, self._counted_nodes = began, self.clock() - began, ids
+        count = AddressCount(self.networks.count())
+        self._without_ingress = self._find_without_ingress(count.ingress, nodes)
+        self.count = AddressCount(count.networks, self._without_ingress)
+        self._counted_at = began
+        self._duration = self.clock() - began
+        self._counted_nodes = ids
 
     def _interval(self, *, joined: bool) -> float:
         if self.count is None:
@@ -57,9 +63,13 @@ class AddressCounter:
         enough, because it lags and can be partitioned. Swarm retries only when a node is updated or gets a
         task, so a node can stay without an address after others were freed.
         """
-        if ingress is None or not ingress.size or (ingress.free >= 0 and not self._without_ingress):
+        if ingress is None or not ingress.size:
+            return frozenset()
+        shortfall = max(0, -ingress.free)
+        if not shortfall and not self._without_ingress:
             return frozenset()
         peers = self.networks.peers(ingress.id)
         absent = {node.id for node in nodes if node.ready and node.address not in peers}
         newest_first = [node for node in reversed(ingress.all_nodes) if node in absent]
-        return frozenset(newest_first[: max(0, -ingress.free)]) | (self._without_ingress & absent)
+        still_absent = self._without_ingress & absent
+        return frozenset(newest_first[:shortfall]) | still_absent

@@ -24,11 +24,12 @@ def address_warnings(snapshot: Snapshot) -> Iterator[ReportedWarning]:
     for node in snapshot.nodes:
         if node.id in count.without_ingress and count.ingress:
             retry = f"Run `docker node update {node.id}` to assign one"
+            remedy = count.ingress.remedy if count.ingress.free < 0 else retry
             yield ReportedWarning(
                 NO_INGRESS,
                 node.instance or node.id,
                 f"node {node.hostname_or_id} has no address on {count.ingress.title}, so it cannot serve "
-                f"published ports. {count.ingress.remedy if count.ingress.free < 0 else retry}",
+                f"published ports. {remedy}",
             )
 
 
@@ -56,6 +57,8 @@ def _waiting(network: NetworkUse) -> str:
     if not count:
         return ""
     more = len(names) - MAX_NAMED_SERVICES
-    services = ", ".join(names[:MAX_NAMED_SERVICES]) + (f" and {more} more" if more > 0 else "")
+    services = ", ".join(names[:MAX_NAMED_SERVICES])
+    if more > 0:
+        services += f" and {more} more"
     verb = "stays" if count == 1 else "stay"
     return f"{counted(count, 'task')} of {services} {verb} in the state `new`. "

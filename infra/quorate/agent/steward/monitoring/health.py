@@ -33,11 +33,13 @@ class LeaderPass:
 def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     """Return the metrics that need no further reads."""
     voters = [node for node in latest.snapshot.nodes if node.reachability is not None]
-    margin = tolerated_nodes(len(voters)) - sum(not node.reachable for node in voters)
+    unreachable = [node for node in voters if not node.reachable]
+    margin = tolerated_nodes(len(voters)) - len(unreachable)
     by_zone = Counter(node.labels.get(LABEL_ZONE) for node in voters if node.reachable)
     # A manager without a zone label could be in the largest zone.
     unlabelled = by_zone.pop(None, 0)
-    largest, *others = sorted(by_zone.values(), reverse=True) or [0]
+    zone_sizes = sorted(by_zone.values(), reverse=True) if by_zone else [0]
+    largest, *others = zone_sizes
     loss = worst_loss((largest + unlabelled, *others), Goal(latest.plan.survive))
     values: dict[Metric, float] = {
         Metric.LEADER_PRESENT: int(latest.writable),
@@ -45,9 +47,11 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
         Metric.QUORUM_MARGIN: margin,
         Metric.SURVIVAL_GOAL_MET: int(loss <= margin),
     }
-    if (groups := latest.snapshot.groups) is not None:
+    groups = latest.snapshot.groups
+    if groups is not None:
         pools = [groups[pool.group] for pool in latest.plan.pools if pool.group in groups]
-        serving = {instance.id for group in pools for instance in group.instances if instance.in_service}
+        workers = (instance for group in pools for instance in group.instances)
+        serving = {instance.id for instance in workers if instance.in_service}
         ready = {node.instance for node in latest.snapshot.nodes if node.ready}
         values[Metric.UNRESPONSIVE_WORKERS] = len(serving - ready)
     if latest.services_below_count is not None:
@@ -60,7 +64,8 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
 
 
 def _volume_metrics(snapshot: Snapshot) -> dict[Metric, float]:
-    if (volumes := snapshot.reported_volumes) is None:
+    volumes = snapshot.reported_volumes
+    if volumes is None:
         return {}
     values: dict[Metric, float] = {
         Metric.TASKS_WAITING_FOR_VOLUME: sum(waits_long(volume, snapshot.utc) for volume in volumes),

@@ -105,7 +105,8 @@ class Monitor:
 
     def _has_raft_log(self) -> bool:
         """Tell a manager from a node that awaits its promotion, which cannot query the leader either."""
-        return any(self.environment.certificate.parents[1].glob("raft/wal-*"))
+        swarm_directory = self.environment.certificate.parent.parent
+        return any(swarm_directory.glob("raft/wal-*"))
 
     @cached_property
     def _aws_events(self) -> AwsEvents:

@@ -46,7 +46,9 @@ class Probes:
         except Unknown as error:
             self.journal.warning(f"cannot count failed launches: {error}", once="launch metric")
         values |= self._image_age(latest.snapshot)
-        return values | (self._backup_metrics() if latest.plan.backup else {})
+        if latest.plan.backup:
+            values |= self._backup_metrics()
+        return values
 
     def _image_age(self, snapshot: Snapshot) -> dict[Metric, float]:
         """Look up each instance once. While that fails, the known images can only raise the alarm."""
@@ -68,11 +70,12 @@ class Probes:
                 self._full_at[name] = snapshot.utc
             else:
                 since = self._full_at.get(name, snapshot.utc - LAUNCH_HISTORY_SECONDS)
-                failing += bool(group.launches_nothing or self.aws.launch_failure(name, since))
+                if group.launches_nothing or self.aws.launch_failure(name, since):
+                    failing += 1
         return failing
 
     def _backup_metrics(self) -> dict[Metric, float]:
-        """Without a backup, the age counts from the first read.
+        """Return the last backup's age and status. Without a backup, the age counts from the first read.
 
         If a read fails, the age of the last known backup keeps growing, so that its alarm still fires.
         """
@@ -80,7 +83,7 @@ class Probes:
         try:
             self._backup = BackupRequests(self.aws, self.table).progress().status
             self._backups_since = self._backups_since or self.clock()
-            values[Metric.BACKUP_FAILING] = int(bool(self._backup.failure))
+            values[Metric.BACKUP_FAILING] = 1 if self._backup.failure else 0
         except Unknown as error:
             self.journal.warning(f"cannot read the backup status: {error}", once="backup metric")
         if since := self._backup.last_at or self._backups_since:

@@ -56,7 +56,8 @@ class Publisher:
         if self.clock() - self._plan_at >= READ_SECONDS:
             with suppress(Unknown):
                 plan = CoordinationTable(self.aws, self.user_data.table).read_plan()
-                self._enabled, self._plan_at = bool(plan and plan.monitoring), self.clock()
+                self._enabled = bool(plan and plan.monitoring)
+                self._plan_at = self.clock()
         if self._enabled:
             self._publish({Metric.LEADER_PRESENT: 0})
 
@@ -65,4 +66,5 @@ class Publisher:
             self.file.write(self.user_data.cluster, values)
         except OSError as error:
             self.journal.warning(f"cannot write the Prometheus metrics: {error}", once="metrics file")
-        self.aws.put_metrics(namespace(self.user_data.cluster), {str(k): v for k, v in values.items()})
+        by_name = {str(metric): value for metric, value in values.items()}
+        self.aws.put_metrics(namespace(self.user_data.cluster), by_name)

@@ -47,7 +47,7 @@ class JobWarnings:
         if self.clock() < self._check_at:
             return
         jobs = [service for service in self.engine.services() if service.is_job]
-        affected = jobs and counts_finished_jobs(nodes)
+        affected = bool(jobs) and counts_finished_jobs(nodes)
         self.warnings = tuple(self._reservation_warnings(jobs)) if affected else ()
         # Swarm never starts the tasks of a scheduled job.
         unscheduled = any(not schedule_of(job) for job in jobs)

@@ -13,6 +13,8 @@ OUTAGE_SECONDS = 30.0  # longer than an election
 
 @dataclass
 class LeaderEvents:
+    """One manager's record of elections and outages. `instance` is that manager's instance ID."""
+
     journal: Journal
     instance: str
     engine_responds: Callable[[], bool] = lambda: True
@@ -29,10 +31,11 @@ class LeaderEvents:
             if not self._outage and now - self._missing_since >= OUTAGE_SECONDS:
                 self._record_outage()
             return
+        action = "lead" if leads else "follow"
         if self._outage and self._engine_failed:
-            self._record("lead" if leads else "follow", "engine-restored", "its Docker Engine responds again")
+            self._record(action, "engine-restored", "its Docker Engine responds again")
         elif self._outage:
-            self._record("lead" if leads else "follow", "quorum-restored", "reaches a quorum again")
+            self._record(action, "quorum-restored", "reaches a quorum again")
         elif leads and self._led is None:
             self._record("lead", "steward-started", "the steward started on the leader")
         elif leads and not self._led:
@@ -42,7 +45,8 @@ class LeaderEvents:
         self._outage = False
 
     def _record_outage(self) -> None:
-        self._outage, self._engine_failed = True, not self.engine_responds()
+        self._engine_failed = not self.engine_responds()
+        self._outage = True
         if self._engine_failed:
             self._record("lose-leader", "engine-unavailable", "its own Docker Engine does not respond")
         else:

@@ -42,7 +42,8 @@ class NodeListWriter:
         age = self.clock() - self._tried_at
         try:
             nodes = list_nodes(snapshot, loads)
-            if nodes == self._last and not (proved and age >= _REFRESH_SECONDS):
+            needs_refresh = proved and age >= _REFRESH_SECONDS
+            if nodes == self._last and not needs_refresh:
                 return math.inf
             if age < self._interval:
                 return self._interval - age
@@ -53,10 +54,12 @@ class NodeListWriter:
         except Exception as error:  # noqa: BLE001 - an older stack denies the write, and nothing depends on it
             message = f"cannot write the node list: {describe_error(error)}"
             self.journal.warning(f"{message}. If access is denied, run `pulumi up`", once="node list")
-            self._last, self._interval = None, min(2 * self._interval, REPORT_SECONDS)
+            self._last = None
+            self._interval = min(2 * self._interval, REPORT_SECONDS)
         else:
             self.journal.forget("node list")
-            self._last, self._interval = nodes, max(_MIN_SECONDS, len(document) / _BYTES_PER_SECOND)
+            self._last = nodes
+            self._interval = max(_MIN_SECONDS, len(document) / _BYTES_PER_SECOND)
         self._tried_at = self.clock()
         return math.inf
 
@@ -90,17 +93,20 @@ def list_nodes(snapshot: Snapshot, loads: Mapping[str, NodeLoad]) -> tuple[Liste
 
 def with_job_tasks(loads: Mapping[str, NodeLoad], states: Iterable[ServiceState]) -> dict[str, NodeLoad]:
     """Add the running tasks of jobs, which `Demand` omits because their desired state is `complete`."""
-    found = dict(loads)
-    for task in (slot.task for state in states for slot in state.slots):
-        if task.wanted == "complete" and task.state == "running" and (load := found.get(task.node)):
+    totals = dict(loads)
+    tasks = (slot.task for state in states for slot in state.slots)
+    for task in tasks:
+        if task.wanted != "complete" or task.state != "running":
+            continue
+        if load := totals.get(task.node):
             reserved = (task.template.get("Resources") or {}).get("Reservations") or {}
-            found[task.node] = replace(
+            totals[task.node] = replace(
                 load,
                 tasks=load.tasks + 1,
                 reserved_cpus=load.reserved_cpus + reserved.get("NanoCPUs", 0),
                 reserved_memory=load.reserved_memory + reserved.get("MemoryBytes", 0),
             )
-    return found
+    return totals
 
 
 def _manager_status(node: Node) -> str:

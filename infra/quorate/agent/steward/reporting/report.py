@@ -48,6 +48,8 @@ CHANGE_SECONDS = 1.0  # minimum interval between reports while the cluster is ch
 SHORTEST_SECONDS = 0.1  # minimum delay before a poll that is scheduled for a report
 SERVICES_SECONDS = 10.0  # minimum interval between two checks of all services
 SHARE_OF_TIME = 0.01  # maximum share of the leader's time spent listing all tasks
+_FAILED_CHECK_SECONDS = 3 * SERVICES_SECONDS  # the interval after a failed check of the services
+_MAX_VERSION_CHARACTERS = 40
 
 
 @dataclass
@@ -69,7 +71,8 @@ class Reporter:
     crash_looping_services: int | None = None
 
     def __post_init__(self) -> None:
-        self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
+        self._reads = Isolation(self.clock)
+        self._writes = Isolation(self.clock)
         self._watch = ServiceWatch(self.journal)
         self._node_list = NodeListWriter(self.leadership, self.journal, self.clock)
         self._services: ReportedServices | None = None
@@ -105,7 +108,7 @@ class Reporter:
         interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
         left = interval - (self.clock() - self._written_at)
         # `scale` and `roll` are waiting for a node that has become schedulable.
-        if left > 0 and (self._last is None or _schedulable(new) <= _schedulable(self._last)):
+        if left > 0 and not self._has_newly_schedulable_node(new):
             return max(left, SHORTEST_SECONDS)
         try:
             self.leadership.prove(snapshot.node_id)
@@ -119,8 +122,12 @@ class Reporter:
         self.writable = True
         self.leadership.table.write_report(replace(new, epoch=self.leadership.epoch or 0))
         self.journal.forget("report")
-        self._last, self._written_at = content, self.clock()
+        self._last = content
+        self._written_at = self.clock()
         return REPORT_SECONDS
+
+    def _has_newly_schedulable_node(self, report: Report) -> bool:
+        return self._last is not None and bool(_schedulable(report) - _schedulable(self._last))
 
     def _check_writable(self, snapshot: Snapshot) -> None:
         if self.clock() - self._probed_at >= REPORT_SECONDS:
@@ -140,8 +147,10 @@ class Reporter:
     def _check_services(self, snapshot: Snapshot) -> None:
         began = self.clock()
         # If the read fails, it is not repeated at once and its old findings are not reported as current.
-        self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
-        self.services_below_count, self._fragile = None, FragileServices()
+        self._services_due = began + _FAILED_CHECK_SECONDS
+        self._service_warnings = ()
+        self.services_below_count = None
+        self._fragile = FragileServices()
         self.crash_looping_services = None
         self._services = None
         self._loads = {}
@@ -167,12 +176,17 @@ def compose(
     for node in nodes:
         if not node.member:
             workers[node.labels.get(LABEL_POOL, "")].append(node)
-    resting = [
-        (node.hostname_or_id, reason)
-        for nodes in workers.values()
-        for node in nodes
-        if (reason := _unschedulable_reason(snapshot, node))
-    ]
+    pools = []
+    resting = []
+    for pool, pool_nodes in sorted(workers.items()):
+        schedulable = {}
+        for node in pool_nodes:
+            reason = _unschedulable_reason(snapshot, node)
+            schedulable[node.instance or node.id] = not reason
+            if reason:
+                resting.append((node.hostname_or_id, reason))
+        pools.append(ReportedPool(pool, schedulable))
+    slots_by_zone = Counter(str(slot.zone) for slot in plan.slots)
     return Report(
         at=snapshot.utc,
         cluster_id=snapshot.cluster_id,
@@ -180,7 +194,7 @@ def compose(
         epoch=0,
         reader=READER,
         survive=plan.survive,
-        planned=dict(sorted(Counter(str(slot.zone) for slot in plan.slots).items())),
+        planned=dict(sorted(slots_by_zone.items())),
         managers=tuple(
             ReportedManager(
                 node.hostname_or_id,
@@ -192,12 +206,7 @@ def compose(
             for node in sorted(nodes, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
             if node.member
         ),
-        pools=tuple(
-            ReportedPool(
-                pool, {node.instance or node.id: not _unschedulable_reason(snapshot, node) for node in nodes}
-            )
-            for pool, nodes in sorted(workers.items())
-        ),
+        pools=tuple(pools),
         resting=dict(sorted(resting)[:MAX_NAMES]),
         notes=shortened_texts(note.text for note in decision.notes),
         troubles=shortened_texts(troubles),
@@ -216,7 +225,10 @@ def compose(
 
 
 def _schedulable(report: Report) -> set[str]:
-    return {instance for pool in report.pools for instance, active in pool.nodes.items() if active}
+    instances: set[str] = set()
+    for pool in report.pools:
+        instances.update(instance for instance, active in pool.nodes.items() if active)
+    return instances
 
 
 def _ingress(snapshot: Snapshot) -> ReportedIngress:
@@ -230,9 +242,11 @@ def _ingress(snapshot: Snapshot) -> ReportedIngress:
 def _versions(snapshot: Snapshot) -> tuple[ReportedVersions, ...]:
     agents = {**snapshot.inventories.agents, snapshot.instance_id: __version__}
     instances: dict[tuple[str, str | None], list[str]] = defaultdict(list)
-    for instance, engine in sorted({n.instance: n.engine for n in snapshot.nodes if n.instance}.items()):
-        instances[engine[:40], agents.get(instance)].append(instance)
-    return tuple(ReportedVersions(*versions, tuple(ids)) for versions, ids in instances.items())
+    engines = {node.instance: node.engine for node in snapshot.nodes if node.instance}
+    for instance, engine in sorted(engines.items()):
+        versions = (engine[:_MAX_VERSION_CHARACTERS], agents.get(instance))
+        instances[versions].append(instance)
+    return tuple(ReportedVersions(engine, agent, tuple(ids)) for (engine, agent), ids in instances.items())
 
 
 def _awaited(snapshot: Snapshot) -> dict[str, str]:
@@ -242,7 +256,8 @@ def _awaited(snapshot: Snapshot) -> dict[str, str]:
         return {}
     if snapshot.groups is None:
         return {node.instance: "AWS does not list its group" for node in snapshot.nodes if node.instance}
-    return dict(sorted(TargetsView(ClusterView(snapshot, plan, snapshot.groups)).awaited.items()))
+    targets = TargetsView(ClusterView(snapshot, plan, snapshot.groups))
+    return dict(sorted(targets.awaited.items()))
 
 
 def find_fragile(now: Occupancy, utc: float) -> FragileServices:

@@ -13,12 +13,14 @@ from quorate.swarm.state.demand import Demand
 
 def role_warnings(demand: Demand, plan: Plan | None) -> Iterator[ReportedWarning]:
     """Yield at most one warning for each service. `deploy` refuses the same mistakes in advance."""
-    requests = [
-        (service, role)
-        for service in demand.services
+    requests = []
+    for service in demand.services:
         # The runs of a scheduled job are copies of it.
-        if not service.run_of and (role := rules.requested_role(service)) is not None
-    ]
+        if service.run_of:
+            continue
+        requested = rules.requested_role(service)
+        if requested is not None:
+            requests.append((service, requested))
     if plan is None or not requests:
         return
     roles = {role.name for role in plan.service_roles}

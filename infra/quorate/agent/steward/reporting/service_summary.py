@@ -11,21 +11,29 @@ from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.service_state import Phase, ServiceState
 from quorate.swarm.state.stacks import LABEL_STACK
 
+_MAX_STACK_CHARACTERS = 64
+
 
 def summarize_services(demand: Demand, states: Mapping[str, ServiceState]) -> ReportedServices:
-    """`states` has every service that `demand` does not show to be healthy, by ID."""
+    """Count the services. `states` has those that `demand` does not show to be healthy, by ID."""
     phases = Counter[Phase]()
     failed_jobs = []
-    for service in (service for service in demand.services if not service.run_of):
-        state = states.get(service.id)
-        phase = state.phase if state else Phase.RUNNING if demand.running.get(service.id) else Phase.IDLE
+    for service in demand.services:
+        if service.run_of:
+            continue
+        if state := states.get(service.id):
+            phase = state.phase
+        elif demand.running.get(service.id):
+            phase = Phase.RUNNING
+        else:
+            phase = Phase.IDLE
         phases[phase] += 1
         # The scheduler has its own warnings.
         if phase is Phase.FAILED and service.is_job and not schedule_of(service):
             failed_jobs.append(service.name)
-    stacks = {stack for service in demand.services if (stack := service.labels.get(LABEL_STACK))}
+    stacks = {service.labels[LABEL_STACK] for service in demand.services if service.labels.get(LABEL_STACK)}
     return ReportedServices(
         states={phase.value: phases[phase] for phase in Phase if phases[phase]},
-        stacks=shortened_texts(stack[:64] for stack in sorted(stacks)),
+        stacks=shortened_texts(stack[:_MAX_STACK_CHARACTERS] for stack in sorted(stacks)),
         failed_jobs=shortened_texts(sorted(failed_jobs)),
     )

@@ -64,12 +64,15 @@ def _below_count(
             # A failed task stays listed after its node has been drained.
             active = {node.id for node in demand.occupancy.nodes if node.ready and node.active}
             desired = sum(slot.phase is not Phase.FAILED or slot.name in active for slot in state.slots)
-        reason = task_error(state.task) if state.task and state.phase is Phase.CRASH_LOOPING else state.cause
+        reason = state.cause
+        if state.task and state.phase is Phase.CRASH_LOOPING:
+            reason = task_error(state.task)
     if ready < desired and not service.is_job:
+        detail = f": {reason}" if reason else ""
         yield ReportedWarning(
             BELOW_COUNT,
             service.name,
-            f"service {service.name} is running {ready}/{desired} tasks{f': {reason}' if reason else ''}. "
+            f"service {service.name} is running {ready}/{desired} tasks{detail}. "
             f"Run `quorate cluster docker -- service ps --no-trunc {service.name}`",
         )
 

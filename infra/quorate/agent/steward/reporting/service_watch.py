@@ -40,16 +40,22 @@ class ServiceWatch:
         A job's runs have no state of their own: the latest one determines that of the job.
         """
         runs = [service for service in demand.services if service.run_of]
-        services = [s for s in demand.services if not s.run_of and _needs_history(s, demand, now)]
+        services = [
+            service
+            for service in demand.services
+            if not service.run_of and _needs_history(service, demand, now)
+        ]
         tasks: dict[str, list[ServiceTask]] = defaultdict(list)
-        for task in engine.task_history([service.id for service in (*services, *runs)]) if services else ():
-            tasks[task.service].append(task)
+        if services:
+            for task in engine.task_history([service.id for service in (*services, *runs)]):
+                tasks[task.service].append(task)
         active = {node.id for node in demand.occupancy.nodes if node.ready and node.active}
         states = {}
         for service in services:
             history = tasks[service.id]
             if own_runs := [run for run in runs if run.run_of == service.name]:
-                history = [*history, *(task for run in own_runs for task in tasks[run.id])]
+                run_tasks = [task for run in own_runs for task in tasks[run.id]]
+                history = history + run_tasks
             else:
                 history = [*self._forgotten(service, history, active, now), *history]
             states[service.id] = service_state(service, history, now, own_runs)
@@ -67,20 +73,32 @@ class ServiceWatch:
         version, before = self._last[service.id]
         listed = {task.id for task in tasks}
         present = {slot_name(service, task) for task in tasks}
-        for slot in (slot for slot in before.slots if slot.name in present):
+        for slot in before.slots:
+            if slot.name not in present:
+                continue
             yield from (task for task in slot.failures[-MAX_FAILURES:] if task.id not in listed)
             # Unless the service or the node has changed, Swarm replaces a task only after it has ended.
-            task, unchanged = slot.task, version == service.version and slot.task.node in active
-            if task.id not in listed and task not in slot.failures and unchanged and not is_periodic(service):
+            task = slot.task
+            unchanged = version == service.version and task.node in active
+            vanished = task.id not in listed and task not in slot.failures
+            if vanished and unchanged and not is_periodic(service):
                 yield replace(task, state="failed", wanted="shutdown", error=FORGOTTEN, changed=now)
 
     def _record(self, service: SwarmService, state: ServiceState | None) -> None:
-        was_looping = service.id in self._last and self._last[service.id][1].phase is Phase.CRASH_LOOPING
+        was_looping = False
+        if service.id in self._last:
+            _, before = self._last[service.id]
+            was_looping = before.phase is Phase.CRASH_LOOPING
         if state and state.phase is Phase.CRASH_LOOPING:
             if not was_looping:
                 self.journal.event(EventKind.SERVICE, "crash-loop", service.name, "task-failed", state.cause)
         elif was_looping:
-            phase = state.phase if state else Phase.RUNNING if service.replicas != 0 else Phase.IDLE
+            if state:
+                phase = state.phase
+            elif service.replicas == 0:
+                phase = Phase.IDLE
+            else:
+                phase = Phase.RUNNING
             self.journal.event(
                 EventKind.SERVICE, "end-crash-loop", service.name, phase, f"its state is {phase}"
             )

@@ -49,7 +49,8 @@ class StatusFile:
                 "spread": dict(sorted(spread.items())),
                 "done": done,
                 "notes": [
-                    {"about": n.about, "tone": n.tone, "text": n.text, "code": n.code} for n in decision.notes
+                    {"about": note.about, "tone": note.tone, "text": note.text, "code": note.code}
+                    for note in decision.notes
                 ],
                 "troubles": troubles,
                 "warnings": [vars(warning) for warning in decision.warnings],
