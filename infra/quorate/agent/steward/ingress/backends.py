@@ -29,7 +29,9 @@ def find_backends(
         networks = {attachment.get("Target") for attachment in _attachments(proxy)}
         for name in dict.fromkeys(_SERVER.findall(_routes(proxy, read_config))):
             matches = [service for service in services if _has_name(service, name, networks)]
-            stacks = {each.labels.get(LABEL_STACK, each.name) for each in matches if each.replicas != 0}
+            stacks = {
+                service.labels.get(LABEL_STACK, service.name) for service in matches if service.replicas != 0
+            }
             names = tuple(sorted(service.name for service in matches))
             yield ProxyBackend(proxy.name, name, names, ambiguous=len(stacks) > 1)
 
@@ -37,20 +39,27 @@ def find_backends(
 def _routes(proxy: SwarmService, read_config: Callable[[str], bytes]) -> str:
     """Return the routes with the proxy's variables expanded, or an empty string for another service."""
     container = proxy.template.get("ContainerSpec") or {}
-    variables = dict(entry.partition("=")[::2] for entry in container.get("Env") or ())
+    variables = {}
+    for entry in container.get("Env") or ():
+        name, _, value = entry.partition("=")
+        variables[name] = value
     for config in container.get("Configs") or ():
         if (config.get("File") or {}).get("Name") == _ROUTES_FILE:
             text = read_config(config["ConfigID"]).decode(errors="replace")
-            return _VARIABLE.sub(lambda found: variables.get(found[1], ""), text)
+            return _VARIABLE.sub(lambda match: variables.get(match[1], ""), text)
     return ""
 
 
 def _has_name(service: SwarmService, name: str, networks: set[object]) -> bool:
-    return not service.run_of and any(
-        attachment.get("Target") in networks
-        and name.lower() in map(str.lower, [service.name, *(attachment.get("Aliases") or ())])
-        for attachment in _attachments(service)
-    )
+    if service.run_of:
+        return False
+    for attachment in _attachments(service):
+        if attachment.get("Target") not in networks:
+            continue
+        aliases = attachment.get("Aliases") or ()
+        if any(alias.lower() == name.lower() for alias in (service.name, *aliases)):
+            return True
+    return False
 
 
 def _attachments(service: SwarmService) -> Sequence[Raw]:

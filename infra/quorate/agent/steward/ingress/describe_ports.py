@@ -16,22 +16,18 @@ def describe_ports(targets: TargetsView, now: Occupancy) -> SwarmIngress:
     alive = {task.service for task in now.tasks}
     publishing = {port.service for port in snapshot.ingress.published}
     labelled = [node for node in snapshot.nodes if has_label(node)]
+    without_tasks = [
+        service.name for service in now.services if service.name in publishing and service.id not in alive
+    ]
+    by_listener = {}
+    for listener in targets.listeners:
+        instances = [f"{node.instance}" for node in labelled if listener in targets.planned(node)]
+        by_listener[listener.name] = tuple(sorted(instances))
     return SwarmIngress(
         listeners=targets.view.plan.listeners,
         published=snapshot.ingress.published,
-        without_tasks=tuple(
-            sorted(
-                service.name
-                for service in now.services
-                if service.name in publishing and service.id not in alive
-            )
-        ),
-        labelled={
-            listener.name: tuple(
-                sorted(f"{node.instance}" for node in labelled if listener in targets.planned(node))
-            )
-            for listener in targets.listeners
-        },
+        without_tasks=tuple(sorted(without_tasks)),
+        labelled=by_listener,
         backends=snapshot.ingress.backends,
     )
 
@@ -44,9 +40,8 @@ def forecast_leaving(targets: TargetsView, nodes: Sequence[Node]) -> tuple[str, 
     listeners = list(dict.fromkeys(listener for node in inside for listener in targets.concerned(node)))
     names = ", ".join(node.hostname_or_id for node in inside)
     delay = targets.view.plan.deregistration_seconds
-    return (
-        (
-            f"{names} would leave the load balancer first, and keep serving for the {delay} s "
-            f"deregistration delay{own_health_note(listeners)}"
-        ),
+    message = (
+        f"{names} would leave the load balancer first, and keep serving for the {delay} s "
+        f"deregistration delay{own_health_note(listeners)}"
     )
+    return (message,)

@@ -73,7 +73,8 @@ def _change_of_label(
     serves = should_serve(host) or targets.serves_for_successor(host, node)
     # These cases bypass the steward's drain: a manual drain, a manual promotion, and a terminating manager
     # that is still a Raft member.
-    unfit = node.availability == "drain" or not serves or (node.member and host.pool is not None)
+    promoted_worker = node.member and host.pool is not None
+    unfit = node.availability == "drain" or promoted_worker or not serves
     if unfit or not targets.planned(node):
         return LeaveIngress(node.id, snapshot.utc) if targets.is_in(node) else None
     if has_label(node) or not node.ready or node.availability != "active" or may_be_left(node):

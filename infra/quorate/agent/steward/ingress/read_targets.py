@@ -32,9 +32,9 @@ class RecentTargets:
         now = self.clock()
         changed = self.aws.changed_target_groups
         self._responses = {
-            key: entry
-            for key, entry in self._responses.items()
-            if now - entry[0] < REUSE_SECONDS and key not in changed
+            key: (read_at, response)
+            for key, (read_at, response) in self._responses.items()
+            if now - read_at < REUSE_SECONDS and key not in changed
         }
         self.aws.changed_target_groups = frozenset()
         if target_group not in self._responses:
@@ -42,7 +42,8 @@ class RecentTargets:
                 self._responses[target_group] = now, self.aws.target_states(target_group)
             except Unknown as error:
                 self._responses[target_group] = now, error
-        if isinstance(response := self._responses[target_group][1], Exception):
+        _, response = self._responses[target_group]
+        if isinstance(response, Exception):
             raise response
         return response
 
@@ -60,8 +61,8 @@ def read_ingress(
 
     Raises Unknown if the engine does not respond.
     """
-    wanted = requests is not None and requests.check is not None and requests.check.kind == PORTS
-    if plan is None or not (plan.listeners or wanted):
+    ports_requested = requests is not None and requests.check is not None and requests.check.kind == PORTS
+    if plan is None or not (plan.listeners or ports_requested):
         return IngressState()
     targets = {}
     deleted = set()
@@ -86,5 +87,5 @@ def read_ingress(
         starting=frozenset(
             task.node for task in tasks if task.wanted in {"ready", "running"} and task.state != "running"
         ),
-        backends=tuple(find_backends(services, engine.config_data)) if wanted else (),
+        backends=tuple(find_backends(services, engine.config_data)) if ports_requested else (),
     )

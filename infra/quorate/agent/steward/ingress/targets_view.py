@@ -122,10 +122,8 @@ class TargetsView:
         if checking := [listener for listener in concerned if self.awaits_failed_check(listener, node)]:
             return f"its health service has stopped: waiting for {_named(checking)} to mark it unhealthy"
         # Check the elapsed time too, because AWS may briefly omit a newly registered target.
-        if (
-            any(self.state(listener, node) for listener in concerned)
-            or self.view.snapshot.utc < since + delay
-        ):
+        registered = any(self.state(listener, node) for listener in concerned)
+        if registered or self.view.snapshot.utc < since + delay:
             return f"deregistered, still serving for the {delay} s delay{own_health_note(concerned)}"
         return None
 
@@ -162,23 +160,31 @@ class TargetsView:
         if not any(map(self.view.only_ready_node, successors)) and self.last_targets([node]):
             # The successor is reconnecting, or is being replaced too. This node could not return later.
             return True
+        for listener in self.planned(node):
+            if any(self._awaits_successor(listener, host, successor) for successor in successors):
+                return True
+        return False
+
+    def _awaits_successor(self, listener: PlannedListener, host: Assignment, successor: Assignment) -> bool:
+        states = self.states(listener)
+        if states is None:
+            return True
+        if states.get(host.id) != HEALTHY:
+            return False
         # Do not rely on `awaited` alone: it omits a node that is not ready, as after the election.
-        return any(
-            states is None
-            or (states.get(host.id) == HEALTHY and (states.get(new.id) in ARRIVING or new.id in self.awaited))
-            for states in map(self.states, self.planned(node))
-            for new in successors
-        )
+        return states.get(successor.id) in ARRIVING or successor.id in self.awaited
 
     def last_targets(self, nodes: Collection[Node]) -> list[str]:
         """Return the listeners that have no healthy or registering target other than these nodes."""
         ids = {node.id for node in nodes}
-        return [
-            listener.name
-            for listener in self.listeners
-            if any(self.state(listener, node) == HEALTHY for node in nodes)
-            and not {HEALTHY, *ARRIVING} & set(self._staying_targets(listener, ids).values())
-        ]
+        names = []
+        for listener in self.listeners:
+            if not any(self.state(listener, node) == HEALTHY for node in nodes):
+                continue
+            others = self._staying_targets(listener, ids).values()
+            if not any(state == HEALTHY or state in ARRIVING for state in others):
+                names.append(listener.name)
+        return names
 
     @cached_property
     def awaited(self) -> dict[str, str]:
@@ -187,7 +193,7 @@ class TargetsView:
         Targets that may never become healthy are excluded: a listener with no healthy target may have no
         service deployed, and some checks are meant to pass on only part of a pool.
         """
-        found: dict[str, str] = {}
+        reasons: dict[str, str] = {}
         for listener in self.listeners:
             states = self.states(listener)
             named = _named([listener])
@@ -205,24 +211,25 @@ class TargetsView:
             for instance, node in self._active_nodes(listener).items():
                 state = self.state(listener, node)
                 if states is None:
-                    found[instance] = f"cannot read the target health of {named}"
+                    reasons[instance] = f"cannot read the target health of {named}"
                 elif healthy and not has_label(node):
-                    found[instance] = f"it has no label {LABEL_INGRESS} yet"
+                    reasons[instance] = f"it has no label {LABEL_INGRESS} yet"
                 elif healthy and state in ARRIVING:
-                    found[instance] = f"{named} has not checked it yet"
+                    reasons[instance] = f"{named} has not checked it yet"
                 elif state != HEALTHY and everywhere and assigned[instance].group.name in serving_groups:
-                    found[instance] = f"{named} reports it as {state}"
-        return found
+                    reasons[instance] = f"{named} reports it as {state}"
+        return reasons
 
     def _active_nodes(self, listener: PlannedListener) -> dict[str, Node]:
         """Return the active, non-terminating nodes in the listener's groups, by instance ID."""
-        return {
-            host.id: node
-            for host in self.view.assignments
-            if should_serve(host) and host.group.name in listener.groups
-            for node in self.view.nodes_labelled.get(host.id, ())
-            if node.ready and node.availability == "active"
-        }
+        active = {}
+        for host in self.view.assignments:
+            if not should_serve(host) or host.group.name not in listener.groups:
+                continue
+            for node in self.view.nodes_labelled.get(host.id, ()):
+                if node.ready and node.availability == "active":
+                    active[host.id] = node
+        return active
 
     def _staying_targets(self, listener: PlannedListener, leaving: Collection[str]) -> dict[str, str | None]:
         """Return the target states of labelled nodes that are not in `leaving`, by instance ID."""

@@ -26,13 +26,15 @@ def exceeded_limit(
     """Return the limit that an unfinished run has exceeded. `began` and `now` are Unix times."""
     unfinished = [task for task in tasks if is_unfinished(task)]
     is_waiting = not any(task.state in _WORKING for task in unfinished)
-    error = next((f" ({task.error})" for task in unfinished if task.error), "") if is_waiting else ""
+    errors = [task.error for task in unfinished if task.error]
+    error = f" ({errors[0]})" if is_waiting and errors else ""
     if timeout is not None and now - began > timeout:
         verb = "start" if is_waiting and len(unfinished) == len(tasks) else "finish"
         cause = f"it did not {verb} within its {LABEL_JOB_TIMEOUT} of {format_duration(timeout)}{error}"
         return ExceededLimit("timeout", cause)
     # A task may have been waiting for the resources of another, so it gets the full time once that has ended.
-    waiting_since = max([began, *(task.created if is_unfinished(task) else task.changed for task in tasks)])
+    progress_times = [task.created if is_unfinished(task) else task.changed for task in tasks]
+    waiting_since = max([began, *progress_times])
     if is_waiting and now - waiting_since > WITHDRAW_SECONDS:
         cause = f"it was withdrawn after waiting {format_duration(WITHDRAW_SECONDS)} to start{error}"
         return ExceededLimit("not-started", cause)

@@ -14,7 +14,10 @@ from quorate.swarm.state.services import SwarmService
 
 @dataclass
 class RunLogins:
-    """For the leader at `address`. `root` is the swarm's CA certificate."""
+    """The source of runs' registry credentials.
+
+    `address` is the leader's address, and `root` is the swarm's CA certificate.
+    """
 
     aws: Aws
     address: str
@@ -24,7 +27,8 @@ class RunLogins:
 
     def header(self, job: SwarmService) -> str:
         """Return a new ECR token, or else the credentials that the job was deployed with. Raises Unknown."""
-        if self.registry is None and ".dkr.ecr." in job.image.partition("/")[0]:
+        host, _, _ = job.image.partition("/")
+        if self.registry is None and ".dkr.ecr." in host:
             raise Unknown("its ECR credentials depend on the plan, which cannot be read")
         if self.registry and is_in_registry(job.image, self.registry):
             return self.aws.registry_login(self.registry).header

@@ -81,7 +81,9 @@ def next_step(job: Job, now: float) -> JobStep:
     """Return the writes that a job needs at the Unix time `now`."""
     step = JobStep(remove=job.ended[:-KEPT_RUNS])
     _stop_overdue_run(job, now, step)
-    for run in (run for run in job.runs if run.phase is RunPhase.REQUESTED):
+    for run in job.runs:
+        if run.phase is not RunPhase.REQUESTED:
+            continue
         if job.busy or step.request or now - run.service.created > REQUEST_SECONDS:
             step.remove.append(run)
         else:
@@ -91,13 +93,15 @@ def next_step(job: Job, now: float) -> JobStep:
         record = _with_result(job, _current_record(job, schedule), step)
         record = _with_own_tasks_stopped(job, record, now, step)
         # A due time waits for the next poll, which sees whether that run has started or stopped.
-        waits = step.request or step.stop
-        step.record = record if waits else _with_due_time(job, record, schedule.last(now), now, step)
+        if not step.request and not step.stop:
+            record = _with_due_time(job, record, schedule.last(now), now, step)
+        step.record = record
     return step
 
 
 def _stop_overdue_run(job: Job, now: float, step: JobStep) -> None:
-    if (run := job.active) is None or run.stop_cause:
+    run = job.active
+    if run is None or run.stop_cause:
         return
     exceeded = exceeded_limit(run.service.created, run.tasks, timeout_of(job.service), now)
     if limit := superseded(run, job.service) or exceeded:
@@ -112,7 +116,10 @@ def _with_own_tasks_stopped(job: Job, record: JobRecord, now: float, step: JobSt
     # Every update starts an iteration. Its tasks can be much younger, because Swarm restarts those that fail.
     began = service.updated
     timeout = timeout_of(service)
-    if not any(map(is_unfinished, tasks)) or not (limit := exceeded_limit(began, tasks, timeout, now)):
+    if not any(map(is_unfinished, tasks)):
+        return record
+    limit = exceeded_limit(began, tasks, timeout, now)
+    if limit is None:
         return record
     step.stop.append((service, template_spec(service)))
     step.events.append(JobEvent("stop-job", limit.reason, f"stopped {service.name}: {limit.cause}"))
@@ -126,7 +133,8 @@ def _current_record(job: Job, schedule: JobSchedule) -> JobRecord:
     if record.schedule != schedule.text:
         handled = max(record.handled, service.updated)
         record = replace(record, schedule=schedule.text, handled=handled, missed=0.0)
-    return replace(record, handled=max(record.handled, service.created, *(run.due for run in job.runs)))
+    due_times = [run.due for run in job.runs]
+    return replace(record, handled=max(record.handled, service.created, *due_times))
 
 
 def _with_result(job: Job, record: JobRecord, step: JobStep) -> JobRecord:
@@ -134,9 +142,10 @@ def _with_result(job: Job, record: JobRecord, step: JobStep) -> JobRecord:
     if not ended or ended[-1].service.created <= record.reported:
         return record
     run = ended[-1]
+    previous_failed = len(ended) > 1 and ended[-2].phase is RunPhase.FAILED
     if run.phase is RunPhase.FAILED:
         step.events.append(JobEvent("fail-job", "task-failed", f"{run.service.name} failed: {run.cause}"))
-    elif record.missed or (len(ended) > 1 and ended[-2].phase is RunPhase.FAILED):
+    elif record.missed or previous_failed:
         step.events.append(JobEvent("recover-job", "succeeded", f"{run.service.name} succeeded"))
     return replace(record, reported=run.service.created, missed=0.0)
 
@@ -173,7 +182,8 @@ def job_warnings(job: Job, now: float) -> Iterator[ReportedWarning]:
     name = job.service.name
     active = job.active
     missed = job.record.missed
-    if (ended := job.ended) and ended[-1].phase is RunPhase.FAILED:
+    ended = job.ended
+    if ended and ended[-1].phase is RunPhase.FAILED:
         last = ended[-1]
         advice = "Fix the cause, then run" if last.stop_cause else f"Run `quorate cluster logs {name}`, then"
         yield ReportedWarning(

@@ -114,9 +114,13 @@ class JobScheduler:
                 apply.remove_run(self.store.engine, service)
             elif not service.replicas and not service.former_spec:
                 # The credentials for another image may be those of another registry.
-                originals = (s for s in services if (s.name, s.image) == (one_off_of(service), service.image))
+                name = one_off_of(service)
+                originals = (
+                    other for other in services if other.name == name and other.image == service.image
+                )
                 spec = {**service.spec, "Mode": {"Replicated": {"Replicas": 1}}}
-                apply.start_run(self.store.engine, spec, self.login(next(originals, service)), service)
+                login = self.login(next(originals, service))
+                apply.start_run(self.store.engine, spec, login, service)
                 self.journal.info(f"started the one-off task {service.name}", service=service.id)
         except Exception as error:  # noqa: BLE001 - usually a conflict or ECR; the next poll retries
             self.journal.warning(f"cannot serve {service.name}: {describe_error(error)}", once="one-off")
@@ -131,7 +135,7 @@ class JobScheduler:
         }
         records = self.store.load()
         now = self.clock()
-        removed = {*records, *names} - {"", *jobs}
+        removed = {name for name in (*records, *names) if name and name not in jobs}
         self._removed_since = {name: self._removed_since.get(name, now) for name in removed}
         expired = {name for name, since in self._removed_since.items() if now - since >= _LEFTOVER_SECONDS}
         for name in records:
@@ -160,11 +164,13 @@ class JobScheduler:
         for run in step.remove:
             apply.remove_run(engine, run.service)
         if step.request or step.due:
-            request = step.request
-            spec = (
-                run_spec(service, request.number) if request else next_run_spec(service, services, step.due)
-            )
-            apply.start_run(engine, spec, self.login(service), request.service if request else None)
+            if step.request:
+                spec = run_spec(service, step.request.number)
+                requested_run = step.request.service
+            else:
+                spec = next_run_spec(service, services, step.due)
+                requested_run = None
+            apply.start_run(engine, spec, self.login(service), requested_run)
             self.journal.info(f"job {service.name}: started {spec['Name']}", service=service.id)
         if step.record and step.record != job.record:
             self.store.save(service, step.record)

@@ -143,7 +143,7 @@ def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: Re
     state = service_state(service, tasks)
     completed = [task for task in tasks if task.state == "complete"]
     is_server = not completed and any(
-        (context.utc if task.stays else task.changed) - task.created >= context.long_run_seconds
+        _run_seconds(task, context.utc) >= context.long_run_seconds
         for task in tasks
         if task.state in {"running", "shutdown"}
     )
@@ -164,16 +164,25 @@ def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: Re
     return "" if safe else "a task that finishes after an update could run again"
 
 
+def _run_seconds(task: ServiceTask, utc: float) -> float:
+    end = utc if task.stays else task.changed
+    return end - task.created
+
+
 def _cannot_pull(state: ServiceState, since: float) -> bool:
     """Return whether a slot's last attempt was rejected, and no later task has the image.
 
     A failed start-first move leaves the older task running. Its rejection counts if it is after `since`.
     """
-    return any(
-        slot.task.state not in PULLED or slot.failures[-1].created > max(slot.task.created, since)
-        for slot in state.slots
-        if slot.failures and was_rejected(slot.failures[-1])
-    )
+    for slot in state.slots:
+        if not slot.failures:
+            continue
+        last_failure = slot.failures[-1]
+        if not was_rejected(last_failure):
+            continue
+        if slot.task.state not in PULLED or last_failure.created > max(slot.task.created, since):
+            return True
+    return False
 
 
 def _update_in_the_way(
@@ -188,7 +197,8 @@ def _update_in_the_way(
     stalled = expiring and not outdated and _has_pending(tasks)
     # Swarm sets the update status shortly after the spec changes.
     begins = outdated and not service.update
-    if begins or _two_in_one_place(tasks) or (service.update in UPDATING and not stalled):
+    progressing = service.update in UPDATING and not stalled
+    if begins or _two_in_one_place(tasks) or progressing:
         return LoginWait("an update is in progress")
     return None
 
@@ -210,7 +220,8 @@ def _paused_without_login(
 
 def _for_misplaced(service: SwarmService, tasks: Sequence[ServiceTask]) -> LoginStep | LoginWait:
     """Return the step for a service whose tasks Swarm would replace if its credentials changed."""
-    if fate_on_drain(service)[0] is Leaving.MOVES:
+    fate, _ = fate_on_drain(service)
+    if fate is Leaving.MOVES:
         return LoginStep.REPLACE
     # Its tasks cannot overlap, so accept the downtime only if a task is already failing to start.
     if any(task.state == "rejected" for task in tasks):

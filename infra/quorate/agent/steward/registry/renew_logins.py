@@ -74,17 +74,20 @@ class LoginRenewal:
         if not self.registry:
             self.notes = ()
             return
-        if self.clock() < self._retry_at or not (self.events.wait(0.0) or self.clock() >= self._look_at):
+        if self.clock() < self._retry_at:
+            return
+        changed = self.events.wait(0.0)
+        if not changed and self.clock() < self._look_at:
             return
         try:
-            self._look()
+            self._poll()
         except (Unknown, Failed) as error:
             self.notes = (
                 Note("logins", Tone.UNKNOWN, f"cannot renew credentials for {self.registry}: {error}"),
             )
             self._look_at = self._retry_at = self.clock() + RETRY_SECONDS
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         now = self.clock()
         services = [
             service
@@ -102,17 +105,21 @@ class LoginRenewal:
         steps, notes = self._decide(due, now)
         notes += self._execute(steps[:MAX_WRITES])
         self.notes = tuple(notes)
-        pause = 0.0 if len(steps) > MAX_WRITES else WAIT_SECONDS if due else QUIET_SECONDS
-        self._look_at = min(
-            [now + pause, *(login.renew_at for login in self._given.values() if login.renew_at > now)]
-        )
+        if len(steps) > MAX_WRITES:
+            pause = 0.0
+        elif due:
+            pause = WAIT_SECONDS
+        else:
+            pause = QUIET_SECONDS
+        renewals = [login.renew_at for login in self._given.values() if login.renew_at > now]
+        self._look_at = min([now + pause, *renewals])
 
     def _after_rollback(self, service: SwarmService, now: float) -> AppliedLogin:
         """Bring the renewal forward after a rollback, which restores older credentials or none."""
-        given = self._given[service.id]
+        applied = self._given[service.id]
         if service.update != "rollback_completed":
-            return given
-        return replace(given, renew_at=min(given.renew_at, now + ROLLBACK_SECONDS))
+            return applied
+        return replace(applied, renew_at=min(applied.renew_at, now + ROLLBACK_SECONDS))
 
     def _decide(
         self, due: Sequence[SwarmService], now: float
@@ -123,13 +130,13 @@ class LoginRenewal:
         steps = []
         notes = []
         for service in due:
-            given = self._given.get(service.id)
-            own = [task for task in tasks if task.service == service.id]
-            expiring = given is None or now >= given.renew_at
+            applied = self._given.get(service.id)
+            service_tasks = [task for task in tasks if task.service == service.id]
+            expiring = applied is None or now >= applied.renew_at
             context = RenewalContext(self.wall_clock(), self._long_run_seconds, service.id in self._on_demand)
             try:
-                step = next_step(service, own, self.registry, expiring=expiring, context=context)
-                is_reported = not is_migration(service) or _lacks_image(service, own)
+                step = next_step(service, service_tasks, self.registry, expiring=expiring, context=context)
+                is_reported = not is_migration(service) or _lacks_image(service, service_tasks)
             except Exception as error:  # noqa: BLE001 - skips only this service
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
@@ -151,7 +158,9 @@ class LoginRenewal:
             # An update without credentials keeps the existing ones.
             carried = None
             if step is not LoginStep.RESTORE:
-                login = carried = login or self.aws.registry_login(self.registry)
+                if login is None:
+                    login = self.aws.registry_login(self.registry)
+                carried = login
             try:
                 apply.update_service(self.engine, service, _spec_for(service, step), carried)
             except Unknown:
@@ -160,8 +169,9 @@ class LoginRenewal:
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if carried is not None:
-                self._given[service.id] = AppliedLogin(service.image, self.clock() + carried.seconds / 2)
-                self._long_run_seconds = min(LONG_RUN_SECONDS, carried.seconds / 2)
+                half_lifetime = carried.seconds / 2
+                self._given[service.id] = AppliedLogin(service.image, self.clock() + half_lifetime)
+                self._long_run_seconds = min(LONG_RUN_SECONDS, half_lifetime)
                 self._on_demand.discard(service.id)
             self.journal.info(f"service {service.name}: {_MESSAGES[step]}", service=service.id)
         return notes
