@@ -51,6 +51,8 @@ _DEPARTED_NAMES = 2000
 
 @dataclass
 class ActionEvents:
+    """The source of one leader's action and resize events."""
+
     journal: Journal
     _desired: dict[str, int] = field(default_factory=dict)
     _completed: deque[actions.Action] = field(default_factory=lambda: deque(maxlen=100))
@@ -67,15 +69,12 @@ class ActionEvents:
 
     def _learn_hostnames(self, snapshot: Snapshot) -> None:
         """Keep the names of departed nodes for a while: the last events about one follow its removal."""
-        current = {
-            instance.id: hostname_of(instance.address)
-            for zone in snapshot.zones.values()
-            for instance in zone.values()
-            if instance.address
-        }
-        named = (node for node in snapshot.nodes if node.hostname)
-        current |= {key: node.hostname for node in named for key in (node.id, node.instance) if key}
-        departed = [item for item in self.journal.hostnames.items() if item[0] not in current]
+        instances = (instance for zone in snapshot.zones.values() for instance in zone.values())
+        current = {instance.id: hostname_of(instance.address) for instance in instances if instance.address}
+        for node in snapshot.nodes:
+            if node.hostname:
+                current |= {key: node.hostname for key in (node.id, node.instance) if key}
+        departed = [(key, name) for key, name in self.journal.hostnames.items() if key not in current]
         self.journal.hostnames = dict(departed[-_DEPARTED_NAMES:]) | current
 
     def _record_sizes(self, snapshot: Snapshot) -> None:
@@ -101,16 +100,21 @@ class ActionEvents:
                 place = action.labels.get(LABEL_SLOT) or f"pool {action.labels.get(LABEL_POOL, '')}".strip()
                 self.journal.event(EventKind.MEMBERSHIP, "join", instance, "launched", f"joined {place}")
         elif type(action) in RECORDED:
+            # Each of these actions names either a node or an instance, and only some have a code.
             subject = vars(action).get("node") or vars(action)["instance"]
             node = next(iter(snapshot.named(subject)), Node(subject, ""))
             code = vars(action).get("code") or _implied_reason(snapshot, action, node)
-            name = node.labels.get(LABEL_SLOT)
-            message = (f"{name}: " if name else "") + EXPLANATIONS.get(code, code.replace("-", " "))
-            self.journal.event(*RECORDED[type(action)], node.instance or subject, code, message)
+            message = EXPLANATIONS.get(code, code.replace("-", " "))
+            if slot := node.labels.get(LABEL_SLOT):
+                message = f"{slot}: {message}"
+            kind, verb = RECORDED[type(action)]
+            self.journal.event(kind, verb, node.instance or subject, code, message)
 
     def _record_request(self, requests: Requests, response: StewardAnswer) -> None:
         request = requests.request
-        if request is None or request.id != response.request or (requests.progress and not response.finished):
+        if request is None or request.id != response.request:
+            return
+        if requests.progress and not response.finished:
             return
         kind = EventKind.REPLACEMENT if request.kind in {REPLACE, ROLL_MANAGERS} else EventKind.DRAIN
         outcome = f": {response.reason}" if response.reason else ""

@@ -188,7 +188,8 @@ class Applier:
             except Exception as error:  # noqa: BLE001 - one service's spec must not stop the steward
                 self.journal.warning(f"{name} failed: {describe_error(error)}", once=f"failed {name}")
                 retries.failed(subject, error)
-                if (subject == PROOF or not needs_proof) and not retries.backing_off(subject):
+                may_be_stale = subject == PROOF or not needs_proof
+                if may_be_stale and not retries.backing_off(subject):
                     break
                 continue
             retries.succeeded(name)
@@ -200,7 +201,9 @@ class Applier:
         self._events.record(snapshot, self.applied)
         wanted = {PROOF, *map(describe, decision.actions)}
         self.warnings = [
-            w for w in retries.warnings if w.subject in wanted and retries.backing_off(w.subject)
+            warning
+            for warning in retries.warnings
+            if warning.subject in wanted and retries.backing_off(warning.subject)
         ]
         return len(self.done) == len(decision.actions)
 
@@ -261,9 +264,8 @@ class Applier:
                 BackupRequests(self.aws, self.user_data.table).request(response.request)
                 self._call_aws(WriteAnswer(response), snapshot)
             case WriteAnswer(response):
-                if not self.leadership.table.write_answer(
-                    replace(response, epoch=self.leadership.epoch or 0)
-                ):
+                response = replace(response, epoch=self.leadership.epoch or 0)
+                if not self.leadership.table.write_answer(response):
                     raise Failed(
                         "a newer leader has written a response; retrying. If this persists, the epoch item "
                         "was deleted from the table: delete the item answer#change too"

@@ -31,9 +31,14 @@ _POLL_SECONDS = 15.0
 def _event(stack: str, entry: LogEntry) -> Event:
     """Describe an entry. The ID is the entry's, so the history ignores it when a new leader repeats it."""
     subject = f"rollback to revision {entry.restores}" if entry.restores else "deployment"
-    origin = f"{entry.deployed_by and f' by {entry.deployed_by}'}{entry.commit and f' of {entry.commit}'}"
-    result = f"{entry.stage.replace('-', ' ')}{f' (revision {entry.revision})' if entry.revision else ''}"
-    texts = (entry.id, stack, entry.stage, f"{subject}{origin}: {result}")
+    if entry.deployed_by:
+        subject += f" by {entry.deployed_by}"
+    if entry.commit:
+        subject += f" of {entry.commit}"
+    result = entry.stage.replace("-", " ")
+    if entry.revision:
+        result += f" (revision {entry.revision})"
+    texts = (entry.id, stack, entry.stage, f"{subject}: {result}")
     key, stack, stage, message = (redact(text)[:MAX_TEXT_LENGTH] for text in texts)
     action = "rollback" if entry.restores else "deploy"
     return Event(key, entry.at, EventKind.DEPLOYMENT, action, stack, stage, message)
@@ -58,8 +63,12 @@ class DeploymentWatch:
         self._poll_at = self.clock() + _POLL_SECONDS
         if services := self.engine.services(LABEL_STACK):
             self._record_events()
-            self._withdraw([found for found in services if is_migration(found) and not is_withdrawn(found)])
-            self._stop_first_runs([found for found in services if self.wall_clock() < watched_until(found)])
+            self._withdraw(
+                [service for service in services if is_migration(service) and not is_withdrawn(service)]
+            )
+            self._stop_first_runs(
+                [service for service in services if self.wall_clock() < watched_until(service)]
+            )
 
     def _record_events(self) -> None:
         events = [

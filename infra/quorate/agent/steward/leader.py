@@ -143,7 +143,8 @@ class Leader:
         self._silence: Silence | None = None
         self._tasks = TaskWatch(self._engine.task)
         self._asked_at = self._responded_at = float("-inf")
-        self._timers, self._isolation = environment.timers, self._observer.isolation
+        self._timers = environment.timers
+        self._isolation = self._observer.isolation
         self._memory = Memory()
         self._monitor = monitor
         self._plan: Plan | None = None
@@ -238,7 +239,8 @@ class Leader:
         """Decide and apply membership. Return whether the workload stage can follow."""
         with_workload = decide_membership(snapshot, draft)
         decision = self._consider_handover(snapshot, draft.decision())
-        draft.actions, draft.notes = list(decision.actions), list(decision.notes)
+        draft.actions = list(decision.actions)
+        draft.notes = list(decision.notes)
         self._pending.expect(action.node for action in decision.actions if isinstance(action, Promote))
         self._applier.apply(snapshot, decision)
         draft.warnings += self._applier.warnings
@@ -248,7 +250,8 @@ class Leader:
         """Fetch the inventories for an operator's new check, so that this pass can respond to it."""
 
         def refresh() -> Snapshot:
-            if not (missing := missing_inventories(snapshot)):
+            missing = missing_inventories(snapshot)
+            if not missing:
                 return snapshot
             refreshed = self._inventories.refresh(snapshot, missing, self._applier.leadership.epoch)
             return self._observer.with_current_replicas(refreshed)
@@ -261,9 +264,8 @@ class Leader:
         self._keep_pins(polled)
         polled = self._isolation.run("autoRebalance", partial(self._spread.attach, polled)) or polled
         snapshot = self._observer.with_workload(self._pins.attach(polled))
-        snapshot = (
-            self._isolation.run("pool autoscaling", partial(self._pools.with_demand, snapshot)) or snapshot
-        )
+        with_demand = self._isolation.run("pool autoscaling", partial(self._pools.with_demand, snapshot))
+        snapshot = with_demand or snapshot
         applied = len(draft.actions)
         with draft.isolated("all workload rules") as attempt:
             decide_workload(snapshot, draft)
@@ -316,7 +318,8 @@ class Leader:
         Return the number of seconds until the next report is due.
         """
         for problem in self._observer.troubles:
-            self._journal.warning(problem, once=problem.split(":", 1)[0])
+            subject, _, _ = problem.partition(":")
+            self._journal.warning(problem, once=subject)
         for note in decision.notes:
             log = self._journal.info if note.tone is Tone.WAITS else self._journal.warning
             log(note.text, once=f"note {note.about}", code=note.code or None)
@@ -329,7 +332,8 @@ class Leader:
         return self._reporter.report(snapshot, decision, self._observer.troubles)
 
     def _update_monitor(self, snapshot: Snapshot) -> None:
-        self._plan = plan = snapshot.plan or self._plan
+        plan = snapshot.plan or self._plan
+        self._plan = plan
         if self._monitor and plan:
             reporter = self._reporter
             self._monitor.leads(
@@ -348,23 +352,29 @@ class Leader:
         """Wait for the next poll. While a membership change is pending, watch only that change."""
         notified = events.wait(0.0)
         try:
-            if self._pending.update(nodes := self._engine.nodes()):
+            nodes = self._engine.nodes()
+            if self._pending.update(nodes):
                 self._watch_change(events)
                 return
             if notified and snapshot.nodes != nodes:
                 time.sleep(min(seconds, BURST_SECONDS))
                 return
-            if seconds <= ENDED_SECONDS and (dead := still_reachable(snapshot, self._memory)):
+            dead = still_reachable(snapshot, self._memory) if seconds <= ENDED_SECONDS else None
+            if dead:
                 self._watch_dead(dead, nodes, seconds, events)
                 return
         except (Unknown, Failed):
             return
         end = time.monotonic() + seconds
-        while (left := end - time.monotonic()) > 0 and not self._asked():
+        while True:
+            left = end - time.monotonic()
+            if left <= 0 or self._asked():
+                break
             now = time.monotonic()
             pause = request_interval(now - self._asked_at, now - self._responded_at)
             next_step = min(self._autoscaler.next_step, self._pins.next_step, self._scheduler.next_step)
-            if self._sleep(min(left, pause, max(next_step, SCALED_SECONDS)), events):
+            next_step = max(next_step, SCALED_SECONDS)
+            if self._sleep(min(left, pause, next_step), events):
                 return
             # A deployment can remove a pin or need a login, so do not wait for the next pass.
             self._keep_pins(snapshot)
@@ -385,23 +395,27 @@ class Leader:
             if self._isolation.run("watching tasks", self._tasks.has_finished):
                 return True
             # Inspections count toward the time, or a slow engine would postpone the next pass.
-            if (seconds := min(seconds - step, end - time.monotonic())) <= 0:
+            seconds = min(seconds - step, end - time.monotonic())
+            if seconds <= 0:
                 return False
 
     def _asked(self) -> bool:
         """Return whether an operator has submitted a request since the last poll."""
         try:
-            wanted = self._observer.asked()
+            requested = self._observer.asked()
         except Exception:  # noqa: BLE001 - the next poll reads the same items and reports the error
             return False
-        if wanted:
+        if requested:
             self._asked_at = time.monotonic()
-        return wanted
+        return requested
 
     def _watch_dead(self, dead: set[str], nodes: Sequence[Node], seconds: float, events: NodeEvents) -> None:
         """Wait, but only until Swarm marks one of these members unreachable, for which it emits no event."""
         end = time.monotonic() + seconds
-        while dead <= {node.id for node in nodes if node.reachable} and (left := end - time.monotonic()) > 0:
+        while dead <= {node.id for node in nodes if node.reachable}:
+            left = end - time.monotonic()
+            if left <= 0:
+                return
             if events.wait(min(left, BURST_SECONDS)):
                 time.sleep(BURST_SECONDS)
                 return

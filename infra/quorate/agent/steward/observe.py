@@ -50,9 +50,7 @@ TAGGED_CACHE_SECONDS = 60.0
 FIRST_POLLS_SECONDS = 5.0  # defer non-urgent reads this long after cluster creation or an election
 CHECK_EXPIRY_SECONDS = 60.0  # longer than the CLI waits for the response to a check
 REUSE_SECONDS = 2.0  # while only tasks move, AWS is polled at most this often
-CONNECT_SECONDS = (
-    0.5  # probe timeout for hosts in an unresponsive zone; typical latency is a few milliseconds
-)
+CONNECT_SECONDS = 0.5  # probe timeout for hosts in an unresponsive zone; typical latency is a few ms
 
 
 @dataclass
@@ -101,7 +99,7 @@ class Observer:
         self._drills = DrillWatch()
         self.isolation = Isolation(self.clock)
         self._instances = InstanceReader(
-            self.aws, self.identity.instance, self._zone_id, self._complain, self._zones_answered
+            self.aws, self.identity.instance, self._zone_id, self._report_problem, self._zones_answered
         )
         self._workload = WorkloadReader(self.engine, self.aws, self.isolation)
         self._addresses = AddressCounter(Networks(self.engine), self.clock)
@@ -118,7 +116,8 @@ class Observer:
         """Add services, tasks, addresses and load balancer targets. An unreadable part stays unknown."""
         if snapshot.requests and snapshot.requests.awaits_backup:
             backup = self._or_none("backup", BackupRequests(self.aws, self.user_data.table).progress)
-            snapshot = replace(snapshot, backup=backup.status if backup and not backup.pending else None)
+            status = backup.status if backup and not backup.pending else None
+            snapshot = replace(snapshot, backup=status)
         snapshot = self._workload.read(snapshot, self.troubles.append)
         if any(LABEL_MOVING in service.labels for service in snapshot.workload.services):
             self._nodes_during_move = snapshot.nodes
@@ -148,7 +147,8 @@ class Observer:
         self.troubles += checked.troubles
         items = self._or_none("table", self._read_items)
         # Store the requests before any early return, because an unseen request triggers an immediate poll.
-        self._requests = requests = self._or_none("requests", items.requests) if items else None
+        requests = self._or_none("requests", items.requests) if items else None
+        self._requests = requests
         self._reuse_during_move(nodes, requests)
         claim_known, claim = self._read_claim(items)
         plan = self._read_plan(items)
@@ -177,9 +177,7 @@ class Observer:
         groups = self._read_groups(plan, nodes) if plan else None
         if plan is None or groups is None:
             return bare
-        serving = {
-            instance.id for group in groups.values() for instance in group.instances if instance.in_service
-        }
+        serving = _in_service(groups)
         if not serving <= {node.instance for node in nodes}:
             # An in-service instance has already joined, possibly after the node list was read.
             checked = self.voters.check(self.engine.nodes(), node_id)
@@ -197,8 +195,9 @@ class Observer:
             # A worker that a user has terminated has such a status too, which a reused description hides.
             zones = self._instances.refresh(zones, ending)
             described = (instance for zone in zones.values() for instance in zone.values())
+            not_running = {instance.id for instance in described if instance.state != "running"}
             # Accumulate the results: an interruption is final, and a later response may be missing.
-            self._interrupted |= ending - {found.id for found in described if found.state != "running"}
+            self._interrupted |= ending - not_running
         return replace(
             snapshot,
             interrupted=None if ending is None else self._interrupted,
@@ -228,11 +227,12 @@ class Observer:
         """Return whether a request has arrived since the last poll. Raises Unknown if the read fails."""
         if self._requests is None:
             return False
-        items = self._table.read_request_items(() if self._volume_request is None else [VOLUME_REQUEST_ITEM])
+        extra_items = () if self._volume_request is None else [VOLUME_REQUEST_ITEM]
+        items = self._table.read_request_items(extra_items)
         if items.by_id.get(VOLUME_REQUEST_ITEM, {}) != (self._volume_request or {}):
             return True
-        wanted = items.requests()
-        return (wanted.request, wanted.last_check) != (self._requests.request, self._requests.last_check)
+        latest = items.requests()
+        return latest.request != self._requests.request or latest.last_check != self._requests.last_check
 
     def _read_items(self) -> TableItems:
         """Include the volume items if the last plan needs them, unless that would cost the other items."""
@@ -253,10 +253,11 @@ class Observer:
         steady = before == nodes and all(
             node.ready and node.instance and node.reachability != "unreachable" for node in nodes
         )
-        self.aws.reuse_seconds = REUSE_SECONDS if steady and not (requests and requests.check) else 0.0
+        has_check = bool(requests and requests.check)
+        self.aws.reuse_seconds = REUSE_SECONDS if steady and not has_check else 0.0
         self._nodes_during_move = None
 
-    def _complain(self, line: str) -> None:
+    def _report_problem(self, line: str) -> None:
         self.troubles.append(line)
 
     def _or_none(self, action: str, call: Callable[[], T]) -> T | None:
@@ -321,16 +322,16 @@ class Observer:
         names = {slot.group for slot in plan.slots} | {pool.group for pool in plan.pools}
         self._labelled_groups |= {plan.group_of(slot, pool) for slot, pool in labelled_assignments(nodes)}
         names |= self._labelled_groups | self._read_tagged_groups(plan)
-        found = self._or_none("groups", lambda: self.aws.groups(sorted(names)))
-        if found is None:
+        groups = self._or_none("groups", lambda: self.aws.groups(sorted(names)))
+        if groups is None:
             return None
-        listed = {instance.id for group in found.values() for instance in group.instances}
-        detached = bool(listed) and all(slot.group in found for slot in plan.slots)
+        listed = {instance.id for group in groups.values() for instance in group.instances}
+        detached = bool(listed) and all(slot.group in groups for slot in plan.slots)
         if self.identity.instance not in listed and not detached:
             self.unlisted = bool(listed)
             self.troubles.append(f"groups: incomplete response: no group lists {self.identity.instance}")
             return None
-        self._read_zone_ids({instance.zone_name for group in found.values() for instance in group.instances})
+        self._read_zone_ids({instance.zone_name for group in groups.values() for instance in group.instances})
         return {
             name: replace(
                 group,
@@ -339,15 +340,15 @@ class Observer:
                     replace(instance, zone=self._zone_id(instance.zone_name)) for instance in group.instances
                 ),
             )
-            for name, group in found.items()
+            for name, group in groups.items()
         }
 
     def _read_tagged_groups(self, plan: Plan) -> frozenset[str]:
         """Find groups by tag: one missing from the plan and labels may still have terminating instances."""
         if self._past_first_polls and self.clock() - self._tagged_groups.at >= TAGGED_CACHE_SECONDS:
-            found = self._or_none("tagged groups", lambda: self.aws.group_names_tagged(plan.cluster))
-            if found is not None:
-                self._tagged_groups = CachedResponse(found, self.clock())
+            names = self._or_none("tagged groups", lambda: self.aws.group_names_tagged(plan.cluster))
+            if names is not None:
+                self._tagged_groups = CachedResponse(names, self.clock())
         return self._tagged_groups.value or frozenset()
 
     def _read_zone_ids(self, names: Iterable[ZoneName]) -> None:
@@ -367,12 +368,8 @@ class Observer:
         No call is made without a Spot pool. Unresponsive zones are excluded so that the query succeeds for
         the others.
         """
-        running = {
-            instance.id
-            for zone in zones.values()
-            for instance in zone.values()
-            if instance.state == "running"
-        }
+        described = (instance for zone in zones.values() for instance in zone.values())
+        running = {instance.id for instance in described if instance.state == "running"}
         spot = [
             groups[pool.group] for pool in plan.pools if pool.name in plan.spot_pools and pool.group in groups
         ]
@@ -383,18 +380,19 @@ class Observer:
 
     def _read_addresses(self, nodes: tuple[Node, ...]) -> dict[str, frozenset[str]] | None:
         """Return the instance IDs at the addresses of Down nodes that were never labelled."""
-        wanted = {n.address for n in nodes if n.down and not n.member and n.instance is None and n.address}
+        down_workers = (node for node in nodes if node.down and not node.member)
+        wanted = {node.address for node in down_workers if node.instance is None and node.address}
         if not wanted:
             return {}
         own = self.identity.address
-        found = self._or_none(
+        instances = self._or_none(
             "addresses",
             lambda: self.aws.instances_at(self.identity.instance, own, self._read_vpc(), wanted - {own}),
         )
-        if found is None:
+        if instances is None:
             return None
         ids_at: dict[str, set[str]] = {address: set() for address in wanted}
-        for instance in found.values():
+        for instance in instances.values():
             if instance.address in ids_at:
                 ids_at[instance.address].add(instance.id)
         return {address: frozenset(ids) for address, ids in ids_at.items()}
@@ -402,6 +400,11 @@ class Observer:
     def _read_vpc(self) -> str:
         self._vpc = self._vpc or self.metadata.vpc()
         return self._vpc
+
+
+def _in_service(groups: Mapping[str, Group]) -> set[str]:
+    listed = (instance for group in groups.values() for instance in group.instances)
+    return {instance.id for instance in listed if instance.in_service}
 
 
 def _powered_in_silent_zones(
@@ -412,9 +415,7 @@ def _powered_in_silent_zones(
     In a zone with one instance, an engine that hangs or leaves the swarm resembles a zone outage. Its host,
     however, still accepts or refuses connections on a port that is open between all nodes.
     """
-    serving = {
-        instance.id for group in groups.values() for instance in group.instances if instance.in_service
-    }
+    serving = _in_service(groups)
     answering = {node.address for node in nodes if node.ready or node.reachable}
     wanted: list[str] = []
     for instances in zones.values():
@@ -423,7 +424,8 @@ def _powered_in_silent_zones(
         ]
         if not answering & set(addresses):
             wanted += [f"{address}:{GOSSIP_PORT}" for address in addresses]
-    return frozenset(address.rpartition(":")[0] for address in powered(wanted, CONNECT_SECONDS))
+    endpoints = powered(wanted, CONNECT_SECONDS)
+    return frozenset(endpoint.removesuffix(f":{GOSSIP_PORT}") for endpoint in endpoints)
 
 
 def _digest(token: str) -> str:

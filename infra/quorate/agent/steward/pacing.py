@@ -14,6 +14,7 @@ REQUEST_SECONDS = 2.0  # interval for polling the table for operator requests
 NEXT_REQUEST_SECONDS = 0.25  # the same while an operator is active: commands send requests in series
 AT_WORK_SECONDS = 30.0  # how long an operator counts as active after a request
 _FOLLOW_UP_SECONDS = 0.03  # the shortest interval, right after a response
+_FOLLOW_UP_DIVISOR = 10  # the interval then grows as a tenth of the time since the response
 SCALED_SECONDS = 0.3  # minimum delay before a step or pass requested by the autoscaler
 BURST_SECONDS = 0.05  # debounce delay after an event
 FAILED_WRITE_SECONDS = 1.0  # minimum pause after a pass with a failed write
@@ -56,7 +57,8 @@ def request_interval(since_request: float, since_response: float) -> float:
     """Return the interval between polls for requests. A command's next one follows a response closely."""
     if since_request >= AT_WORK_SECONDS:
         return REQUEST_SECONDS
-    return min(max(since_response / 10, _FOLLOW_UP_SECONDS), NEXT_REQUEST_SECONDS)
+    interval = max(since_response / _FOLLOW_UP_DIVISOR, _FOLLOW_UP_SECONDS)
+    return min(interval, NEXT_REQUEST_SECONDS)
 
 
 def is_final_response(action: Action) -> bool:
@@ -66,7 +68,7 @@ def is_final_response(action: Action) -> bool:
 def pause_after(draft: Draft, done: Sequence[Action], *, needs_pass: bool) -> float:
     """Return the seconds until the next pass. `needs_pass` means that the autoscaler has requested one."""
     if any(isinstance(action, Demote) for action in done):
-        # A promotion may be waiting. `_wait` still watches the demotion if it outlasts this pass.
+        # A promotion may be waiting. `Leader._wait` still watches the demotion if it outlasts this pass.
         return 0.0
     failed = len(done) < len(draft.actions)
     if not failed and any(isinstance(action, Label) and action.availability == "active" for action in done):

@@ -60,15 +60,17 @@ class InstanceReader:
         zones = self._describe(due, together)
         self.zones_answered = wanted.keys() <= zones.keys()
         has_changed = any(
-            found.get(instance) != self._known[instance]
-            for zone, found in zones.items()
+            described.get(instance) != self._known[instance]
+            for zone, described in zones.items()
             for instance in wanted[zone] & sample
         )
-        for zone, found in zones.items():
-            found.update((instance, self._known[instance]) for instance in sorted(wanted[zone] & reused))
-        zones = {zone: {} for zone in view.plan.zones if zone not in wanted} | zones
+        for zone, described in zones.items():
+            described.update((instance, self._known[instance]) for instance in sorted(wanted[zone] & reused))
+        empty_zones = [zone for zone in view.plan.zones if zone not in wanted]
+        zones = {zone: {} for zone in empty_zones} | zones
         self._known = _by_id(zones)
-        self.reused, self._read_at = frozenset(reused), view.snapshot.now
+        self.reused = frozenset(reused)
+        self._read_at = view.snapshot.now
         # If EC2 is ahead of Swarm and Auto Scaling for one worker, it may be for others too.
         return self.refresh(zones, reused) if has_changed else zones
 
@@ -78,46 +80,58 @@ class InstanceReader:
         A zone that is already unknown is not queried again, because each attempt can take two timeouts.
         """
         stale = self.reused.intersection(instances)
-        wanted = {zone: ids for zone, found in zones.items() if (ids := found.keys() & stale)}
+        wanted = {}
+        for zone, described in zones.items():
+            if ids := described.keys() & stale:
+                wanted[zone] = ids
         if not wanted:
             return zones
         current = self._describe(wanted)
         failed = wanted.keys() - current.keys()
-        zones = {
-            zone: {key: found[key] for key in found if key not in stale} | current.get(zone, {})
-            for zone, found in zones.items()
-            if zone not in failed
-        }
-        self._known, self.reused = _by_id(zones), self.reused - stale
-        self.zones_answered &= not failed
-        return zones
+        refreshed = {}
+        for zone, described in zones.items():
+            if zone not in failed:
+                kept = {key: instance for key, instance in described.items() if key not in stale}
+                refreshed[zone] = kept | current.get(zone, {})
+        self._known = _by_id(refreshed)
+        self.reused = self.reused - stale
+        if failed:
+            self.zones_answered = False
+        return refreshed
 
     def _find_steady(self, view: ClusterView) -> set[str]:
         snapshot = view.snapshot
         requests = view.snapshot.requests
         open_requests = (requests.open, requests.check) if requests else ()
-        named = {name for request in open_requests if request for name in request.nodes}
+        named: set[str] = set()
+        for request in open_requests:
+            if request:
+                named.update(request.nodes)
         excluded = self.data_holders | (snapshot.interrupted or frozenset())
         addresses = Counter(node.address for node in snapshot.nodes)
         steady = set()
-        for group in (view.groups[pool.group] for pool in view.plan.pools if pool.group in view.groups):
-            for listed in () if group.emptying else group.instances:
+        for pool in view.plan.pools:
+            group = view.groups.get(pool.group)
+            if group is None or group.emptying:
+                continue
+            for listed in group.instances:
                 known = self._known.get(listed.id)
                 nodes = view.nodes_labelled.get(listed.id, [])
-                if (
-                    known
-                    and len(nodes) == 1
-                    and addresses[known.address or ""] == 1
-                    and _is_steady(known, listed, nodes[0])
-                    and not (named and named & nodes[0].names)
-                ):
+                if known is None or len(nodes) != 1:
+                    continue
+                (node,) = nodes
+                alone_at_address = addresses[known.address or ""] == 1
+                requested = bool(named and named & node.names)
+                if alone_at_address and not requested and _is_steady(known, listed, node):
                     steady.add(listed.id)
         return steady - excluded
 
     def _is_due(self, instance: str, now: float) -> bool:
         """Return whether the instance's turn has come. Turns are spread evenly, so no poll is slow."""
         offset = zlib.crc32(instance.encode()) % STEADY_SECONDS
-        return (now + offset) // STEADY_SECONDS != (self._read_at + offset) // STEADY_SECONDS
+        period = (now + offset) // STEADY_SECONDS
+        period_of_last_read = (self._read_at + offset) // STEADY_SECONDS
+        return period != period_of_last_read
 
     def _describe(
         self, wanted: Mapping[ZoneId, set[str]], together: Mapping[str, Instance] | None = None
@@ -126,13 +140,13 @@ class InstanceReader:
         for zone, ids in sorted(wanted.items()):
             try:
                 # Query per zone, so that one failing zone does not affect the others.
-                found = self.aws.instances(self.own_instance, ids) if together is None else together
+                described = self.aws.instances(self.own_instance, ids) if together is None else together
             except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
                 self.complain(f"zone {zone or 'unknown'}: {describe_error(error)}")
                 continue
             zones[zone] = {
                 instance.id: replace(instance, zone=self.zone_id(instance.zone_name))
-                for instance in found.values()
+                for instance in described.values()
                 if instance.id in ids
             }
         return zones
@@ -143,49 +157,48 @@ class InstanceReader:
         One call is enough if every group instance is in service, running and has a Ready node, and no node is
         down. Only then does no decision depend on per-zone results.
         """
-        if not (
-            self.zones_answered
-            and all(node.ready for node in view.snapshot.nodes)
-            and all(
-                listed.healthy and listed.in_service and listed.id in view.nodes_labelled
-                for listed in _listed(view)
-            )
-        ):
+        if not self.zones_answered or not all(node.ready for node in view.snapshot.nodes):
             return None
+        for listed in _listed(view):
+            if not (listed.healthy and listed.in_service and listed.id in view.nodes_labelled):
+                return None
         try:
-            found = self.aws.instances(self.own_instance, ids)
+            described = self.aws.instances(self.own_instance, ids)
         except Unknown:
             # A single zone may be the cause. The per-zone queries identify and report it.
             return None
-        running = all(instance in found and found[instance].state == "running" for instance in ids)
-        return found if running else None
+        running = all(instance in described and described[instance].state == "running" for instance in ids)
+        return described if running else None
 
 
 def find_data_holders(snapshot: Snapshot) -> frozenset[str]:
     """Return the instances whose data a rule may count on: as a copy of a volume, or as a service's home."""
     known = snapshot.inventories
     plan = snapshot.plan
-    if plan is None or snapshot.groups is None or not (known.replicas or plan.pin_volumes):
+    if plan is None or snapshot.groups is None:
+        return frozenset()
+    if not known.replicas and not plan.pin_volumes:
         return frozenset()
     checker = TerminationChecker(ClusterView(snapshot, plan, snapshot.groups), Draft(snapshot.now, Memory()))
     holdings = {instance: checker.holdings(instance) for instance in known.nodes}
-    services = {name for _, mounts in holdings.values() for mount in mounts for name in mount.services}
+    replicated = [mount for _, mounts in holdings.values() for mount in mounts]
+    services = {name for mount in replicated for name in mount.services}
     copies = {node for service in services for node in known.replicas[service].running_on}
     holders = {node.instance for node in snapshot.nodes if node.instance and node.id in copies}
     if plan.pin_volumes:
-        unpinnable = {name for name, found in known.replicas.items() if found.is_global or found.desired > 1}
-        holders.update(
-            instance
-            for instance, (data, _) in holdings.items()
-            for mount in data
-            if mount.kind is not MountKind.ANONYMOUS
-            and not (mount.services and unpinnable.issuperset(mount.services))
-        )
+        unpinnable = {
+            name for name, replicas in known.replicas.items() if replicas.is_global or replicas.desired > 1
+        }
+        for instance, (data, _) in holdings.items():
+            for mount in data:
+                only_unpinnable = bool(mount.services) and unpinnable.issuperset(mount.services)
+                if mount.kind is not MountKind.ANONYMOUS and not only_unpinnable:
+                    holders.add(instance)
     return frozenset(holders)
 
 
 def _by_id(zones: Zones) -> dict[str, Instance]:
-    return {instance.id: instance for found in zones.values() for instance in found.values()}
+    return {instance.id: instance for zone in zones.values() for instance in zone.values()}
 
 
 def _is_steady(known: Instance, listed: GroupInstance, node: Node) -> bool:

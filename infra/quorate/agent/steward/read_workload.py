@@ -63,24 +63,25 @@ class WorkloadReader:
     def _read_occupancy(self, snapshot: Snapshot, workload: Workload) -> Occupancy | None:
         if not snapshot.requests or not snapshot.requests.needs_occupancy:
             return self.engine.occupancy() if snapshot.spreading else None
-        now = self.engine.occupancy()
+        occupancy = self.engine.occupancy()
         check = snapshot.requests.check
         if check is None or check.delete_volumes is None:
-            return now
+            return occupancy
         # Deleting a service's data releases its pin, so its task needs capacity on another node.
-        released = {
-            service.id: read_service({"ID": service.id, "Spec": with_pin(service.spec, None)})
-            for service in workload.services
-            if (pin := pin_of(service.spec)) and pin.value in check.nodes
-        }
-        return replace(now, services=tuple(released.get(service.id, service) for service in now.services))
+        released = {}
+        for service in workload.services:
+            pin = pin_of(service.spec)
+            if pin and pin.value in check.nodes:
+                released[service.id] = read_service({"ID": service.id, "Spec": with_pin(service.spec, None)})
+        services = tuple(released.get(service.id, service) for service in occupancy.services)
+        return replace(occupancy, services=services)
 
     def _read_workload(self, snapshot: Snapshot) -> Workload:
         """Return the services that are moving or run on a node to be drained, with all their tasks."""
         requests = snapshot.requests
-        open_requests = (
-            [request for request in (requests.open, requests.check) if request] if requests else []
-        )
+        open_requests = []
+        if requests:
+            open_requests = [request for request in (requests.open, requests.check) if request]
         named = {name for request in open_requests for name in request.nodes}
         ending = {instance.id for instance in _instances(snapshot) if instance.ending or instance.retained}
         self._interrupted |= snapshot.interrupted or frozenset()
@@ -123,13 +124,14 @@ class WorkloadReader:
     def _count_tasks(self, snapshot: Snapshot) -> dict[str, int]:
         """Count live tasks on drained nodes whose instance is in Terminating:Wait."""
         terminating = {instance.id for instance in _instances(snapshot) if instance.terminating_wait}
-        return {
-            node.id: self.engine.tasks_alive(node.id)
-            for node in snapshot.nodes
-            if (node.instance in terminating or (terminating and node.instance is None))
-            and node.availability == "drain"
-            and not node.member
-        }
+        if not terminating:
+            return {}
+        counts = {}
+        for node in snapshot.nodes:
+            may_be_terminating = node.instance is None or node.instance in terminating
+            if may_be_terminating and node.availability == "drain" and not node.member:
+                counts[node.id] = self.engine.tasks_alive(node.id)
+        return counts
 
 
 def _instances(snapshot: Snapshot) -> list[GroupInstance]:

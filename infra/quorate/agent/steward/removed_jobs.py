@@ -30,7 +30,10 @@ _BACKLOG_SECONDS = 5.0  # pause between batches
 
 @dataclass
 class RemovedJobs:
-    """Cleans up for the leader at `address`. `root` is the swarm's CA certificate."""
+    """The cleaner of removed jobs' tasks.
+
+    `address` is the leader's address, and `root` is the swarm's CA certificate.
+    """
 
     engine: Engine
     address: str

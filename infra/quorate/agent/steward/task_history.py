@@ -35,7 +35,8 @@ def misleading_tasks(
         older = [
             task
             for task in tasks
-            if (task.service, slot_name(service, task)) == (service.id, slot.name)
+            if task.service == service.id
+            and slot_name(service, task) == slot.name
             and task.created < slot.task.created
             and task.wanted == "shutdown"
             and not task.alive
@@ -58,7 +59,8 @@ class TaskHistory:
     _busy_until: float = -math.inf
 
     def note_election(self) -> None:
-        self._poll_at, self._busy_until = -math.inf, self.clock() + _RECONNECT_SECONDS
+        self._poll_at = -math.inf
+        self._busy_until = self.clock() + _RECONNECT_SECONDS
 
     def step(self) -> None:
         """Poll if it is due, and remove the misleading tasks. Raises as `Engine` does."""
@@ -72,7 +74,8 @@ class TaskHistory:
         updated = self.reader.tasks_of_stopped_services(one_shot) if one_shot else {}
         tasks = list(updated)
         times = {task.id: at for task, at in updated.items()}
-        for service in (one_shot[key] for key in {task.service for task in tasks}):
+        for service_id in {task.service for task in tasks}:
+            service = one_shot[service_id]
             for task in misleading_tasks(service, tasks, times):
                 apply.remove_task(self.address, self.root, task.id)
                 self.journal.info(f"service {service.name}: removed the superseded task {task.id}")
