@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, nullcontext
 from copy import deepcopy
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from tempfile import mkdtemp
@@ -56,6 +56,31 @@ from quorate.swarm.state.stacks import StackState
 
 _REMOVAL_SECONDS = 2.0
 """The time in which a removed service leaves Docker's DNS."""
+_DOTENV_CODES = frozenset({"image-has-dotenv", "image-overrides-variables"})
+
+
+@dataclass(frozen=True)
+class _CheckedRelease:
+    """A candidate that has passed the checks against the stack as it was `before`."""
+
+    request: StackDeploy
+    prepared: Prepared
+    before: StackState
+    digest: str
+    has_first_runs: bool
+
+    @property
+    def specs(self) -> Mapping[str, Raw]:
+        return self.prepared.specs.services
+
+
+@dataclass(frozen=True)
+class _Fallback:
+    """The revision to restore if a release fails, or None if nothing was serving."""
+
+    revision: Revision | None
+    is_inherited: bool
+    """Whether an unfinished attempt at the same release has already chosen and stored it."""
 
 
 class ReleaseCommand(ReleaseSession):
@@ -123,54 +148,94 @@ class ReleaseCommand(ReleaseSession):
         roll_back: bool,
     ) -> None:
         """Run the steps that need the lock."""
-        state = self.state
         with closing(InsideClient(self.table, self.leader)) as client:
-            verdict = RouteVerdict(client, self.stack, self.policy, self.output.event)
-            verdict.observe(before.specs, candidate.routes, history.log[-1].strict if history.log else ())
-            serving = find_serving(before, history, time.time(), responds=not verdict.failing)
+            # The new release must respond as well as the present one.
+            verdict = self._observe_routes(client, candidate, before, history)
 
-            rules = replace(candidate.rules, strict_addresses=verdict.strict)
-            job, prepared = self._check(replace(candidate, rules=rules), before, rerun)
-            specs = prepared.specs.services
+            # Only the tasks show what is serving: an earlier release may have stopped halfway.
+            observed = find_serving(before, history, time.time(), responds=not verdict.failing)
 
-            content = content_digest(specs, fingerprints_of(candidate.source))
-            attempt = unfinished_attempt(history, content, time.time())
-            if attempt and (history.find(attempt.serving) or not attempt.serving):
-                serving = history.find(attempt.serving)
-                verdict.failing.clear()  # The first attempt may be the cause.
-            elif serving:
-                serving = self.leader.ask(partial(store_serving, stack=self.stack, serving=serving))
-            routes_change = self.set_routes(routes_of(specs), routes_of(serving.specs) if serving else ())
+            # A refused release must leave the stack as it was.
+            release = self._check_release(candidate, before, verdict, rerun)
 
-            allow = ("revision-not-converged",) if serving and not serving.converged else ()
-            state.outcome = Outcome(Ending.UNFINISHED, serving.number if serving else 0, allow=allow)
+            # A repeated command restores what its first attempt would have restored.
+            fallback = _choose_fallback(observed, history, release.digest, time.time())
+
+            # The fallback must outlive this command.
+            serving = self._adopt_fallback(fallback, verdict)
+
+            # Old routes stay until the new ones have responded.
+            routes_change = self._add_routes(release, serving)
+
+            # From here on, an interrupted command must tell its user how to roll back.
+            self.state.outcome = _unfinished(serving)
             try:
-                with job.begin(
-                    prepared, before, content=content, serving=state.outcome.serving
-                ) as deployment:
-                    prepare_switch(self.leader.ask, self.stack, before.specs, specs, self.output.event)
-                    deployment.write()
-                    request_early = partial(self._request_urls, partial(verdict.responds, specs))
-                    deployment.follow(None if routes_change or rules.first_runs else request_early)
-                    self._verify_and_retire(deployment, verdict, specs, routes_change)
-                    deployment.finish()
-                if deployment.has_converged:
-                    state.urls = verdict.confirmed(state.urls)
-                    state.deployment.findings = [*state.deployment.findings, *verdict.status_changes()]
-                else:
-                    state.urls = [url for url in state.urls if url.state == "failed"]
-                self.conclude(state.deployment)
+                self._roll_out(release, verdict, routes_change)
             except Unknown:
                 raise  # The release may yet succeed.
             except QuorateError:
-                if state.deployment.written and not state.target:
-                    restore(self, serving, verdict, content=content, roll_back=roll_back)
+                self._restore_if_written(release, serving, verdict, roll_back=roll_back)
                 raise
-        state.outcome = replace(state.outcome, ending=Ending.RELEASED)
-        if history.last_good is None:
-            self.leader.ask(partial(forget_owner, application=self.application))
-        if identities(specs):
-            self.leader.ask(partial(forget_identities, stack=self.stack))
+        self.state.outcome = replace(self.state.outcome, ending=Ending.RELEASED)
+
+        # The services now name the stack's owner and its databases.
+        self._forget_removed_stack(release, history)
+
+    def _observe_routes(
+        self, client: InsideClient, candidate: Candidate, before: StackState, history: StackHistory
+    ) -> RouteVerdict:
+        verdict = RouteVerdict(client, self.stack, self.policy, self.output.event)
+        succeeded_earlier = history.log[-1].strict if history.log else ()
+        verdict.observe(before.specs, candidate.routes, succeeded_earlier)
+        return verdict
+
+    def _check_release(
+        self, candidate: Candidate, before: StackState, verdict: RouteVerdict, rerun: Sequence[str]
+    ) -> _CheckedRelease:
+        rules = replace(candidate.rules, strict_addresses=verdict.strict)
+        request, prepared = self._check(replace(candidate, rules=rules), before, rerun)
+        digest = content_digest(prepared.specs.services, fingerprints_of(candidate.source))
+        return _CheckedRelease(request, prepared, before, digest, has_first_runs=bool(rules.first_runs))
+
+    def _adopt_fallback(self, fallback: _Fallback, verdict: RouteVerdict) -> Revision | None:
+        """Store the fallback's revision unless an earlier attempt has, and return the stored one."""
+        if fallback.is_inherited:
+            # The first attempt may have broken these routes, so a restore must verify them too.
+            verdict.failing.clear()
+            return fallback.revision
+        if fallback.revision is None:
+            return None
+        return self.leader.ask(partial(store_serving, stack=self.stack, serving=fallback.revision))
+
+    def _add_routes(self, release: _CheckedRelease, serving: Revision | None) -> bool:
+        """Route to both releases, and return whether the routes change."""
+        old_routes = routes_of(serving.specs) if serving else ()
+        return self.set_routes(routes_of(release.specs), old_routes)
+
+    def _roll_out(self, release: _CheckedRelease, verdict: RouteVerdict, routes_change: bool) -> None:
+        """Write, follow and verify the services. Raises Failed unless all have converged."""
+        before = release.before
+        serving = self.state.outcome.serving
+        with release.request.begin(
+            release.prepared, before, content=release.digest, serving=serving
+        ) as deployment:
+            prepare_switch(self.leader.ask, self.stack, before.specs, release.specs, self.output.event)
+            deployment.write()
+            self._follow(deployment, release, verdict, routes_change)
+            self._verify_and_retire(deployment, verdict, release.specs, routes_change)
+            deployment.finish()
+        self._record_responses(deployment, verdict)
+        self.conclude(self.state.deployment)
+
+    def _follow(
+        self, deployment: Deployment, release: _CheckedRelease, verdict: RouteVerdict, routes_change: bool
+    ) -> None:
+        """Wait for the services. Where possible, request the public URLs during their period of stability."""
+        if routes_change or release.has_first_runs:
+            deployment.follow()
+        else:
+            responds = partial(verdict.responds, release.specs)
+            deployment.follow(meanwhile=partial(self._request_urls, responds))
 
     def _verify_and_retire(
         self, deployment: Deployment, verdict: RouteVerdict, specs: Mapping[str, Raw], routes_change: bool
@@ -186,17 +251,39 @@ class ReleaseCommand(ReleaseSession):
             time.sleep(_REMOVAL_SECONDS)
             is_verified()
 
+    def _record_responses(self, deployment: Deployment, verdict: RouteVerdict) -> None:
+        """Keep only the responses that still apply now that the deployment has ended."""
+        state = self.state
+        if deployment.has_converged:
+            state.urls = verdict.confirmed(state.urls)
+            state.deployment.findings = [*state.deployment.findings, *verdict.status_changes()]
+        else:
+            state.urls = [url for url in state.urls if url.state == "failed"]
+
+    def _restore_if_written(
+        self, release: _CheckedRelease, serving: Revision | None, verdict: RouteVerdict, *, roll_back: bool
+    ) -> None:
+        is_rollback_command = bool(self.state.target)
+        if self.state.deployment.written and not is_rollback_command:
+            restore(self, serving, verdict, content=release.digest, roll_back=roll_back)
+
+    def _forget_removed_stack(self, release: _CheckedRelease, history: StackHistory) -> None:
+        """Delete the records that `quorate remove` has left under this stack's name."""
+        if history.last_good is None:
+            self.leader.ask(partial(forget_owner, application=self.application))
+        if identities(release.specs):
+            self.leader.ask(partial(forget_identities, stack=self.stack))
+
     def _check(
         self, candidate: Candidate, before: StackState, rerun: Sequence[str] = ()
     ) -> tuple[StackDeploy, Prepared]:
         """Show the preview. Raises Failed if a finding is refused."""
-        job = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
-        prepared = self.prepare(job, before)
+        request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
+        prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]
-        self.approve(
-            prepared.preview, [*findings, *interruptions(prepared, before, candidate.rules.removed_last)]
-        )
-        return job, prepared
+        findings += interruptions(prepared, before, candidate.rules.removed_last)
+        self.approve(prepared.preview, findings)
+        return request, prepared
 
     def _check_draft(
         self, draft: Draft, resolved: Resolved, rerun: Sequence[str], with_registry_auth: bool
@@ -209,9 +296,8 @@ class ReleaseCommand(ReleaseSession):
             findings = self._fill(draft, resolved, None)
         if self.check or any(map(self.policy.refuses, findings)):
             before = self.look()
-            self._check(
-                self._from_files(draft, findings, before, self._seen, with_registry_auth), before, rerun
-            )
+            candidate = self._from_files(draft, findings, before, self._seen, with_registry_auth)
+            self._check(candidate, before, rerun)
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
@@ -223,10 +309,7 @@ class ReleaseCommand(ReleaseSession):
         if any(map(self.policy.refuses, findings)):
             self.approve(None, findings)
         for finding in findings:
-            if finding.code in {
-                "image-has-dotenv",
-                "image-overrides-variables",
-            }:  # A push publishes the file.
+            if finding.code in _DOTENV_CODES:  # A push publishes the file.
                 self.output.event(finding.subject, f"warning: {finding.cause}")
 
     def _draft(self, resolved: Resolved, folder: Path) -> Draft:
@@ -275,7 +358,26 @@ class ReleaseCommand(ReleaseSession):
         raise UsageError(f"{self.stack} has no revision {number}. `quorate history` lists its revisions")
 
 
+def _choose_fallback(observed: Revision | None, history: StackHistory, digest: str, now: float) -> _Fallback:
+    """Choose what the release with this digest restores if it fails. `observed` is serving now."""
+    if attempt := unfinished_attempt(history, digest, now):
+        original = history.find(attempt.serving)
+        was_deleted = attempt.serving != 0 and original is None
+        if not was_deleted:
+            return _Fallback(original, is_inherited=True)
+    return _Fallback(observed, is_inherited=False)
+
+
+def _unfinished(serving: Revision | None) -> Outcome:
+    if serving is None:
+        return Outcome(Ending.UNFINISHED)
+    allow = () if serving.converged else ("revision-not-converged",)
+    return Outcome(Ending.UNFINISHED, serving.number, allow=allow)
+
+
 def _variable_changes(stack: str, seen: StoredVariables, latest: StoredVariables) -> Finding:
-    names = {name for name, _ in seen.values.items() ^ latest.values.items()} | (seen.unset ^ latest.unset)
+    changed_values = seen.values.items() ^ latest.values.items()
+    names = {name for name, _ in changed_values}
+    names |= seen.unset ^ latest.unset
     cause = f"stored variables were changed after this command had started: {', '.join(sorted(names)):.300}"
     return Finding("release-changed", stack, cause, "Deploy again, so that the build uses them too")

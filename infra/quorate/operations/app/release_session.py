@@ -43,7 +43,10 @@ from quorate.swarm.state.stacks import StackState
 
 @dataclass(kw_only=True)
 class ReleaseSession:
-    """With `check`, the release only shows its preview."""
+    """The options and connections of one `deploy` or `rollback` command.
+
+    With `check`, the release only shows its preview.
+    """
 
     application: Application
     table: RequestTable
@@ -114,11 +117,15 @@ class ReleaseSession:
         """Show the findings. Raises Failed if the policy refuses any."""
         self.state.findings = findings
         self.output.preview(preview, findings)
-        if refused := {finding.cause: finding for finding in findings if self.policy.refuses(finding)}:
-            message = f"{self.stack} was not changed, because of the {counted(len(refused), 'error')} above"
-            if hazards := sorted({found.code for found in refused.values() if found.level is Level.HAZARD}):
-                message += f". To accept a risk, pass {' '.join(f'--allow {code}' for code in hazards)}"
-            raise Failed(message)
+        refused = {finding.cause: finding for finding in findings if self.policy.refuses(finding)}
+        if not refused:
+            return
+        message = f"{self.stack} was not changed, because of the {counted(len(refused), 'error')} above"
+        hazards = {finding.code for finding in refused.values() if finding.level is Level.HAZARD}
+        if hazards:
+            options = " ".join(f"--allow {code}" for code in sorted(hazards))
+            message += f". To accept a risk, pass {options}"
+        raise Failed(message)
 
     def rollback_risks(self, target: Revision, state: StackState, history: StackHistory) -> list[Finding]:
         """Return the hazards for data. Any of them prevents an automatic restore."""
@@ -135,7 +142,9 @@ class ReleaseSession:
 
     def verify(self, deployment: Deployment, find_failures: Callable[[], Sequence[RouteCheck]]) -> bool:
         """Reject a converged deployment whose routes fail. Return whether it is good."""
-        if deployment.has_converged and (failures := find_failures()):
+        if not deployment.has_converged:
+            return False
+        if failures := find_failures():
             self.state.urls = failures
             deployment.reject({failure.service: failure.detail for failure in failures})
         return deployment.has_converged
@@ -158,4 +167,12 @@ class ReleaseSession:
         require_converged(outcome, self.timeout, where_to_look)
 
     def _plain_job(self) -> StackDeploy:
-        return StackDeploy(self.leader, self.stack, UNSTORED, True, Deadline(self.timeout), self.output.event)
+        """Return a deployment with a placeholder as its source, which is enough to lock and to wait."""
+        return StackDeploy(
+            self.leader,
+            self.stack,
+            UNSTORED,
+            prune=True,
+            deadline=Deadline(self.timeout),
+            say=self.output.event,
+        )

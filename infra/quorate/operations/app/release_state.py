@@ -14,6 +14,8 @@ from quorate.operations.deploy.plan.preview import DeployPreview
 
 
 class Ending(StrEnum):
+    """How far a release has come."""
+
     NOT_STARTED = "not-started"
     """No service was written."""
     UNFINISHED = "unfinished"
@@ -27,8 +29,9 @@ class Ending(StrEnum):
 
 @dataclass(frozen=True)
 class Outcome:
-    """`serving` is the revision that the release began with, or 0.
+    """How a release has ended, or would end if it were interrupted now.
 
+    `serving` is the revision that the release began with, or 0.
     `reason` says why that was not restored, and `allow` has the hazards that a rollback to it must accept.
     """
 
@@ -40,7 +43,10 @@ class Outcome:
 
 @dataclass
 class ReleaseState:
-    """It is updated at each step, so that a failure or an interruption can report what it has left."""
+    """The progress of a release.
+
+    It is updated at each step, so that a failure or an interruption can report what it has left.
+    """
 
     outcome: Outcome = Outcome()
     deployment: DeployOutcome = field(default_factory=DeployOutcome)

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Set
-from dataclasses import replace
+from collections.abc import Sequence, Set
+from dataclasses import dataclass, replace
 from functools import partial
 
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.app.candidate import from_revision
 from quorate.operations.app.release_session import ReleaseSession
-from quorate.operations.app.release_state import Ending
+from quorate.operations.app.release_state import Ending, Outcome
 from quorate.operations.app.rollback import former_one_shots, own_servers, to_restore, without_one_shots
 from quorate.operations.app.routes import routes_of
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.update_order import needed_services
+from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.written_data import written_data
 from quorate.swarm.retry import Deadline
@@ -23,23 +24,23 @@ _MIN_TIMEOUT_SECONDS = 900.0
 """A short --timeout may be why the release failed."""
 
 
+@dataclass(frozen=True)
+class _RestorePlan:
+    """The services to restore, and how the release ends once that has succeeded."""
+
+    ending: Ending
+    reason: str = ""
+    services: Set[str] = frozenset()
+
+
 def restore(
     session: ReleaseSession, serving: Revision | None, verdict: RouteVerdict, *, content: str, roll_back: bool
 ) -> None:
-    """Set the session's outcome. `content` identifies the failed release."""
+    """Restore `serving`, and set the session's outcome. `content` identifies the failed release."""
     state = session.state
-    unfinished = session.state.outcome
+    unfinished = state.outcome
     try:
-        ending = Ending.NOT_RESTORED
-        reason = "there is no earlier good release"
-        if serving:
-            ending, reason = _restore(session, serving, verdict, content=content, roll_back=roll_back)
-        # The tasks of an update that is left unfinished keep their routes.
-        specs = (present := session.look()).specs
-        kept = [route for route in routes_of(serving.specs if serving else specs) if route.service in specs]
-        session.set_routes(routes_of(specs), kept)
-        if serving and not reason and (names := former_one_shots(serving, present)):
-            ending, reason = Ending.NOT_RESTORED, f"{names[0]} had finished and now keeps restarting"
+        ending, reason = _restore(session, serving, verdict, content=content, roll_back=roll_back)
     except Unknown as error:
         state.outcome = unfinished
         raise Unknown(f"the release has failed, and its rollback may be incomplete: {error}") from error
@@ -50,44 +51,100 @@ def restore(
 
 
 def _restore(
-    session: ReleaseSession, serving: Revision, verdict: RouteVerdict, *, content: str, roll_back: bool
+    session: ReleaseSession, serving: Revision | None, verdict: RouteVerdict, *, content: str, roll_back: bool
 ) -> tuple[Ending, str]:
+    """Return how the release has ended, and the reason if it was not restored."""
     state = session.state
     present = session.look()
-    changed = to_restore(serving, present)
-    # A few rejected tasks are enough to displace the last one that ran from Swarm's history.
-    tasks = {**state.deployment.seen_tasks, **{task.id: task for task in present.tasks}}
-    risks = session.rollback_risks(serving, replace(present, tasks=tuple(tasks.values())), session.history())
-    state.outcome = replace(
-        state.outcome, allow=(*state.outcome.allow, *sorted({risk.code for risk in risks}))
+    if serving is None:
+        routes = routes_of(present.specs)
+        session.set_routes(routes, routes)
+        return Ending.NOT_RESTORED, "there is no earlier good release"
+
+    risks = _data_risks(session, serving, present)
+    plan = _plan_restore(
+        serving,
+        present,
+        risks,
+        exempt=own_servers(serving.specs, session.pull_access.is_built),
+        is_migrating=state.deployment.is_migrating,
+        roll_back=roll_back,
     )
-    write = partial(_write, session, serving, verdict, content=content)
-    if state.deployment.is_migrating:
-        return Ending.NOT_RESTORED, "a migration is still running"
+    state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
+    if plan.services:
+        is_whole = plan.ending is Ending.RESTORED
+        _write(session, serving, verdict, plan.services, content=content, is_whole=is_whole)
+
+    after = session.look()
+    _settle_routes(session, serving, after)
+    if plan.ending is Ending.NOT_RESTORED:
+        return plan.ending, plan.reason
+    if restarting := former_one_shots(serving, after):
+        return Ending.NOT_RESTORED, f"{restarting[0]} had finished and now keeps restarting"
+    return plan.ending, ""
+
+
+def _data_risks(session: ReleaseSession, serving: Revision, present: StackState) -> list[Finding]:
+    # A few rejected tasks are enough to displace the last one that ran from Swarm's history.
+    tasks = dict(session.state.deployment.seen_tasks)
+    tasks |= {task.id: task for task in present.tasks}
+    with_seen_tasks = replace(present, tasks=tuple(tasks.values()))
+    return session.rollback_risks(serving, with_seen_tasks, session.history())
+
+
+def _plan_restore(
+    serving: Revision,
+    present: StackState,
+    risks: Sequence[Finding],
+    *,
+    exempt: Set[str],
+    is_migrating: bool,
+    roll_back: bool,
+) -> _RestorePlan:
+    """Decide what to restore. The `exempt` services may be restored even if they share data at risk."""
+    if is_migrating:
+        return _RestorePlan(Ending.NOT_RESTORED, "a migration is still running")
+    changed = to_restore(serving, present)
     if not changed:
-        return Ending.UNCHANGED, ""
+        return _RestorePlan(Ending.UNCHANGED)
     if not roll_back:
-        return Ending.NOT_RESTORED, risks[0].cause if risks else "--no-rollback was given"
+        reason = risks[0].cause if risks else "--no-rollback was given"
+        return _RestorePlan(Ending.NOT_RESTORED, reason)
     if not risks:
-        write(changed, is_whole=True)
-        return Ending.RESTORED, ""
+        return _RestorePlan(Ending.RESTORED, services=changed)
+
     # The guard of one service's data is no reason to leave the others broken, if they can still call it.
-    others = changed - _tied_to({risk.subject for risk in risks}, session, serving, present)
-    if others and all(risk.code == "data-downgrade" and risk.subject in serving.specs for risk in risks):
-        write(others, is_whole=False)
-        return Ending.NOT_RESTORED, f"{risks[0].cause}. The other services are restored"
-    return Ending.NOT_RESTORED, risks[0].cause
+    guarded = {risk.subject for risk in risks}
+    others = changed - _tied_to(guarded, serving, present, exempt)
+    are_only_downgrades = all(risk.code == "data-downgrade" for risk in risks)
+    have_kept_names = guarded.issubset(serving.specs)
+    if others and are_only_downgrades and have_kept_names:
+        return _RestorePlan(Ending.NOT_RESTORED, f"{risks[0].cause}. The other services are restored", others)
+    return _RestorePlan(Ending.NOT_RESTORED, risks[0].cause)
 
 
-def _tied_to(guarded: Set[str], session: ReleaseSession, serving: Revision, present: StackState) -> set[str]:
+def _tied_to(guarded: Set[str], serving: Revision, present: StackState, exempt: Set[str]) -> set[str]:
     """Add the services that would open a guarded one's data, and the new backends that it may call."""
     specs = present.specs
-    exempt = own_servers(serving.specs, session.pull_access.is_built)
     volumes = {volume for name in guarded for volume in written_data(specs.get(name))}
     sharing = {name for name, spec in serving.specs.items() if volumes & written_data(spec)} - exempt
-    restored = without_one_shots(serving, present)[0].specs
-    added = needed_services(specs) - restored.keys() - {route.service for route in routes_of(specs)}
-    return {*guarded, *sharing, *added}
+    restored, _ = without_one_shots(serving, present)
+    routed = {route.service for route in routes_of(specs)}
+    new_backends = needed_services(specs) - restored.specs.keys() - routed
+    return {*guarded, *sharing, *new_backends}
+
+
+def _outcome_if_interrupted(outcome: Outcome, plan: _RestorePlan, risks: Sequence[Finding]) -> Outcome:
+    ending = Ending.RESTORING if plan.services else outcome.ending
+    hazards = sorted({risk.code for risk in risks})
+    return replace(outcome, ending=ending, allow=(*outcome.allow, *hazards))
+
+
+def _settle_routes(session: ReleaseSession, serving: Revision, present: StackState) -> None:
+    """Route to the present services. The tasks of an update that is left unfinished keep their routes."""
+    specs = present.specs
+    kept = [route for route in routes_of(serving.specs) if route.service in specs]
+    session.set_routes(routes_of(specs), kept)
 
 
 def _write(
@@ -101,7 +158,6 @@ def _write(
 ) -> None:
     """Restore the named services. The others are not followed: they may have been failing before."""
     session.output.event(session.stack, f"the release has failed; restoring revision {serving.number}")
-    session.state.outcome = replace(session.state.outcome, ending=Ending.RESTORING)
     before = session.wait_until_idle()
     candidate = from_revision(serving, before, session.history())
     untouched = {*serving.specs, *before.specs} - set(names)
@@ -111,11 +167,11 @@ def _write(
         strict_addresses=verdict.strict - verdict.failing,
         requires_response=not verdict.failing,
     )
-    job = session.job(replace(candidate, rules=rules))
-    job.deadline = Deadline(max(session.timeout, _MIN_TIMEOUT_SECONDS))
-    prepared = session.prepare(job, before)
+    request = session.job(replace(candidate, rules=rules))
+    request.deadline = Deadline(max(session.timeout, _MIN_TIMEOUT_SECONDS))
+    prepared = session.prepare(request, before)
     session.set_routes(routes_of(before.specs), routes_of(serving.specs))
-    with job.begin(prepared, before, content=content, serving=serving.number) as deployment:
+    with request.begin(prepared, before, content=content, serving=serving.number) as deployment:
         deployment.write()
         deployment.follow()
         if deployment.has_converged and not is_whole:
@@ -126,4 +182,4 @@ def _write(
             deployment.remove_retained()
             session.verify(deployment, partial(verdict.failures, serving.specs, is_restore=True))
         deployment.finish()
-    session.conclude(job.outcome)
+    session.conclude(request.outcome)
