@@ -24,8 +24,19 @@ from quorate.operations.programs import output_of, run_logged
 from quorate.yaml_limits import read_limited
 
 _COPIED = (
-    *("context", "dockerfile", "dockerfile_inline", "target", "args", "labels", "network"),
-    *("cache_from", "cache_to", "no_cache", "pull", "shm_size", "ssh"),
+    "context",
+    "dockerfile",
+    "dockerfile_inline",
+    "target",
+    "args",
+    "labels",
+    "network",
+    "cache_from",
+    "cache_to",
+    "no_cache",
+    "pull",
+    "shm_size",
+    "ssh",
 )
 _CONVERTED = ("additional_contexts", "secrets")
 _REPLACED = ("platforms", "tags", "provenance", "sbom")
@@ -41,7 +52,6 @@ _REMEDIES = {
         "(https://docs.docker.com/build/building/multi-platform/), or set QUORATE_BUILD_HOST"
     ),
     r"failed to push": "Check the connection to ECR, and your permission to push",
-    r"": "Correct the error above, and deploy again",
 }
 
 
@@ -85,10 +95,14 @@ def bake(
 
     def new_step(line: str) -> str | None:
         meanwhile()
-        if not (step := _STEP.match(line)) or step[1] in shown:
+        match = _STEP.match(line)
+        if not match:
             return None
-        shown.add(step[1])
-        return f"{mask(step[1]):.200}"
+        step = match[1]
+        if step in shown:
+            return None
+        shown.add(step)
+        return f"{mask(step):.200}"
 
     # An attestation has a timestamp, which would give every build a new digest.
     options = [f"--file={file}", "--provenance=false", "--progress=plain", "--push" if push else "--load"]
@@ -96,23 +110,32 @@ def bake(
     uses_host = any(target.get("network") == "host" for target in targets.values())
     if uses_host and "--allow" in output_of([*command, "--help"], env=environment):
         command.append("--allow=network.host")
-    if run_logged(
+    exit_code = run_logged(
         [*command, *named], log, cwd=draft.application.root, env=environment, say=say, progress=new_step
-    ):
-        lines = list(filter(None, log.read_text().splitlines()))
+    )
+    if exit_code:
+        lines = [line for line in log.read_text().splitlines() if line]
         for line in lines[-_LOG_LINES:]:
             say(f"{mask(line):.1000}")
-        remedy = next(text for sign, text in _REMEDIES.items() if re.search(sign, "\n".join(lines)))
+        remedy = _remedy("\n".join(lines))
         if lab_helper() and offline:
             remedy += f". {LAB_IS_OFFLINE}"
         raise Failed(f"the build failed, and no service was changed. {remedy}")
+
+
+def _remedy(log: str) -> str:
+    for pattern, remedy in _REMEDIES.items():
+        if re.search(pattern, log):
+            return remedy
+    return "Correct the error above, and deploy again"
 
 
 def _private_values(target: Model) -> Iterator[bytes]:
     """BuildKit prints each step with its arguments expanded, and a step can print a secret."""
     yield from secret_values(target["args"])
     for _, source in csv.reader(target["secret"]):
-        if (file := Path(source.removeprefix("src="))).is_file():
+        file = Path(source.removeprefix("src="))
+        if file.is_file():
             yield read_limited(file)
 
 
@@ -128,8 +151,13 @@ def _secret(draft: Draft, reference: Model) -> str:
         raise Failed(f"build secret {name} has no value. Give it a `file`, or set its `environment` variable")
     if file in draft.application.dotenv_files:
         file = draft.dotenv or file
-    fields = (f"id={(reference.get('target') or name).removeprefix('/run/secrets/')}", f"src={file}")
-    return ",".join('"{}"'.format(text.replace('"', '""')) for text in fields)
+    secret_id = (reference.get("target") or name).removeprefix("/run/secrets/")
+    return ",".join([_csv_field(f"id={secret_id}"), _csv_field(f"src={file}")])
+
+
+def _csv_field(text: str) -> str:
+    escaped = text.replace('"', '""')
+    return f'"{escaped}"'
 
 
 def _target_name(service: str) -> str:

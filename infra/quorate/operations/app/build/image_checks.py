@@ -23,7 +23,8 @@ LABEL_HIDDEN = "quorate.app.hidden"
 """For each volume of a service, MOUNT:FILES, the digests of the mount and of the image's files below it."""
 ReadFiles = Callable[[str], Iterable[ImageFile]]
 """Returns an image's files at or below a path."""
-_LARGEST_DOTENV = 1 << 20
+_LARGEST_DOTENV = 1024 * 1024
+_CHUNK_BYTES = 1024 * 1024
 _REMOVE_MOUNT = "remove the mount with `volumes: !override [...]`"
 
 
@@ -33,7 +34,9 @@ def missing_files(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
         source = Path(unescaped(mount["source"]))
         target = unescaped(mount["target"])
         needed = list(needed_files(draft.model["services"][name], mount, build))
-        present = {source / file.path.relative_to(target) for file in (read(target) if needed else ())}
+        if not needed:
+            continue
+        present = {source / file.path.relative_to(target) for file in read(target)}
         # A parent is present only if it is a link.
         if missing := [file for file in needed if present.isdisjoint((file, *file.parents))]:
             examples = ", ".join(os.path.relpath(file, draft.application.root) for file in missing[:3])
@@ -61,30 +64,32 @@ def local_dotenvs(draft: Draft, build: Model) -> list[Path]:
     """Return this machine's `.env` files that can reach a build."""
     context = Path(unescaped(build.get("context", "")))
     is_ignored = ignore_rule(build)
-    has_other_inputs = build.get("additional_contexts") or (build.get("secrets") and not draft.dotenv)
-    return [
-        file
-        for file in sorted({*draft.application.dotenv_files, context / ".env"})
-        if file.is_file() and (has_other_inputs or (file.is_relative_to(context) and not is_ignored(file)))
-    ]
+    has_local_secrets = bool(build.get("secrets")) and not draft.dotenv
+    candidates = sorted({*draft.application.dotenv_files, context / ".env"})
+    files = [file for file in candidates if file.is_file()]
+    if build.get("additional_contexts") or has_local_secrets:
+        return files
+    return [file for file in files if file.is_relative_to(context) and not is_ignored(file)]
 
 
 def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Iterator[Finding]:
     """Look for the file's content under any name, and for an edited copy under its own."""
-    local = {file: text for file in local_dotenvs(draft, build) if _assignments(text := read_limited(file))}
-    for found in read("/") if local else ():
-        is_named = found.path.name == ".env"
-        if found.content is None or not (is_named or found.size in map(len, local.values())):
+    contents = {file: read_limited(file) for file in local_dotenvs(draft, build)}
+    local = {file: text for file, text in contents.items() if _assignments(text)}
+    if not local:
+        return
+    sizes = {len(text) for text in local.values()}
+    for image_file in read("/"):
+        is_named = image_file.path.name == ".env"
+        if image_file.content is None or not (is_named or image_file.size in sizes):
             continue
-        content = found.content.read(_LARGEST_DOTENV)
+        content = image_file.content.read(_LARGEST_DOTENV)
         for file, text in local.items():
-            is_edited = is_named and 2 * len(_assignments(content) & _assignments(text)) > len(
-                _assignments(text)
-            )
+            is_edited = is_named and _has_most_assignments(content, text)
             # The committed sample is often identical to the file that was copied from it.
-            is_sample = not is_named and _has_content(file.with_name(found.path.name), text)
+            is_sample = not is_named and _has_content(file.with_name(image_file.path.name), text)
             if is_edited or (content == text and not is_sample):
-                yield _dotenv_finding(draft, name, file, found.path)
+                yield _dotenv_finding(draft, name, file, image_file.path)
 
 
 def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Finding]]:
@@ -92,9 +97,13 @@ def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Fi
     sources = Sources(draft.application)
     findings = []
     digests = {}
-    before = dict(entry.partition(":")[::2] for entry in recorded_hidden(draft, name).split())
-    mounts = draft.services[name].get("volumes", ())
-    for mount in (mount for mount in mounts if mount["type"] == "volume" and mount.get("source")):
+    before = {}
+    for entry in recorded_hidden(draft, name).split():
+        key, _, digest = entry.partition(":")
+        before[key] = digest
+    for mount in draft.services[name].get("volumes", ()):
+        if mount["type"] != "volume" or not mount.get("source"):
+            continue
         volume = mount["source"]
         target = unescaped(mount["target"])
         files = sorted(
@@ -147,14 +156,21 @@ def _assignments(content: bytes) -> set[bytes]:
     return {line for line in map(bytes.strip, content.splitlines()) if line and not line.startswith(b"#")}
 
 
+def _has_most_assignments(content: bytes, original: bytes) -> bool:
+    expected = _assignments(original)
+    shared = _assignments(content) & expected
+    return len(shared) > len(expected) / 2
+
+
 def _has_content(file: Path, content: bytes) -> bool:
     return file.is_file() and file.stat().st_size == len(content) and read_limited(file) == content
 
 
 def _content_digest(file: ImageFile) -> str:
     digest = hashlib.sha256()
-    while file.content and (chunk := file.content.read(1 << 20)):
-        digest.update(chunk)
+    if file.content:
+        while chunk := file.content.read(_CHUNK_BYTES):
+            digest.update(chunk)
     return digest.hexdigest()
 
 

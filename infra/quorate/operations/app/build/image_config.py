@@ -39,9 +39,11 @@ def image_config(draft: Draft, name: str) -> Raw | None:
 def _pulled_config(draft: Draft, image: str) -> Raw:
     """Pull on a node that runs tasks: it has the cluster's mirror and proxy, and may have the layers."""
     nodes = draft.ask(StackEngine.nodes)
-    node = min(nodes, key=lambda node: (node.state != "ready", node.availability != "active", node.hostname))
+    ready = [node for node in nodes if node.state == "ready"] or nodes
+    active = [node for node in ready if node.availability == "active"] or ready
+    hostname = min(node.hostname for node in active)
     with (
-        engine_tunnel(draft.table.session, named_node(node.hostname, running_nodes(draft.table))) as tunnel,
+        engine_tunnel(draft.table.session, named_node(hostname, running_nodes(draft.table))) as tunnel,
         closing(ProbeEngine(tunnel.docker_host, REGISTRY_SECONDS)) as engine,
     ):
         engine.pull_image(image, draft.readers.registry.login(image), REGISTRY_SECONDS)

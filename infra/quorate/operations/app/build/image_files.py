@@ -16,7 +16,10 @@ from quorate.operations.programs import output_of
 
 @dataclass(frozen=True)
 class ImageFile:
-    """`content` is None for a link. It can be read only until the next file is taken."""
+    """A file or link in an image.
+
+    `content` is None for a link. It can be read only until the next file is taken.
+    """
 
     path: PurePosixPath
     size: int
@@ -25,7 +28,7 @@ class ImageFile:
 
 @dataclass(frozen=True)
 class ImageFiles:
-    """A container that is never started."""
+    """The files of an image, which are read from a container that is never started."""
 
     container: str
     environment: Mapping[str, str]
@@ -38,21 +41,27 @@ class ImageFiles:
         with subprocess.Popen(["docker", *source], stdout=pipe, stderr=pipe, env=self.environment) as process:
             try:
                 with suppress(tarfile.TarError), tarfile.open(fileobj=process.stdout, mode="r|") as archive:
-                    for member in (member for member in archive if not member.isdir()):
-                        name = member.name if path == "/" else member.name.partition("/")[2]
+                    for member in archive:
+                        if member.isdir():
+                            continue
+                        name = member.name
+                        if path != "/":  # `docker cp` starts each name with the last part of the path.
+                            _, _, name = name.partition("/")
                         yield ImageFile(
                             PurePosixPath(path, name),
                             member.size,
                             archive.extractfile(member) if member.isfile() else None,
                         )
                     is_complete = True
-                error = process.communicate()[1].decode(errors="replace").strip()
+                _, stderr = process.communicate()
+                error = stderr.decode(errors="replace").strip()
             finally:
                 process.kill()
         is_absent = any(
             text in error for text in ("Could not find the file", "No such container:path", "not a directory")
         )
-        if (process.returncode or not is_complete) and not is_absent:
+        has_failed = process.returncode != 0 or not is_complete
+        if has_failed and not is_absent:
             raise Failed(f"cannot read {path} in the built image: {error:.300}. Deploy again")
 
 

@@ -44,9 +44,10 @@ def build_images(
         check_once()
         return {}
     if not Repositories(draft).registry:
-        check_once()  # It reports that.
+        check_once()  # It reports that the cluster has no registry.
     with ImageBuild(draft, say) as build:
-        if not (check_draft and build.build_early(check_once)):
+        is_built = check_draft is not None and build.build_early(check_once)
+        if not is_built:
             check_once()
             build.build()
         approve(build.check())
@@ -54,7 +55,10 @@ def build_images(
 
 
 class ImageBuild:
-    """Call `build`, `check` and `push` in a `with` block, whose end removes the local images."""
+    """One build of a draft's images.
+
+    Call `build`, `check` and `push` in a `with` block, whose end removes the local images.
+    """
 
     def __init__(self, draft: Draft, say: Callable[[str, str], None]) -> None:
         self._draft = draft
@@ -69,11 +73,9 @@ class ImageBuild:
         self._pusher = build_environment(draft.folder, self._ecr.login())
         # The user's Docker has the internet, but only the lab's builder reaches the lab's registry.
         self._is_relayed = builds_outside_lab(draft)
-        self._builder = (
-            build_environment(draft.folder, self._ecr.login(), local=True)
-            if self._is_relayed
-            else self._pusher
-        )
+        self._builder = self._pusher
+        if self._is_relayed:
+            self._builder = build_environment(draft.folder, self._ecr.login(), local=True)
         self._is_loaded = bool(lab_helper()) or has_engine(self._builder)
 
     def __enter__(self) -> Self:
@@ -88,8 +90,11 @@ class ImageBuild:
     def build_early(self, meanwhile: Callable[[], None]) -> bool:
         """Build without asking the leader, for the last push's platform. Return whether that was right."""
         latest = {name: self._latest_image(name) for name in set(self._sources.values())}
-        # Without an engine, the build itself pushes.
-        config = self._is_loaded and all(latest.values()) and self._ecr.configuration(min(latest.values()))
+        if not self._is_loaded:
+            return False  # Without an engine, the build itself pushes.
+        if not all(latest.values()):
+            return False
+        config = self._ecr.configuration(min(latest.values()))
         if not config:
             return False
         platform = f"linux/{config['architecture']}"
@@ -100,8 +105,10 @@ class ImageBuild:
     def _latest_image(self, service: str) -> str:
         name = repository_path(self._draft.table.cluster, self._draft.application.stack, service)
         with suppress(Unknown):  # The repository does not exist before the first release.
-            if pushes := [push for push in self._ecr.tags(name).items() if push[0].startswith("pushed-")]:
-                return f"{self._ecr.registry}/{name}@{max(pushes)[1]}"
+            digests = self._ecr.tags(name)
+            if pushes := [tag for tag in digests if tag.startswith("pushed-")]:
+                latest_tag = max(pushes)
+                return f"{self._ecr.registry}/{name}@{digests[latest_tag]}"
         return ""
 
     def _bake(
@@ -140,8 +147,10 @@ class ImageBuild:
             source = self._sources[name]
             build = draft.model["services"][source]["build"]
             read = partial(self._files, source)
-            self._result.hidden[name], hidden = hidden_files(draft, name, read)
-            findings += [*missing_files(draft, name, build, read), *hidden]
+            label, hidden = hidden_files(draft, name, read)
+            self._result.hidden[name] = label
+            findings += missing_files(draft, name, build, read)
+            findings += hidden
             if name == source:
                 findings += copied_dotenv(draft, name, build, read)
         return findings
@@ -152,19 +161,15 @@ class ImageBuild:
             self._report("copying the built images to the lab")
             self._cleanup.callback(self._remove_images, self._pusher)
             output_of([*lab_helper(), "load", *self._tags.values()])
-        for name, tag in self._tags.items() if self._is_loaded else ():
-            self._report(f"pushing {name}")
-            try:
-                output_of(["docker", "push", "--quiet", tag], env=self._pusher)
-            except Failed as error:
-                remedy = "No service was changed. Check the connection to ECR, and your permission to push"
-                raise Failed(f"{error}. {remedy}") from None
+        if self._is_loaded:
+            self._push_tags()
         pushed = {name: self._ecr.resolve(address, self._tag) for name, address in self._addresses.items()}
         for name in sorted(self._sources.keys() & self._draft.services.keys()):
             built = pushed[self._sources[name]]
             running = self._running.get(name)
             image = running if running and _same_content(self._ecr, running, built) else built
-            self._draft.services[name]["image"] = self._result[name] = image
+            self._draft.services[name]["image"] = image
+            self._result[name] = image
         return self._result
 
     @property
@@ -179,6 +184,15 @@ class ImageBuild:
     def _running(self) -> dict[str, str]:
         images = {name: container_of(spec).get("Image", "") for name, spec in self._draft.running.items()}
         return {name: image for name, image in images.items() if image.startswith(f"{self._ecr.registry}/")}
+
+    def _push_tags(self) -> None:
+        for name, tag in self._tags.items():
+            self._report(f"pushing {name}")
+            try:
+                output_of(["docker", "push", "--quiet", tag], env=self._pusher)
+            except Failed as error:
+                remedy = "No service was changed. Check the connection to ECR, and your permission to push"
+                raise Failed(f"{error}. {remedy}") from None
 
     def _files(self, source: str, path: str) -> Iterator[ImageFile]:
         if source not in self._opened:

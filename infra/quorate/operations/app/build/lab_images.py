@@ -50,11 +50,16 @@ def copy_to_lab(draft: Draft, *, is_copied: bool) -> Iterator[Finding]:
     plan = draft.table.plan()
     built = image_sources(draft)
     names = dict[str, str]()
-    in_lab = (_LAB_REGISTRY, f"{plan.ecr_registry if plan else ''}/")
+    ecr_registry = plan.ecr_registry if plan else ""
+    in_lab = (_LAB_REGISTRY, f"{ecr_registry}/")
     for name, service in draft.services.items():
-        if name not in built and (image := service.get("image")) and not image.startswith(in_lab):
-            service["image"] = names[image] = _mirrored_name(image)
-    for image, mirrored in () if is_copied else names.items():
+        image = service.get("image")
+        if image and name not in built and not image.startswith(in_lab):
+            names[image] = _mirrored_name(image)
+            service["image"] = names[image]
+    if is_copied:
+        return
+    for image, mirrored in names.items():
         # The helper reports its progress on standard error, and a failure on standard output.
         command = [*lab_helper(), "copy", image, mirrored]
         with TemporaryFile("w+") as output:
@@ -74,5 +79,10 @@ def _mirrored_name(image: str) -> str:
     name, _, digest = image.partition("@")
     registry, path = split_repo_name(name)
     if registry != INDEX_NAME:
-        name = f"{re.sub(r'[^a-z0-9]+', '-', registry.lower())}-copy/{path}"
-    return f"{name}{'-' if ':' in name else ':'}{digest[-12:]}" if digest else name
+        namespace = re.sub(r"[^a-z0-9]+", "-", registry.lower())
+        name = f"{namespace}-copy/{path}"
+    if not digest:
+        return name
+    short_digest = digest[-12:]
+    has_tag = ":" in name
+    return f"{name}-{short_digest}" if has_tag else f"{name}:{short_digest}"

@@ -34,24 +34,19 @@ class BuiltImages(dict[str, str]):
 def image_sources(draft: Draft) -> dict[str, str]:
     """Map each service that runs a built image to the service whose `build` produces it.
 
-    Equal builds share one image, so that it is uploaded once. A server lends it its name.
+    Equal builds share one image, so that it is uploaded once. It is named after a server, if one uses it.
     """
     services: dict[str, Model] = draft.model.get("services", {})
-    built = [name for name in services if services[name].get("build")]
-    built.sort(key=lambda name: (not services[name].get("ports"), name))
-    sources = {
-        name: next(other for other in built if services[other]["build"] == services[name]["build"])
-        for name in built
-    }
-    by_image = {
-        image.removesuffix(":latest"): sources[name]
-        for name in reversed(built)
-        for image in (
-            # Compose names an image after its project, which on a laptop is the directory.
-            *([services[name]["image"]] if services[name].get("image") else _default_names(draft, name)),
-            *services[name]["build"].get("tags", ()),
-        )
-    }
+    names = {name for name in services if services[name].get("build")}
+    servers = {name for name in names if services[name].get("ports")}
+    built = sorted(servers) + sorted(names - servers)
+    sources = {}
+    by_image: dict[str, str] = {}
+    for name in built:
+        build = services[name]["build"]
+        sources[name] = next(other for other in built if services[other]["build"] == build)
+        for image in _image_names(draft, name):
+            by_image.setdefault(image.removesuffix(":latest"), sources[name])
     for name, service in services.items():
         if source := by_image.get(service.get("image", "").removesuffix(":latest")):
             sources.setdefault(name, source)
@@ -69,15 +64,15 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
     names = ", ".join(sorted(sources))
     checked = images if isinstance(images, BuiltImages) else BuiltImages()
     for name, source in sources.items():
-        draft.services[name]["image"] = (
-            images[name] if images else repository_path(stack, source) + UNBUILT_TAG
-        )
+        placeholder = repository_path(stack, source) + UNBUILT_TAG
+        draft.services[name]["image"] = images[name] if images else placeholder
         if hidden := checked.hidden.get(name, recorded_hidden(draft, name)):
             draft.labels(name)[LABEL_HIDDEN] = hidden
         yield from unstored_data(draft, name)
     yield from checked.findings
     if sources and not images:
-        if not (plan := draft.table.plan()) or not plan.ecr_registry:
+        plan = draft.table.plan()
+        if not plan or not plan.ecr_registry:
             cause = (
                 f"cluster {cluster} cannot pull the image of {names} from ECR, because it does not set `ecr`"
             )
@@ -109,7 +104,8 @@ def _expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
     """Before the build, only the Dockerfile can be read."""
     build = draft.model["services"][name]["build"]
     for file in local_dotenvs(draft, build):
-        for path in paths_in_image(build, file)[:1]:
+        if paths := paths_in_image(build, file):
+            path = paths[0]
             cause = (
                 f"the Dockerfile of {name} seems to copy .env to {path}. A release checks the image itself"
             )
@@ -118,8 +114,14 @@ def _expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
             )
 
 
-def _default_names(draft: Draft, service: str) -> list[str]:
+def _image_names(draft: Draft, name: str) -> list[str]:
+    """Return the names by which other services can refer to a service's built image."""
+    service = draft.model["services"][name]
+    tags = service["build"].get("tags", ())
+    if service.get("image"):
+        return [service["image"], *tags]
+    # Compose names an image after its project, which on a laptop is the directory.
     application = draft.application
-    return [
-        f"{name}-{service}".lower() for name in (application.root.name, application.name, application.stack)
-    ]
+    projects = (application.root.name, application.name, application.stack)
+    defaults = [f"{project}-{name}".lower() for project in projects]
+    return [*defaults, *tags]

@@ -23,9 +23,10 @@ from quorate.operations.deploy.revisions import LABEL_REVISION_OF, read_revision
 from quorate.plurals import counted
 from quorate.swarm.docker.stack_client import StackEngine
 
-_TAG = re.compile(r"pushed-(\d{10})-[0-9a-f]{8}")
-_KEPT = re.compile(r"kept-until-(\d{10})-[0-9a-f]{8}")
-_GRACE_SECONDS = 2 * 86400
+_TAG = re.compile(r"pushed-(?P<time>\d{10})-[0-9a-f]{8}")
+_KEPT = re.compile(r"kept-until-(?P<time>\d{10})-[0-9a-f]{8}")
+_DAY_SECONDS = 86400
+_GRACE_SECONDS = 2 * _DAY_SECONDS
 """Longer than a build and the longest --timeout together."""
 
 
@@ -39,18 +40,21 @@ def prune_images(draft: Draft, say: Callable[[str, str], None]) -> None:
     references = ""
     try:
         ecr = Repositories(draft)
-        for name in ecr.names() if ecr.registry else ():
+        if not ecr.registry:
+            return
+        for name in ecr.names():
             tags = ecr.tags(name)
             if not any(_is_old(tag) or _KEPT.fullmatch(tag) for tag in tags):
                 continue
             references = references or draft.ask(_references)
-            # An image that is in use again starts over.
-            old = [tag for tag in tags if _is_old(tag) or (_KEPT.fullmatch(tag) and tags[tag] in references)]
+            used = {tag for tag, digest in tags.items() if digest in references}
+            # An image that was kept only for backups, and is in use again, gets a new tag.
+            revived = {tag for tag in used if _KEPT.fullmatch(tag)}
+            old = [tag for tag in tags if _is_old(tag) or tag in revived]
             # A used image keeps only its latest tag, because ECR limits their number.
-            kept = {tags[tag]: tag for tag in sorted(filter(_TAG.fullmatch, tags)) if tags[tag] in references}
-            _extend_lives(
-                draft, ecr, name, {tag: tags[tag] for tag in old if tags[tag] not in kept}, references
-            )
+            kept = {tags[tag]: tag for tag in sorted(used) if _TAG.fullmatch(tag)}
+            expired = {tag: tags[tag] for tag in old if tags[tag] not in kept}
+            _extend_lives(draft, ecr, name, expired, references)
             if unused := [tag for tag in old if tag not in kept.values() and tag not in references]:
                 ecr.delete_tags(name, unused)
                 if deleted := set(tags.values()) - set(ecr.tags(name).values()):
@@ -65,18 +69,21 @@ def _extend_lives(
     """Tag the images that must outlive their `expired` tags."""
     plan = draft.table.plan()
     days = plan.backup.retention_days if plan and plan.backup else 0
-    for digest, tag in {digest: tag for tag, digest in sorted(expired.items())}.items():
+    latest_tags = {digest: tag for tag, digest in sorted(expired.items())}
+    for digest, tag in latest_tags.items():
         if digest in references:  # A backup has been restored.
             ecr.add_tag(name, digest, new_tag())
         elif days and _TAG.fullmatch(tag) and tag not in references:
-            until = time.time() + days * 86400 + _GRACE_SECONDS
+            until = time.time() + days * _DAY_SECONDS + _GRACE_SECONDS
             ecr.add_tag(name, digest, f"kept-until-{until:.0f}-{secrets.token_hex(4)}")
 
 
 def _is_old(tag: str) -> bool:
     if kept := _KEPT.fullmatch(tag):
-        return int(kept[1]) < time.time()
-    return bool((match := _TAG.fullmatch(tag)) and int(match[1]) < time.time() - _GRACE_SECONDS)
+        return int(kept["time"]) < time.time()
+    if pushed := _TAG.fullmatch(tag):
+        return int(pushed["time"]) < time.time() - _GRACE_SECONDS
+    return False
 
 
 def _references(engine: StackEngine) -> str:

@@ -26,7 +26,7 @@ _READ_ENDPOINT = "grep ^AWS_ENDPOINT_URL= /etc/quorate/environment"
 
 @dataclass
 class PullAccess(RegistryAccess):
-    """Requests the token when it is first needed."""
+    """The ECR token of a release's tasks, which is requested when it is first needed."""
 
     table: RequestTable
     leader: LeaderCalls
@@ -47,7 +47,8 @@ class PullAccess(RegistryAccess):
 
     @cached_property
     def _registry(self) -> str:
-        return plan.ecr_registry if (plan := self.table.plan()) else ""
+        plan = self.table.plan()
+        return plan.ecr_registry if plan else ""
 
     @cached_property
     def _token(self) -> str:
@@ -70,6 +71,7 @@ class PullAccess(RegistryAccess):
         def request() -> str:
             assert isinstance(tunnel, EngineTunnel)
             setting = tunnel.run(_READ_ENDPOINT, b"").decode() if simulated else ""
-            return ecr_login(tunnel, registry, region, setting.strip().partition("=")[2])
+            _, _, endpoint = setting.strip().partition("=")
+            return ecr_login(tunnel, registry, region, endpoint)
 
         return request

@@ -25,7 +25,10 @@ _MAX_BATCH = 100
 
 
 class Repositories:
-    """Calls ECR with the user's credentials. Methods raise Unknown. Without `ecr`, `registry` is empty."""
+    """A stack's repositories, accessed with the user's credentials.
+
+    Methods raise Unknown. If the cluster does not set `ecr`, `registry` is empty.
+    """
 
     def __init__(self, draft: Draft) -> None:
         plan = draft.table.plan()
@@ -71,19 +74,18 @@ class Repositories:
 
     def resolve(self, address: str, tag: str) -> str:
         """Return a pushed image by digest. Docker's default builder can report the image's ID instead."""
-        name = address.partition("/")[2]
+        _, _, name = address.partition("/")
         with translate_aws_errors(f"ecr BatchGetImage in {name}"):
-            for image in self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageTag": tag}])[
-                "images"
-            ]:
-                return f"{address}@{image['imageId']['imageDigest']}"
+            response = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageTag": tag}])
+            if images := response["images"]:
+                digest = images[0]["imageId"]["imageDigest"]
+                return f"{address}@{digest}"
         raise Unknown(f"the build has finished, but ECR does not have {name}:{tag}. Deploy again")
 
     def add_tag(self, name: str, digest: str, tag: str) -> None:
         with translate_aws_errors(f"ecr PutImage in {name}"):
-            images = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageDigest": digest}])[
-                "images"
-            ]
+            response = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageDigest": digest}])
+            images = response["images"]
             if not images:
                 raise Unknown(f"ECR did not return {name}@{digest}")
             manifest = images[0]["imageManifest"]
@@ -107,8 +109,8 @@ class Repositories:
                 suppress(self._ecr.exceptions.RepositoryNotFoundException),
             ):
                 response = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageDigest": digest}])
-                for found in response["images"]:
-                    if blob := json.loads(found["imageManifest"]).get("config"):
+                for entry in response["images"]:
+                    if blob := json.loads(entry["imageManifest"]).get("config"):
                         link = self._ecr.get_download_url_for_layer(
                             repositoryName=name, layerDigest=blob["digest"]
                         )
