@@ -29,11 +29,13 @@ def restart_specs(
     """Replace the tasks of the named services, or of all that keep running."""
     specs = {}
     for service in select_services(application, state.services, names):
-        stopped = f"it has no replicas. Run `quorate scale {service.name}=1`" if service.replicas == 0 else ""
-        reason = _why_job(service, state, migrations) or stopped
+        reason = _why_job(service, state, migrations)
+        if not reason and service.replicas == 0:
+            reason = f"it has no replicas. Run `quorate scale {service.name}=1`"
         if reason and not names:
             continue
-        if reason := reason or _why_unsettled(service, state):
+        reason = reason or _why_unsettled(service, state)
+        if reason:
             raise Failed(f"cannot restart {service.name}: {reason}")
         specs[service.name] = with_new_tasks(state.specs[service.name], service, state)
     if not specs:
@@ -48,18 +50,13 @@ def scale_specs(
     specs = {}
     for service in select_services(application, state.services, list(counts)):
         count = counts[application.short_name(service.name)]
-        spec = specs[service.name] = with_scaled_count(state.specs[service.name], count)
-        grows = count > max(service.replicas or 0, 1)
-        local = ", ".join(named_mounts(SwarmService("", 0, spec))) if grows else ""
-        reasons = (
-            _why_job(service, state, migrations),
-            service.is_global and "it runs one task on each node. Change `deploy.mode` in the Compose file",
-            scale_labels(service.labels) and "it is autoscaled. Change its quorate.scale.* labels instead",
-            local and f"its replicas would each write to {local}, or to an empty copy. Use shared storage",
-            count and _why_unsettled(service, state),
-        )
-        if reason := next(filter(None, reasons), ""):
+        spec = with_scaled_count(state.specs[service.name], count)
+        reason = _why_job(service, state, migrations) or _why_unscalable(service, spec, count)
+        if not reason and count != 0:
+            reason = _why_unsettled(service, state)
+        if reason:
             raise Failed(f"cannot scale {service.name} to {count}: {reason}")
+        specs[service.name] = spec
     return specs
 
 
@@ -70,7 +67,8 @@ def volume_findings(specs: Mapping[str, Raw]) -> Iterator[Finding]:
         if service.replicas == 0:
             continue
         local = named_mounts(service)
-        if local and not (pin_of(spec) or any(followed_pin(spec)) or service.is_global):
+        stays_on_node = pin_of(spec) or any(followed_pin(spec)) or service.is_global
+        if local and not stays_on_node:
             yield Finding("not-pinned", name, f"{name} could start on a node without the data of {local[0]}")
         if written_data(spec).intersection(local) and starts_first(spec):
             cause = f"{name} updates start-first, so two tasks could write to {local[0]}"
@@ -78,9 +76,22 @@ def volume_findings(specs: Mapping[str, Raw]) -> Iterator[Finding]:
 
 
 def _why_job(service: SwarmService, state: StackState, migrations: Collection[str]) -> str:
-    finished = service_state(service, state.tasks).count(Phase.FINISHED) or is_done(service)
+    finished = service_state(service, state.tasks).count(Phase.FINISHED) > 0 or is_done(service)
     if runs_to_completion(service, migrations) or is_periodic(service) or finished:
         return f"it is a job or a migration, and would run again. For that, use `quorate run {service.name}`"
+    return ""
+
+
+def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
+    if service.is_global:
+        return "it runs one task on each node. Change `deploy.mode` in the Compose file"
+    if scale_labels(service.labels):
+        return "it is autoscaled. Change its quorate.scale.* labels instead"
+    grows = count > (service.replicas or 0)
+    if grows and count > 1:
+        local = ", ".join(named_mounts(SwarmService("", 0, spec)))
+        if local:
+            return f"its replicas would each write to {local}, or to an empty copy. Use shared storage"
     return ""
 
 

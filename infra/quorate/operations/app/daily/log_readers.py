@@ -40,14 +40,18 @@ def log_readers(
         api = opened.enter_context(closing(EngineApi(host)))
         api.send_ahead(*((path, filter_query(**filters)) for path, filters in reads.items()))
         info, listed, tasks, nodes = (api.get(path, **filters) for path, filters in reads.items())
-        services = [*map(read_service, listed)]
+        services = [read_service(raw) for raw in listed]
         readers = list[ServiceLogs]()
         for service in select_services(application, services, names):
-            if follow and readers and len(readers) % _FOLLOWERS_PER_LOGIN == 0:
+            is_login_full = bool(readers) and len(readers) % _FOLLOWERS_PER_LOGIN == 0
+            if follow and is_login_full:
                 host = opened.enter_context(leader_engine(table)).docker_host
             runs = {run.id: run.name for run in services if run.labels.get(LABEL_JOB_NAME) == service.name}
-            found = service_tasks(service, runs if service.is_job else {}, tasks, nodes)
-            readers.append(ServiceLogs(table, service.name, warn, shared=SharedReads(host, api, info, found)))
-            if (name := relayed_database(service.spec)) and (database := read_databases(table).named(name)):
+            own_tasks = service_tasks(service, runs if service.is_job else {}, tasks, nodes)
+            shared = SharedReads(host, api, info, own_tasks)
+            readers.append(ServiceLogs(table, service.name, warn, shared=shared))
+            database_name = relayed_database(service.spec)
+            database = read_databases(table).named(database_name) if database_name else None
+            if database:
                 readers.append(DatabaseLogs(table, service.name, warn, database.identifier))
         yield readers

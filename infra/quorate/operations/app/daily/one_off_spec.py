@@ -22,6 +22,7 @@ from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MARKS
 from quorate.swarm.state.volumes import VolumePlace, local_mount, volume_place
 
+_EIGHT_DIGIT_NUMBERS = range(10_000_000, 100_000_000)
 _KEPT_LABELS = {LABEL_STACK, LABEL_JOB_RUN, LABEL_DRAIN_RULE, *MARKS}
 _IDLE = {
     "Command": [PROBE_TARGET, "sleep", "2147483647"],
@@ -50,7 +51,8 @@ def plan_one_off(
     if relayed_database(service.spec):
         service = client_of(service, services)
     service = at_current_home(service, services)
-    run = run_spec(service, 10**7 + secrets.randbelow(9 * 10**7))
+    run = run_spec(service, secrets.choice(_EIGHT_DIGIT_NUMBERS))
+    is_pinned = pin_of(service.spec) or any(followed_pin(service.spec))
     mounts = []
     notes = []
     constraints = constraints_of(run)
@@ -58,21 +60,22 @@ def plan_one_off(
         source = mount.get("Source", "")
         place = volume_place(mount)
         is_local = place is VolumePlace.NODE or local_mount(mount, "") is not None
-        if mount["Target"] == PROBE_TARGET or (not volumes and (place or is_local)):
+        is_storage = bool(place) or is_local
+        if mount["Target"] == PROBE_TARGET or (is_storage and not volumes):
             continue
         if "{{" in source:
             raise _refusal(service, f"each of its tasks has its own volume {source}")
-        exclusive = source and (is_local or place is VolumePlace.ATTACHED)
-        users = (
-            _users({source, written["Source"]}, services, tasks, readers=not is_local) if exclusive else ""
-        )
-        if users and not is_local:
-            raise _refusal(service, f"volume {source} serves one task at a time, and {users} uses it")
-        if users and not mount.get("ReadOnly"):
-            notes.append(f"{mount['Target']} is read-only, because {users} can write to {source}")
-        if source and is_local and not (pin_of(service.spec) or any(followed_pin(service.spec))):
+        is_exclusive = is_local or place is VolumePlace.ATTACHED
+        user = ""
+        if source and is_exclusive:
+            user = _active_user({source, written["Source"]}, services, tasks, readers=not is_local)
+        if user and not is_local:
+            raise _refusal(service, f"volume {source} serves one task at a time, and {user} uses it")
+        if user and not mount.get("ReadOnly"):
+            notes.append(f"{mount['Target']} is read-only, because {user} can write to {source}")
+        if source and is_local and not is_pinned:
             constraints.append(f"node.id=={_data_node(service, tasks, source)}")
-        mounts.append({**mount, "ReadOnly": True} if users else mount)
+        mounts.append({**mount, "ReadOnly": True} if user else mount)
     labels = {key: value for key, value in run["Labels"].items() if key in _KEPT_LABELS}
     networks = service.template.get("Networks") or service.spec.get("Networks") or ()
     spec = {
@@ -93,14 +96,13 @@ def plan_one_off(
     return OneOff(idle, notes, container_of(service.spec).get("Command"))
 
 
-def _users(
+def _active_user(
     sources: set[str], services: Sequence[SwarmService], tasks: Sequence[ServiceTask], *, readers: bool
 ) -> str:
     """Name a service that has a volume open, or may open it at any moment, as a crashing one does."""
     for other in services:
-        if any(
-            m.get("Source") in sources and (readers or not m.get("ReadOnly")) for m in mounts_of(other.spec)
-        ):
+        mounts = (mount for mount in mounts_of(other.spec) if mount.get("Source") in sources)
+        if any(readers or not mount.get("ReadOnly") for mount in mounts):
             state = service_state(other, tasks)
             starts = state.desired > state.count(Phase.FINISHED) + state.count(Phase.FAILED)
             alive = any(task.alive and task.service == other.id for task in tasks)
@@ -111,7 +113,8 @@ def _users(
 
 def _data_node(service: SwarmService, tasks: Sequence[ServiceTask], source: str) -> str:
     own = [task for task in tasks if task.service == service.id and task.node]
-    nodes = {task.node for task in [task for task in own if task.state == "running"] or own}
+    running = [task for task in own if task.state == "running"]
+    nodes = {task.node for task in running or own}
     if len(nodes) != 1:
         raise _refusal(service, f"it is not pinned, so the node with the data of {source} is unknown")
     return nodes.pop()

@@ -67,23 +67,25 @@ class OneOffTask:
         try:
             task = self._start()
             if task.state != "running":
+                reason = task.error or f"it is {task.state}"
                 raise Failed(
-                    f"the one-off task did not start: {task.error or f'it is {task.state}'}. The command has "
+                    f"the one-off task did not start: {reason}. The command has "
                     "not run. Check `quorate ps` and `quorate cluster status`"
                 )
-            found = self.leader.ask(self._find)
-            container = found.containers[task.id]
+            service = self.leader.ask(self._find)
+            container = service.containers[task.id]
             # `cat` ends when this process or its connection does.
             guard = f"echo; exec >/dev/null 2>&1; cat; docker kill {shlex.quote(container)}"
             with (
-                engine_tunnel(self.table.session, found.nodes[task.node]) as tunnel,
+                engine_tunnel(self.table.session, service.nodes[task.node]) as tunnel,
                 subprocess.Popen(
                     tunnel.argv(guard), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
                 ) as process,
             ):
-                if not (process.stdout and process.stdout.readline() and self.leader.ask(self._attach)):
+                has_guard_started = process.stdout is not None and bool(process.stdout.readline())
+                if not has_guard_started or not self.leader.ask(self._attach):
                     raise Failed("the one-off task was lost before the command had started. Try again")
-                yield TaskLogin(tunnel, container, found.name(task))
+                yield TaskLogin(tunnel, container, service.name(task))
         finally:
             try:
                 self.leader.ask_once(self._remove)
@@ -108,7 +110,8 @@ class OneOffTask:
                 if task.state == "running" or not task.stays or unschedulable:
                     return task
                 if elapsed > _QUIET_SECONDS and shown != task.state:
-                    self.say(f"waiting for the task, which is {(shown := task.state)}")
+                    shown = task.state
+                    self.say(f"waiting for the task, which is {task.state}")
         if task is None:
             raise Failed(
                 "the cluster did not start the one-off task. If `quorate cluster status` shows nodes with an "

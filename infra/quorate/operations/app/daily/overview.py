@@ -20,7 +20,10 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 @dataclass(frozen=True)
 class Overview:
-    """`tasks` are by service name, and include finished ones."""
+    """An application's services, with their tasks and the cluster's nodes.
+
+    `tasks` are by service name, and include finished ones.
+    """
 
     rows: list[ServiceRow]
     tasks: Mapping[str, Sequence[ServiceTask]]
@@ -43,11 +46,8 @@ def read_overview(engine: StackEngine, application: Application, names: Sequence
         selectors = [service.id for service in selected] if names else [application.stack]
         rows = read_rows(engine, selectors, time.time(), own)
         mask = released_mask({service.name: service.spec for service in selected})
-        rows = [
-            replace(row, cause=row.cause and mask(row.cause))
-            for row in rows
-            if row.stack == application.stack
-        ]
+        rows = [row for row in rows if row.stack == application.stack]
+        rows = [replace(row, cause=mask(row.cause)) if row.cause else row for row in rows]
         tasks = engine.task_history({row.id for row in rows}, among=own)
         by_name = {row.name: [task for task in tasks if task.service == row.id] for row in rows}
         databases = {service.name: relayed_database(service.spec) for service in selected}

@@ -71,12 +71,13 @@ class StackChange(StackDeploy):
             self.outcome.written = True
             rollout.start()
             for _ in POLLS.rounds(self.deadline):
-                if not (rollout.waiting and rollout.advance()):
+                if not rollout.waiting or not rollout.advance():
                     break
             for _ in POLLS.rounds(self.deadline):
                 if not rollout.poll():
                     break
-            self.outcome.services, self.outcome.not_updated = rollout.services, rollout.waiting
+            self.outcome.services = rollout.services
+            self.outcome.not_updated = rollout.waiting
         if all(progress.state == "converged" for progress in rollout.services):
             self._await_surplus_tasks({change.service for change in prepared.preview.changes})
 
@@ -84,7 +85,8 @@ class StackChange(StackDeploy):
         """A task can write until it exits, and the next command may take a dump or mount its volume."""
         reported: set[str] = set()
         for _ in POLLS.rounds(self.deadline):
-            if not (names := names & self._ask(partial(shrinking_services, stack=self.stack))):
+            names = names & self._ask(partial(shrinking_services, stack=self.stack))
+            if not names:
                 return
             for name in sorted(names - reported):
                 self.say(name, "waiting for the removed tasks to exit")
@@ -106,16 +108,19 @@ class StackChange(StackDeploy):
 
         def withdraw(engine: StackEngine) -> bool:
             state, services = find(engine)
-            unfinished = (s for s in services if is_under_way(s, state.tasks) or is_withdrawn(s))
-            if [s for s in unfinished if is_migration(s) and not s.is_global] != services:
+            if not all(_is_unfinished_migration(service, state) for service in services):
                 return False
-            for service in () if check else services:
+            if check:
+                return True
+            for service in services:
                 self.outcome.written = True
                 engine.write_service(service, withdrawn_spec(service), "")
             return True
 
-        if not (found := self._ask(withdraw)) or check:
-            return found
+        if not self._ask(withdraw):
+            return False
+        if check:
+            return True
         for _ in POLLS.rounds(self.deadline):
             state, services = self._ask(find)
             if not any(task.alive for service in services for task in state.tasks_of(service)):
@@ -134,7 +139,8 @@ class StackChange(StackDeploy):
         """Remove everything but volumes. Raises Failed if more would be lost than the user has `accepted`."""
         with self.locked():
             self.wait_until_idle()
-            for finding in self.check_removal(application)[1]:
+            _, findings = self.check_removal(application)
+            for finding in findings:
                 if finding not in accepted:
                     raise Failed(f"nothing was removed: {finding.cause}. Run the command again to review it")
             self.outcome.written = True
@@ -154,7 +160,11 @@ class StackChange(StackDeploy):
         with self._snapshot():
             prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
         # The other hazards were accepted when the services were deployed.
-        findings = [f for f in prepared.preview.findings if f.level is Level.PROBLEM or f.code in _DATA_LOSS]
+        findings = [
+            finding
+            for finding in prepared.preview.findings
+            if finding.level is Level.PROBLEM or finding.code in _DATA_LOSS
+        ]
         findings += volume_findings(prepared.specs.services)
         changes = tuple(change for change in prepared.preview.changes if change.service in specs)
         self.outcome.preview = replace(prepared.preview, changes=changes, findings=findings)
@@ -174,7 +184,9 @@ class StackChange(StackDeploy):
         left = ""
         for kind in ("secret", "config", "network"):
             for name, raw in engine.objects(kind).items():
-                if (raw.get("Spec", raw).get("Labels") or {}).get(LABEL_STACK) == self.stack:
+                spec = raw.get("Spec", raw)  # A network has its labels at the top level.
+                labels = spec.get("Labels") or {}
+                if labels.get(LABEL_STACK) == self.stack:
                     try:
                         engine.remove_object(kind, {"ID": raw.get("ID") or raw["Id"]})
                     except EngineRefused as refusal:
@@ -189,3 +201,8 @@ def named_volumes(state: StackState) -> list[str]:
     """Return the volumes that outlive a stack's services."""
     mounts = (mount for spec in state.specs.values() for mount in mounts_of(spec))
     return sorted({mount["Source"] for mount in mounts if mount.get("Source") and volume_place(mount)})
+
+
+def _is_unfinished_migration(service: SwarmService, state: StackState) -> bool:
+    is_unfinished = is_under_way(service, state.tasks) or is_withdrawn(service)
+    return is_unfinished and is_migration(service) and not service.is_global

@@ -21,6 +21,9 @@ from quorate.swarm.state.services import ServiceTask
 from quorate.swarm.state.snapshot import Node
 
 _SESSIONS = 16
+_REQUESTS_PER_NODE = 2
+_SAMPLE_LIMIT = 2**60
+_GZIP_WBITS = 31
 _NODE_SECONDS = 3
 _MAX_BYTES = 2 * MAX_HISTORY_BYTES
 
@@ -39,13 +42,14 @@ def read_usage(
 ) -> tuple[dict[str, ServiceUsage], dict[str, str]]:
     """Return the usage by service name, and the errors by node name. `tasks` includes finished ones."""
     used = {task.node for own in tasks.values() for task in own}
-    # Swarm forgets old tasks, so a small cluster's other nodes are asked too.
-    asked = [node for node in nodes if node.ready and (node.id in used or len(nodes) <= _SESSIONS // 2)]
+    # Swarm forgets old tasks, so a small cluster's other nodes are queried too.
+    is_small = len(nodes) * _REQUESTS_PER_NODE <= _SESSIONS
+    queried = [node for node in nodes if node.ready and (is_small or node.id in used)]
     query = urlencode({"since": int(now - HISTORY_SECONDS), "service": sorted(tasks)}, doseq=True)
     with ThreadPoolExecutor(_SESSIONS) as pool:
-        pages = pool.map(partial(_fetch, shell, METRICS_PATH), asked)
-        histories = pool.map(partial(_fetch, shell, f"{HISTORY_PATH}?{query}"), asked)
-        responses = list(zip(asked, pages, histories, strict=True))
+        pages = pool.map(partial(_fetch, shell, METRICS_PATH), queried)
+        histories = pool.map(partial(_fetch, shell, f"{HISTORY_PATH}?{query}"), queried)
+        responses = list(zip(queried, pages, histories, strict=True))
     samples = dict[tuple[str, str, str], float]()
     kills = Counter[str]()
     errors = {}
@@ -54,21 +58,25 @@ def read_usage(
             errors[node.hostname_or_id] = trouble
         text = page.body.decode(errors="replace")
         for series, labels, value in read_series(text, {SERIES_CPU, SERIES_MEMORY}):
-            if 0 <= value < 2**60:
+            if 0 <= value < _SAMPLE_LIMIT:
                 samples[series, node.id, labels.get("task", "")] = value
-        for period in filter(None, map(read_period, history.body.splitlines())):
-            kills[period.service] += int(period.oom_kills)
+        for line in history.body.splitlines():
+            if period := read_period(line):
+                kills[period.service] += int(period.oom_kills)
 
     def total(series: str, service: str) -> float | None:
         keys = [
             (series, task.node, task.id) for task in tasks[service] if task.state == "running" and task.stays
         ]
-        return math.fsum(samples[key] for key in keys) if keys and samples.keys() >= set(keys) else None
+        if not keys or any(key not in samples for key in keys):
+            return None
+        return math.fsum(samples[key] for key in keys)
 
     usage = {}
     for service in tasks:
         cpu = total(SERIES_CPU, service)
         memory = total(SERIES_MEMORY, service)
+        # A node that has not responded may have had kills, so zero is not certain.
         count = None if errors and not kills[service] else kills[service]
         usage[service] = ServiceUsage(cpu, None if memory is None else int(memory), count)
     return usage, errors
@@ -79,6 +87,6 @@ def _fetch(shell: LeaderShell, path: str, node: Node) -> FetchedPage:
         page = sampler_page(shell, PageAddress(node.address, SAMPLES_PORT, path), _NODE_SECONDS, _MAX_BYTES)
         if page.trouble or path == METRICS_PATH:
             return page
-        return FetchedPage(body=zlib.decompressobj(wbits=31).decompress(page.body, _MAX_BYTES))
+        return FetchedPage(body=zlib.decompressobj(wbits=_GZIP_WBITS).decompress(page.body, _MAX_BYTES))
     except (ValueError, zlib.error):
         return FetchedPage(trouble="invalid response")
