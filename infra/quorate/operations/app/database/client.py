@@ -20,16 +20,27 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
             f"{relay.name}{SETUP_SUFFIX} has the image with psql, and is missing. Run `quorate deploy`"
         )
     container = container_of(setup.spec)
-    identity = dict(entry.partition("=")[::2] for entry in container["Env"]).get("QUORATE_IDENTITY")
-    if identity and identity.rpartition("/")[2] != relay.labels[LABEL_DATABASE].rpartition("/")[2]:
+    identity = _environment(setup).get("QUORATE_IDENTITY")
+    if identity and _database_digest(identity) != _database_digest(relay.labels[LABEL_DATABASE]):
         raise Failed(
             f"{setup.name} has the POSTGRES_DB of an unfinished release, not the application's. "
             "Run `quorate deploy`"
         )
     # After a rollback, only the relay has the endpoint that the application uses.
-    host = dict(entry.partition("=")[::2] for entry in container_of(relay.spec)["Env"])["DATABASE_HOST"]
+    host = _environment(relay)["DATABASE_HOST"]
     variables = [entry for entry in container["Env"] if not entry.startswith(("PGHOST=", "QUORATE_"))]
     secrets = [entry for entry in container["Secrets"] if entry["File"]["Name"] != MASTER_SECRET]
     return replace(
         setup, spec=with_container(setup.spec, {"Env": [*variables, f"PGHOST={host}"], "Secrets": secrets})
     )
+
+
+def _environment(service: SwarmService) -> dict[str, str]:
+    entries = (entry.partition("=") for entry in container_of(service.spec)["Env"])
+    return {name: value for name, _, value in entries}
+
+
+def _database_digest(identity: str) -> str:
+    """Return the part of an identity that stands for POSTGRES_DB; see `identity_of`."""
+    _, _, digest = identity.rpartition("/")
+    return digest

@@ -29,7 +29,8 @@ def identity_of(instance: ManagedDatabase, database: str) -> str:
 
 def relayed_database(spec: Raw) -> str:
     """Return the key in `databases` that a relay serves, or an empty string for any other service."""
-    return str((spec.get("Labels") or {}).get(LABEL_DATABASE, "")).partition("/")[0]
+    labels = spec.get("Labels") or {}
+    return _instance_name(str(labels.get(LABEL_DATABASE, "")))
 
 
 def identities(specs: Mapping[str, Raw]) -> dict[str, str]:
@@ -56,11 +57,15 @@ def changes(before: Identities, after: Identities) -> Iterator[Finding]:
 
 def database_risks(running: Mapping[str, Raw], target: Mapping[str, Raw]) -> Iterator[Finding]:
     """A rollback runs no migration, so it cannot restore an earlier password either."""
-    before, after = identities(running), identities(target)
+    before = identities(running)
+    after = identities(target)
     yield from changes(before, after)
-    for name in sorted(name for name in before if before[name] and before[name] == after.get(name)):
+    for name, identity in sorted(before.items()):
+        if identity == CONTAINER or identity != after.get(name):
+            continue
         setups = [specs.get(name + SETUP_SUFFIX) for specs in (running, target)]
-        if len({_password(spec) for spec in setups if spec}) > 1:
+        passwords = {_password(spec) for spec in setups if spec}
+        if len(passwords) > 1:
             cause = f"the password of {name} has changed, so only a new release can log in"
             yield Finding("database-password", name, cause, "Deploy a fix, or deploy the earlier commit")
 
@@ -68,7 +73,8 @@ def database_risks(running: Mapping[str, Raw], target: Mapping[str, Raw]) -> Ite
 def _password(spec: Raw) -> str:
     """Return the password, or the name of its secret, which changes with the content."""
     container = container_of(spec)
-    variables = dict(entry.partition("=")[::2] for entry in container.get("Env") or ())
+    entries = (entry.partition("=") for entry in container.get("Env") or ())
+    variables = {name: value for name, _, value in entries}
     file = variables.get("POSTGRES_PASSWORD_FILE", "")
     names = (
         entry["SecretName"]
@@ -82,16 +88,27 @@ def _keeps_data(spec: Raw) -> bool:
     container = container_of(spec)
     if any(mount.get("Source") and "/postgresql" in mount["Target"] for mount in mounts_of(spec)):
         return True
-    program = next(iter(container.get("Command") or container.get("Args") or ()), "-")
-    return is_postgres_image(container.get("Image", "")) and (
-        program.startswith("-") or program == "postgres"
-    )
+    command = container.get("Command") or container.get("Args")
+    runs_server = not command or command[0].startswith("-") or command[0] == "postgres"
+    return is_postgres_image(container.get("Image", "")) and runs_server
 
 
 def _describe(identity: str, former: str = CONTAINER) -> str:
-    name = identity.partition("/")[0]
+    name = _instance_name(identity)
     if identity == CONTAINER:
         return "the data of a container"
-    if identity.split("/")[:2] == former.split("/")[:2]:
+    if _instance(identity) == _instance(former):
         return "another POSTGRES_DB"
-    return "a new instance of that name" if name == former.partition("/")[0] else f"database {name} on RDS"
+    if name == _instance_name(former):
+        return "a new instance of that name"
+    return f"database {name} on RDS"
+
+
+def _instance_name(identity: str) -> str:
+    name, _, _ = identity.partition("/")
+    return name
+
+
+def _instance(identity: str) -> list[str]:
+    """Return the instance's name and resource ID, without the digest of POSTGRES_DB."""
+    return identity.split("/")[:2]

@@ -26,7 +26,10 @@ _POLL_SECONDS = 3
 
 
 class DatabaseLogs(ServiceLogs):
-    """A failed call is a warning, so that the other services' output is still shown."""
+    """A reader of an RDS instance's log files.
+
+    A failed call is a warning, so that the other services' output is still shown.
+    """
 
     def __init__(
         self, table: RequestTable, service: str, warn: Callable[[str], None], identifier: str
@@ -42,9 +45,10 @@ class DatabaseLogs(ServiceLogs):
         try:
             for name, written in sorted(self._files().items(), reverse=True):
                 # The newest file is always read, because `follow` continues at its end.
-                if self._newest and (written < start or (tail is not None and store.count() >= tail)):
+                if not self._newest:
+                    self._newest = name
+                elif written < start or _is_full(store, tail):
                     break
-                self._newest = self._newest or name
                 store.add(line for line in self._read(name, written) if line.at_ns >= start * NANOSECONDS)
         except Unknown as error:
             self._report(error)
@@ -53,7 +57,8 @@ class DatabaseLogs(ServiceLogs):
         for _ in polls(_POLL_SECONDS, math.inf):
             try:
                 files = self._files()
-                for name in sorted(name for name in files if name >= (self._newest or max(files))):
+                current = self._newest or max(files, default="")
+                for name in sorted(name for name in files if name >= current):
                     self._newest = name
                     yield from self._read(name, files[name])
             except Unknown as error:
@@ -87,17 +92,24 @@ class DatabaseLogs(ServiceLogs):
                     LogFileName=name,
                     Marker=self._markers.get(name, "0"),
                 )
-            self._markers[name], is_pending = portion["Marker"], portion["AdditionalDataPending"]
+            self._markers[name] = portion["Marker"]
+            is_pending = portion["AdditionalDataPending"]
             for text in (portion.get("LogFileData") or "").splitlines():
-                if found := _TIME.match(text):
+                message = text
+                if prefix := _TIME.match(text):
+                    message = text[prefix.end() :]
                     with suppress(ValueError):  # A logged statement can contain any text.
-                        at = min(datetime.fromisoformat(f"{found[1]}Z").timestamp(), time.time())
-                yield LogLine(
-                    max(int(at), 0) * NANOSECONDS, self._identifier, text[found.end() :] if found else text
-                )
+                        logged = datetime.fromisoformat(f"{prefix[1]}Z")
+                        at = min(logged.timestamp(), time.time())
+                at_ns = max(int(at), 0) * NANOSECONDS
+                yield LogLine(at_ns, self._identifier, message)
 
     def _report(self, error: Unknown) -> None:
         if str(error) != self._error:
             self._error = str(error)
             reason = f"{error}. {POLICY_HINT}" if "AccessDenied" in self._error else error
             self.warn(f"cannot read the server's log of {self.service}: {reason}")
+
+
+def _is_full(store: LineStore, tail: int | None) -> bool:
+    return tail is not None and store.count() >= tail

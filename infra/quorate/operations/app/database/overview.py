@@ -21,4 +21,6 @@ def with_database(row: ServiceRow, name: str, table: RequestTable) -> ServiceRow
         image=f"RDS {name} (PostgreSQL {state.version or database.version})",
         cause=row.cause or state.problem,
     )
-    return row if state.is_serving or state.error else replace(row, healthy=False, state=state.status)
+    if state.is_serving or state.error:  # After an error, the instance's status is unknown.
+        return row
+    return replace(row, healthy=False, state=state.status)

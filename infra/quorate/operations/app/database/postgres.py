@@ -22,35 +22,37 @@ def is_postgres_image(image: str) -> bool:
 
 def is_postgres_server(service: Model) -> bool:
     """False for a client that only borrows the image."""
-    program = next(iter(service.get("entrypoint") or service.get("command") or ()), "-")
-    is_server = program.startswith("-") or program == "postgres"
+    command = service.get("entrypoint") or service.get("command")
+    is_server = not command or command[0].startswith("-") or command[0] == "postgres"
     has_data = any(mount["target"].startswith("/var/lib/postgresql") for mount in service.get("volumes", ()))
     return is_server and (has_data or is_postgres_image(service.get("image", "")))
 
 
 def major_version(service: Model) -> int:
     """Return 0 if the image's tag has none."""
-    tag = _split(service)[1]
-    found = re.search(r"pg(\d{1,2})\b", tag) or re.match(r"(\d{1,2})\b", tag)
-    return int(found[1]) if found else 0
+    _, tag = _repository_and_tag(service)
+    match = re.search(r"pg(\d{1,2})\b", tag) or re.match(r"(\d{1,2})\b", tag)
+    return int(match[1]) if match else 0
 
 
 def data_volumes(service: Model) -> set[str]:
     """Return the named volumes in which the container would keep its database."""
-    own = (service.get("environment") or {}).get("PGDATA") or ""
-    return {
-        mount["source"]
-        for mount in _named_mounts(service)
-        if mount["target"].startswith("/var/lib/postgresql")
-        or f"{own}/".startswith(f"{mount['target'].rstrip('/')}/")
-    }
+    pgdata = (service.get("environment") or {}).get("PGDATA") or ""
+    volumes = set()
+    for mount in _named_mounts(service):
+        directory = mount["target"].rstrip("/")
+        contains_pgdata = f"{pgdata}/".startswith(f"{directory}/")
+        if contains_pgdata or directory.startswith("/var/lib/postgresql"):
+            volumes.add(mount["source"])
+    return volumes
 
 
 def obstacles(name: str, services: Mapping[str, Model]) -> Iterator[str]:
     """Yield each reason why the application could not work with RDS."""
     service = services[name]
     variables = service.get("environment") or {}
-    if "build" in service or not _IMAGE.fullmatch(_split(service)[0]):
+    repository, _ = _repository_and_tag(service)
+    if "build" in service or not _IMAGE.fullmatch(repository):
         yield "its image is not postgres, pgvector/pgvector or postgis/postgis"
     elif not major_version(service):
         yield "its image's tag has no major version, as in postgres:17"
@@ -64,7 +66,8 @@ def obstacles(name: str, services: Mapping[str, Model]) -> Iterator[str]:
         yield "it has no POSTGRES_PASSWORD"
     if re.fullmatch(rf"{MASTER_USER}|rdsadmin|(pg|rds)_.*", variables.get("POSTGRES_USER") or ""):
         yield "its POSTGRES_USER is a reserved name"
-    if "network_mode" in service or str(variables.get("PGPORT") or POSTGRES_PORT) != str(POSTGRES_PORT):
+    port = variables.get("PGPORT") or POSTGRES_PORT
+    if "network_mode" in service or str(port) != str(POSTGRES_PORT):
         yield "it sets network_mode or PGPORT"
     own = {mount["source"] for mount in _named_mounts(service)}
     for other in sorted(services.keys() - {name}):
@@ -74,11 +77,13 @@ def obstacles(name: str, services: Mapping[str, Model]) -> Iterator[str]:
 
 def ignored_settings(service: Model) -> Iterator[tuple[str, str]]:
     """Yield each setting that has no effect on RDS, with what to do instead."""
-    if [word for word in service.get("command") or () if word != "postgres"]:
+    if any(word != "postgres" for word in service.get("command") or ()):
         yield "the options in its command", "Set them in the database's `parameters`, and reset `command`"
     if any(mount["target"].endswith(".conf") for mount in service.get("volumes", ())):
         yield "its configuration file", "Set the database's `parameters`, and remove the mount"
-    if _DEFAULT_INITDB.sub("", (service.get("environment") or {}).get("POSTGRES_INITDB_ARGS") or "").strip():
+    initdb_arguments = (service.get("environment") or {}).get("POSTGRES_INITDB_ARGS") or ""
+    custom_arguments = _DEFAULT_INITDB.sub("", initdb_arguments).strip()
+    if custom_arguments:
         yield "its POSTGRES_INITDB_ARGS", "Remove the variable if UTF-8 and RDS's locale suit the application"
     for mount in _named_mounts(service):
         if mount["source"] not in data_volumes(service):
@@ -91,7 +96,7 @@ def _named_mounts(service: Model) -> list[Model]:
     ]
 
 
-def _split(service: Model) -> tuple[str, str]:
+def _repository_and_tag(service: Model) -> tuple[str, str]:
     image: str = service.get("image", "").partition("@")[0]
     repository, colon, tag = image.rpartition(":")
     return (repository, tag) if colon and "/" not in tag else (image, "")

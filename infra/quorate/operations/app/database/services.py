@@ -40,9 +40,8 @@ def replace_service(draft: Draft, name: str, instance: ManagedDatabase, identity
     if all(draft.document["networks"].get(key, {}).get("internal") for key in networks):
         draft.document["networks"][f"{name}-egress"] = {}
         networks[f"{name}-egress"] = None
-    draft.services[name + SETUP_SUFFIX] = _setup(draft, name, instance, identity) | {
-        "networks": dict.fromkeys(networks)
-    }
+    setup = _setup(draft, name, instance, identity)
+    draft.services[name + SETUP_SUFFIX] = setup | {"networks": dict.fromkeys(networks)}
     draft.services[name] = _relay(draft, name, instance, identity) | {"networks": networks}
     for service in draft.services.values():
         if not networks.keys().isdisjoint(service.get("networks") or ()):
@@ -55,6 +54,7 @@ def replace_service(draft: Draft, name: str, instance: ManagedDatabase, identity
 
 def _relay(draft: Draft, name: str, instance: ManagedDatabase, identity: str) -> Model:
     original = draft.services[name]
+    default_endpoint_mode = "vip" if original.get("ports") else "dnsrr"
     return {
         "image": _relay_image(draft, name),
         "entrypoint": ["haproxy", "-W", "-db", "-p", _PID_FILE, "-f", _RELAY_CONFIG],
@@ -71,9 +71,7 @@ def _relay(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
             "replicas": 2,
             "labels": {LABEL_DATABASE: identity},
             # A client that gets both addresses can try the second if the first has failed.
-            "endpoint_mode": original["deploy"].get(
-                "endpoint_mode", "vip" if original.get("ports") else "dnsrr"
-            ),
+            "endpoint_mode": original["deploy"].get("endpoint_mode", default_endpoint_mode),
             "placement": {"preferences": [{"spread": f"node.labels.{LABEL_ZONE}"}]},
             "update_config": {} if original.get("ports") else {"order": "start-first"},
             "restart_policy": {"condition": "any", "delay": "1s"},
@@ -110,7 +108,9 @@ def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
         variables["QUORATE_ALLOW_CHANGE"] = "true"
     # This replaces the image's VOLUME, which would look like data to a drain.
     data = "/var/lib/postgresql" if instance.version >= _VERSION_WITH_NEW_PATH else "/var/lib/postgresql/data"
-    mounts = [m for m in original.get("volumes", ()) if m["type"] == "tmpfs" and m["target"] != data]
+    mounts = [
+        mount for mount in original.get("volumes", ()) if mount["type"] == "tmpfs" and mount["target"] != data
+    ]
     return {
         "image": original["image"],
         "entrypoint": ["bash", SETUP_SCRIPT],

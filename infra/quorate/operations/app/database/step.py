@@ -40,11 +40,19 @@ def use_databases(draft: Draft) -> list[Finding]:
     """Raises Unknown if a service names a database and the cluster's list cannot be read."""
     sources = Sources(draft.application)
     service = draft.application.service
-    named = {name: database for name in draft.services if (database := sources.database(name))}
+    named = {}
+    for name in draft.services:
+        if database := sources.database(name):
+            named[name] = database
     cluster = read_databases(draft.table) if named else ManagedDatabases()
-    if problems := [problem for name in named for problem in _problems(draft, sources, name, named, cluster)]:
+    problems: list[Finding] = []
+    instances = {}
+    for name, database in named.items():
+        problems += _problems(draft, sources, name, named, cluster)
+        if instance := cluster.named(database):
+            instances[name] = instance
+    if problems:
         return problems
-    instances = {name: found for name in named if (found := cluster.named(named[name]))}
     wanted = {
         service(name): CONTAINER for name, own in draft.services.items() if postgres.is_postgres_server(own)
     }
@@ -76,7 +84,8 @@ def _problems(
         reasons.append(f"it needs the service name {name}{SETUP_SUFFIX}")
     for other in sorted(draft.services.keys() - {name}):
         if shared := _host_names(draft, name) & _host_names(draft, other):
-            reasons.append(f"{other} also answers to {min(shared)[1]}")
+            _, host = min(shared)
+            reasons.append(f"{other} also answers to {host}")
     for reason in reasons:
         cause = f"{name} cannot use database {database}, because {reason}"
         yield sources.finding(
@@ -86,6 +95,7 @@ def _problems(
         cause = f"{name} names database {database}, which the cluster does not have"
         remedy = f"Add `{database}: {{version: {version}}}` to quorate:databases, and run `quorate up`"
         yield sources.finding("database-missing", path, cause, remedy)
+    # Of two services that name one database, only the later one is reported.
     users = [other for other in named if other < name and named[other] == database]
     users += [
         other
@@ -101,7 +111,12 @@ def _problems(
 def _host_names(draft: Draft, name: str) -> set[tuple[str, str]]:
     """Return a service's names, each with its network."""
     networks = draft.services[name].get("networks") or {"default": None}
-    return {(key, host) for key, own in networks.items() for host in (name, *(own or {}).get("aliases", ()))}
+    names = set()
+    for network, settings in networks.items():
+        aliases = (settings or {}).get("aliases", ())
+        for host in (name, *aliases):
+            names.add((network, host))
+    return names
 
 
 def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) -> Iterator[Finding]:
@@ -125,8 +140,10 @@ def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) 
         for volume in stored_volumes(draft, postgres.data_volumes(draft.services[name])):
             cause = f"{name} would use database {database} on RDS, but also has data in volume {volume}"
             yield Finding(CHANGE, application.service(name), cause, MOVE_REMEDY)
+    if application.env:
+        return
     used = {*named.values(), *map(relayed_database, draft.live.values())}
-    for instance in () if application.env else _restored(draft):
+    for instance in _restored(draft):
         if instance.name not in used:
             cause = f"the cluster has the restored database {instance.name}, which no stack would use"
             remedy = "If it has this application's data, name it in the service's `x-quorate.database`"
@@ -165,11 +182,13 @@ def _warnings(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
 
 def _password_remedy(draft: Draft) -> str:
     application = draft.application
-    found = _PASSWORD_VARIABLE.findall("\n".join(read_document(str(file)).text for file in application.files))
-    command = f"openssl rand -hex 16 | quorate variables set {found[-1] if found else 'POSTGRES_PASSWORD'}"
+    text = "\n".join(read_document(str(file)).text for file in application.files)
+    variables = _PASSWORD_VARIABLE.findall(text)
+    variable = variables[-1] if variables else "POSTGRES_PASSWORD"
+    command = f"openssl rand -hex 16 | quorate variables set {variable}"
     if application.env:
         command += f" --env {application.env}"
-    if found or "POSTGRES_PASSWORD" in draft.variables:
+    if variables or "POSTGRES_PASSWORD" in draft.variables:
         return f"Run `{command}`, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"
 

@@ -33,8 +33,8 @@ def prepare_switch(
 
     A rolling update would send some of the application's writes to each database.
     """
-    before, after = identities(running), identities(wanted)
-    if not (replaced := [finding.subject for finding in changes(before, after)]):
+    replaced = [finding.subject for finding in changes(identities(running), identities(wanted))]
+    if not replaced:
         return
     for name in replaced:
         say(name, "stopping, so that no client writes to both databases")
@@ -59,13 +59,11 @@ def record_identities(engine: StackEngine, stack: str, specs: Mapping[str, Raw])
 
 
 def recorded_identities(engine: StackEngine, stack: str) -> Identities:
-    records = _records(engine, stack).values()
-    return {
-        name: value
-        for raw in records
-        for name, value in raw["Spec"]["Labels"].items()
-        if name != _LABEL_RECORD
-    }
+    labels: dict[str, str] = {}
+    for record in _records(engine, stack).values():
+        labels |= record["Spec"]["Labels"]
+    labels.pop(_LABEL_RECORD, None)
+    return labels
 
 
 def forget_identities(engine: StackEngine, stack: str) -> None:
