@@ -56,11 +56,17 @@ class Overlay:
 
     def databases(self) -> Mapping[str, int]:
         """Return the version of each RDS instance that the file names."""
-        if self.decisions or not self.selection:
-            return self.decisions.databases if self.decisions else {}
+        if self.decisions:
+            return self.decisions.databases
+        if not self.selection:
+            return {}
         sources = Sources(find_application(start=self.selection.root))
         services = read_structure(self.selection, self.stack).get("services", {})
-        return {key: major_version(services[name]) for name in services if (key := sources.database(name))}
+        versions = {}
+        for name, service in services.items():
+            if database := sources.database(name):
+                versions[database] = major_version(service)
+        return versions
 
     @property
     def exists(self) -> bool:
@@ -69,7 +75,8 @@ class Overlay:
     @property
     def summary(self) -> list[str]:
         lines = list(_describe(self.decisions, self.target)) if self.decisions else []
-        if self.decisions and (names := ", ".join(self.decisions.with_dotenv)):
+        if self.decisions and self.decisions.with_dotenv:
+            names = ", ".join(self.decisions.with_dotenv)
             lines.append(f"warning: the image of {names} would contain your .env. Add .env to .dockerignore")
         if self.selection and self.selection.profiles:
             lines.insert(0, f"profiles: {', '.join(self.selection.profiles)}")
@@ -101,19 +108,22 @@ def plan_overlay(
     """Return the file without writing it. Raises Failed if one exists for another cluster or stack."""
     selection = selection or select_files(root, public=public)
     if (root / OVERLAY_FILE).is_file():
-        found = find_application(start=root)
-        wanted = {"cluster": target.cluster, "region": target.region, "stack": name and _stack_name(name)}
+        existing = find_application(start=root)
+        wanted = {
+            "cluster": target.cluster,
+            "region": target.region,
+            "stack": _stack_name(name) if name else "",
+        }
         for key, value in wanted.items():
-            if value and getattr(found, key) not in {"", value}:
+            if value and getattr(existing, key) not in {"", value}:
                 raise Failed(
-                    f"{OVERLAY_FILE} already names the {key} {getattr(found, key):.80}, not {value}, and "
+                    f"{OVERLAY_FILE} already names the {key} {getattr(existing, key):.80}, not {value}, and "
                     "init never overwrites a file. Edit it, or delete it and run init again"
                 )
-        _require_recorded(found, selection, public)
-        return Overlay(found.stack, target, read_document(str(root / OVERLAY_FILE)).text, None, selection)
-    documents = (read_document(str(file)) for file in reversed(selection.files) if file.exists())
-    declared = next(filter(None, (scalar(entries(document.root).get("name")) for document in documents)), "")
-    stack = _stack_name(name or ("" if "$" in declared else declared) or root.name)
+        _require_recorded(existing, selection, public)
+        return Overlay(existing.stack, target, read_document(str(root / OVERLAY_FILE)).text, None, selection)
+    declared = _declared_name(selection)
+    stack = _stack_name(name or declared or root.name)
     model = read_structure(selection, stack)
     if not model.get("services"):
         raise UsageError(
@@ -136,15 +146,27 @@ def plan_overlay(
     return Overlay(stack, target, text, decisions, selection)
 
 
-def _require_recorded(found: Application, selection: Selection, public: tuple[str, int] | None) -> None:
+def _declared_name(selection: Selection) -> str:
+    """Return the last top-level `name` of the files, unless it has a variable."""
+    documents = (read_document(str(file)) for file in reversed(selection.files) if file.exists())
+    for document in documents:
+        if name := scalar(entries(document.root).get("name")):
+            return "" if "$" in name else name
+    return ""
+
+
+def _require_recorded(existing: Application, selection: Selection, public: tuple[str, int] | None) -> None:
     """Raise Failed if an option would have no effect, because the file exists."""
     remedy = "and init never overwrites a file. Edit it, or delete it and run init again"
-    if selection.files != list(found.files[:-1]):
+    *own_files, _overlay = existing.files
+    if selection.files != own_files:
         raise Failed(f"{OVERLAY_FILE} was written for other Compose files, {remedy}")
     if public:
         services = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]))["services"]
-        if services.get(public[0], {}).get("deploy", {}).get("labels", {}).get(LABEL_PORT) != str(public[1]):
-            raise Failed(f"{OVERLAY_FILE} does not route to port {public[1]} of {public[0]}, {remedy}")
+        name, port = public
+        labels = services.get(name, {}).get("deploy", {}).get("labels", {})
+        if labels.get(LABEL_PORT) != str(port):
+            raise Failed(f"{OVERLAY_FILE} does not route to port {port} of {name}, {remedy}")
 
 
 def require_compose_file(root: Path) -> Path:
@@ -169,10 +191,10 @@ def _project_id(root: Path) -> str:
     identity = f"{socket.gethostname()}:{root}"
     with suppress(OSError, subprocess.SubprocessError):
         command = ["git", "config", "--local", "remote.origin.url"]
-        url = os.fsdecode(
-            subprocess.run(command, cwd=root, capture_output=True, timeout=10, check=True).stdout
-        )
-        repository = re.sub(r"^(\w+://)?(.*@)?|(\.git)?/?$", "", url.strip().lower()).replace(":", "/")
+        result = subprocess.run(command, cwd=root, capture_output=True, timeout=10, check=True)
+        url = os.fsdecode(result.stdout).strip().lower()
+        # Drop the scheme, the user and .git, so that the SSH and HTTPS forms of a URL are equal.
+        repository = re.sub(r"^(\w+://)?(.*@)?|(\.git)?/?$", "", url).replace(":", "/")
         identity = f"{repository}:{root.relative_to(repository_of(root))}"
     return f"app-{hashlib.sha256(os.fsencode(identity)).hexdigest()[:12]}"
 
@@ -186,38 +208,42 @@ def _yaml_value(value: str | list[str]) -> str:
 
 def _describe(decisions: Decisions, target: Target) -> Iterator[str]:
     if not decisions.public:
-        reason = (
-            f"choose one in {OVERLAY_FILE}, or with --public SERVICE:PORT"
-            if target.routes
-            else "the cluster has no domain"
-        )
-        yield f"no service is public: {reason}"
-    for name, service in decisions.services.items():
-        if service.port:
-            yield f"{name} is public, and gets its requests on port {service.port}"
-        if service.binds_hostname:
-            yield f"{name} gets HOSTNAME=0.0.0.0, because Next.js would listen on only one of its networks"
-        if service.replicas and target.zones > 1:
-            yield f"{name} has {service.replicas} replicas in different zones"
-        elif service.replicas:
-            yield f"{name} has {service.replicas} replicas, so that releases do not interrupt it"
-        if service.drop_mounts:
-            yield f"{name} uses its image's files instead of the mounts at {', '.join(service.drop_mounts)}"
-        if paths := ", ".join(service.loses_writes):
-            yield f"files that {name} writes to {paths} outside a volume are lost at each release"
-        if service.disposable:
-            yield f"{name} loses {service.disposable} when it restarts"
-        for path, key in () if service.database else service.volumes.items():
-            yield f"{name} stores {path} in volume {key}, without your local data"
-        if service.stops_for:
-            remedy = "use `storage: efs`, or keep the files in S3"
-            if set(service.stops_for).intersection(decisions.database_volumes):
-                remedy = "use PostgreSQL: database files are not safe on EFS"
-            yield (
-                f"each release interrupts the site, because {name} must stop to hand over "
-                f"{', '.join(service.stops_for)}. To avoid that, {remedy}"
-            )
+        if target.routes:
+            yield f"no service is public: choose one in {OVERLAY_FILE}, or with --public SERVICE:PORT"
+        else:
+            yield "no service is public: the cluster has no domain"
+    for name in decisions.services:
+        yield from _describe_service(name, decisions, target)
     yield from _describe_data(decisions, target)
+
+
+def _describe_service(name: str, decisions: Decisions, target: Target) -> Iterator[str]:
+    service = decisions.services[name]
+    if service.port:
+        yield f"{name} is public, and gets its requests on port {service.port}"
+    if service.binds_hostname:
+        yield f"{name} gets HOSTNAME=0.0.0.0, because Next.js would listen on only one of its networks"
+    if service.replicas and target.zones > 1:
+        yield f"{name} has {service.replicas} replicas in different zones"
+    elif service.replicas:
+        yield f"{name} has {service.replicas} replicas, so that releases do not interrupt it"
+    if service.drop_mounts:
+        yield f"{name} uses its image's files instead of the mounts at {', '.join(service.drop_mounts)}"
+    if paths := ", ".join(service.loses_writes):
+        yield f"files that {name} writes to {paths} outside a volume are lost at each release"
+    if service.disposable:
+        yield f"{name} loses {service.disposable} when it restarts"
+    if not service.database:
+        for path, key in service.volumes.items():
+            yield f"{name} stores {path} in volume {key}, without your local data"
+    if service.stops_for:
+        remedy = "use `storage: efs`, or keep the files in S3"
+        if set(service.stops_for).intersection(decisions.database_volumes):
+            remedy = "use PostgreSQL: database files are not safe on EFS"
+        yield (
+            f"each release interrupts the site, because {name} must stop to hand over "
+            f"{', '.join(service.stops_for)}. To avoid that, {remedy}"
+        )
 
 
 def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
@@ -234,15 +260,17 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
         details = [kind]
         if kind == "durable":
             details.append(f"{DEFAULT_GIB} GiB by default")
-            details += ["hourly snapshots"] if key in decisions.database_volumes else []
+            if key in decisions.database_volumes:
+                details.append("hourly snapshots")
         yield f"volume {key} ({', '.join(details)}) {_survival(target)[kind]}"
         if key in decisions.unknown_files:
             yield (
                 f"warning: if volume {key} holds SQLite or other database files, replicas on EFS can corrupt "
                 f"them. In that case, set `storage: durable` and `replicas: 1` in {OVERLAY_FILE}"
             )
-    if target.zones > 1 and (zonal := [key for key, kind in used.items() if kind != "efs"]):
-        yield f"still depends on one zone: {', '.join(f'volume {key}' for key in zonal)}"
+    zonal = [f"volume {key}" for key, kind in used.items() if kind != "efs"]
+    if zonal and target.zones > 1:
+        yield f"still depends on one zone: {', '.join(zonal)}"
 
 
 def _survival(target: Target) -> dict[str, str]:

@@ -24,13 +24,19 @@ from quorate.yaml_limits import read_limited
 _HEREDOC = re.compile(
     r"""(?<!<)<<-?["']?([A-Za-z_]\w*+)(?!\))["']?.*?(^[ \t]*\1[ \t]*$|\Z)""", re.DOTALL | re.MULTILINE
 )
-_VARIABLE = re.compile(r"\$(?:(\w++)|\{(\w++)(?::?-([^{}]*+))?\})")
+_VARIABLE = re.compile(r"\$(?:(?P<bare>\w++)|\{(?P<braced>\w++)(?::?-(?P<default>[^{}]*+))?\})")
+_COMMENT = re.compile(r"^[ \t]*#.*\n", re.MULTILINE)
+_CONTINUATION = re.compile(r"\\[ \t]*\n\s*")
+_QUOTES_AND_BRACKETS = re.compile(r"""["'\[\],]""")
 _LONGEST_VALUE = 4096
 
 
 @dataclass
 class _Stage:
-    """`copies` pairs a path on this machine with its place in the image."""
+    """A stage of a Dockerfile.
+
+    `copies` pairs a path on this machine with its place in the image.
+    """
 
     workdir: str = "/"
     variables: dict[str, str] = field(default_factory=dict)
@@ -47,7 +53,10 @@ def image_contains(build: Model, source: Path, target: str) -> bool:
 def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
     """Return where the image has the repository's `source`."""
     context = Path(unescaped(build.get("context", "")))
-    if not (source.is_relative_to(context) and os.path.lexists(source)) or ignore_rule(build)(source):
+    if not source.is_relative_to(context) or not os.path.lexists(source):
+        return []
+    is_ignored = ignore_rule(build)
+    if is_ignored(source):
         return []
     copies = _final_stage(build).copies
     return [place / source.relative_to(origin) for origin, place in copies if source.is_relative_to(origin)]
@@ -93,15 +102,17 @@ def ignore_rule(build: Model) -> Callable[[Path], bool]:
 
 def _read(file: Path) -> str:
     with suppress(OSError, UsageError):  # BuildKit reports an unreadable or oversized file.
-        return (
-            read_limited(file).decode("utf-8-sig", "replace").replace("\r\n", "\n") if file.is_file() else ""
-        )
+        if file.is_file():
+            return read_limited(file).decode("utf-8-sig", "replace").replace("\r\n", "\n")
     return ""
 
 
 def _expand(line: str, variables: Mapping[str, str]) -> str:
-    def value(found: re.Match[str]) -> str:
-        return (variables.get(found[1] or found[2]) or found[3] or found[0])[:_LONGEST_VALUE]
+    def value(reference: re.Match[str]) -> str:
+        name = reference["bare"] or reference["braced"]
+        fallback = reference["default"] or reference.group()
+        expanded = variables.get(name) or fallback
+        return expanded[:_LONGEST_VALUE]
 
     return _VARIABLE.sub(value, line[:_LONGEST_VALUE])
 
@@ -112,49 +123,77 @@ def _expand_wildcards(origins: list[str], context: Path) -> Iterator[str]:
         yield from glob.glob(origin.lstrip("/") or ".", root_dir=context, include_hidden=True)  # noqa: PTH207
 
 
+def _instruction_lines(build: Model) -> list[str]:
+    text = dockerfile_text(build).replace("\r", "\n")
+    text = _COMMENT.sub("", text)
+    text = _HEREDOC.sub("", text)
+    text = _CONTINUATION.sub(" ", text)
+    return text.replace("\0", "").splitlines()
+
+
+def _parse(line: str) -> tuple[list[str], dict[str, str]]:
+    """Split an instruction in shell or JSON form into its uppercase keyword and arguments, and its flags."""
+    words = _QUOTES_AND_BRACKETS.sub("", line.replace('","', " ")).split()
+    if not words:
+        return [], {}
+    keyword, *rest = words
+    arguments = [word for word in rest if not word.startswith("--")]
+    flags = (word.partition("=") for word in rest if word.startswith("--"))
+    return [keyword.upper(), *arguments], {name: value for name, _, value in flags}
+
+
 def _final_stage(build: Model) -> _Stage:
     context = Path(unescaped(build.get("context", "")))
-    text = dockerfile_text(build).replace("\r", "\n")
     stages = dict[str, _Stage]()
     stage = _Stage()
     global_arguments = stage.variables
-    text = re.sub(r"\\[ \t]*\n\s*", " ", _HEREDOC.sub("", re.sub(r"(?m)^[ \t]*#.*\n", "", text)))
-    for line in text.replace("\0", "").splitlines():
-        words = re.sub(r"""["'\[\],]""", "", _expand(line, stage.variables).replace('","', " ")).split()
-        flags = dict(word.partition("=")[::2] for word in words if word.startswith("--"))
-        match [*map(str.upper, words[:1]), *(word for word in words[1:] if not word.startswith("--"))]:
+    for line in _instruction_lines(build):
+        words, flags = _parse(_expand(line, stage.variables))
+        match words:
             case ["FROM", base, *alias]:
                 parent = stages.get(base.lower(), _Stage())
                 stage = replace(parent, variables=dict(parent.variables))
-                stages[alias[-1].lower() if alias else str(len(stages))] = stage
+                stage_name = alias[-1].lower() if alias else str(len(stages))
+                stages[stage_name] = stage
             case ["WORKDIR", directory]:
                 stage.workdir = posixpath.join(stage.workdir, directory)
             case ["ENV", name, value] if "=" not in name:
                 stage.variables[name] = value
             case ["ENV" | "ARG" as instruction, *assignments]:
                 given = build.get("args", {}) if instruction == "ARG" else {}
-                for name, _, value in (assignment.partition("=") for assignment in assignments):
+                for assignment in assignments:
+                    name, _, value = assignment.partition("=")
                     stage.variables[name] = given.get(name) or value or global_arguments.get(name, "")
             case ["EXPOSE", *ports]:
                 stage.ports += tuple(ports)
             case ["VOLUME", *paths]:
                 stage.volumes += tuple(paths)
             case ["COPY" | "ADD", *origins, destination] if "--parents" not in flags:
-                other = stages.get(flags["--from"].lower(), _Stage()) if "--from" in flags else None
-                available = other.copies if other else ((context, PurePosixPath("/")),)
-                for origin in origins if other else _expand_wildcards(origins, context):
-                    _copy(stage, available, PurePosixPath("/", origin), destination)
+                if "--from" in flags:
+                    available = stages.get(flags["--from"].lower(), _Stage()).copies
+                else:
+                    available = ((context, PurePosixPath("/")),)
+                    origins = list(_expand_wildcards(origins, context))
+                _copy(stage, available, origins, destination)
     return stages.get(build.get("target", "").lower(), stage)
 
 
 def _copy(
-    stage: _Stage, available: tuple[tuple[Path, PurePosixPath], ...], origin: PurePosixPath, destination: str
+    stage: _Stage, available: tuple[tuple[Path, PurePosixPath], ...], origins: list[str], destination: str
 ) -> None:
+    """Apply a COPY instruction. `available` has the `copies` of the stage or context that it reads."""
     place = PurePosixPath(posixpath.normpath(posixpath.join(stage.workdir, destination)))
-    for local, path in available:
-        if path.is_relative_to(origin):
-            stage.copies += ((local, place / path.relative_to(origin)),)
-        elif origin.is_relative_to(path):
-            part = local / origin.relative_to(path)
-            into = destination.endswith(("/", ".")) and os.path.isfile(part)  # noqa: PTH113
-            stage.copies += ((part, place / part.name if into else place),)
+    is_directory = destination.endswith(("/", "."))
+    copies = list(stage.copies)
+    for name in origins:
+        origin = PurePosixPath("/", name)
+        for local, path in available:
+            if path.is_relative_to(origin):
+                copies.append((local, place / path.relative_to(origin)))
+            elif origin.is_relative_to(path):
+                part = local / origin.relative_to(path)
+                if is_directory and os.path.isfile(part):  # noqa: PTH113
+                    copies.append((part, place / part.name))
+                else:
+                    copies.append((part, place))
+    stage.copies = tuple(copies)

@@ -23,7 +23,10 @@ _PRODUCTION = re.compile(r"(?<![a-z])(prod(uction)?|deploy(ment)?|release)(?![a-
 
 @dataclass(frozen=True)
 class Selection:
-    """`names` are relative to `root`. `generated` has the text of a file that `init` has yet to write."""
+    """The Compose files and profiles to deploy.
+
+    `names` are relative to `root`. `generated` has the text of a file that `init` has yet to write.
+    """
 
     root: Path
     names: Sequence[str]
@@ -44,14 +47,12 @@ def select_files(
 ) -> Selection:
     """Return the `given` files, or else the ones that the repository suggests. Raises UsageError."""
     if not given and (root / OVERLAY_FILE).is_file():
-        found = find_application(start=root)
-        return Selection(
-            root, [os.path.relpath(file, root) for file in found.files[:-1]], found.profiles or ()
-        )
+        existing = find_application(start=root)
+        *own_files, _overlay = existing.files
+        return Selection(root, [os.path.relpath(file, root) for file in own_files], existing.profiles or ())
     if names := given or compose_file_setting(root):
-        selection = Selection(
-            root, [_checked(root, name, "-f" if given else "COMPOSE_FILE") for name in names]
-        )
+        origin = "-f" if given else "COMPOSE_FILE"
+        selection = Selection(root, [_checked(root, name, origin) for name in names])
     else:
         selection = _suggested(root, public, choose)
     profiles = _settings(dotenv_files(root, selection.files)).get("COMPOSE_PROFILES", "")
@@ -91,11 +92,16 @@ def _checked(root: Path, name: str, origin: str) -> str:
 
 
 def _suggested(root: Path, public: tuple[str, int] | None, choose: ChooseFiles) -> Selection:
-    production = production_files(root)
-    others = compose_files_in(root)
     if default := find_compose_file(root):
-        choices = [choice for name in production for choice in ([name], [default.name, name])]
-        if chosen := choose([*choices, [default.name]]) if choices else [default.name]:
+        production = production_files(root)
+        if not production:
+            return Selection(root, [default.name])
+        choices = []
+        for name in production:
+            choices.append([name])
+            choices.append([default.name, name])
+        choices.append([default.name])
+        if chosen := choose(choices):
             return Selection(root, chosen)
         base = default.name
         other = shlex.quote(production[0])
@@ -104,6 +110,12 @@ def _suggested(root: Path, public: tuple[str, int] | None, choose: ChooseFiles) 
             f"`-f {other}`, or with `-f {base} -f {other}` if it only overrides settings"
         )
         return Selection(root, [base], warning=warning)
+    return _without_default(root, public, choose)
+
+
+def _without_default(root: Path, public: tuple[str, int] | None, choose: ChooseFiles) -> Selection:
+    production = production_files(root)
+    others = compose_files_in(root)
     if len(production) == 1:
         return Selection(root, production)
     if others:
@@ -119,14 +131,17 @@ def _suggested(root: Path, public: tuple[str, int] | None, choose: ChooseFiles) 
 
 def _for_dockerfile(root: Path, public: tuple[str, int] | None) -> Selection:
     ports, volumes = declarations({"context": str(root)})
-    name, ports = (public[0], [public[1]]) if public else ("web", ports)
+    name = "web"
+    if public:
+        name, port = public
+        ports = [port]
     service: dict[str, object] = {"build": ".", "env_file": [{"path": ".env", "required": False}]}
     if ports:
         service["ports"] = [f"{port}:{port}" for port in ports]
     if volumes:
         service["volumes"] = volumes
     text = yaml.safe_dump({"services": {name: service}})
-    warning = (
-        "" if ports else "the Dockerfile has no EXPOSE. For a web server, run init with `--public web:PORT`"
-    )
+    warning = ""
+    if not ports:
+        warning = "the Dockerfile has no EXPOSE. For a web server, run init with `--public web:PORT`"
     return Selection(root, ["compose.yaml"], generated={"compose.yaml": text}, warning=warning)

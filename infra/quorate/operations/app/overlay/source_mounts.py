@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
@@ -28,6 +28,9 @@ _CONTENT = re.compile(
     r"README.*|index\.html|\..*|.*\.(avif|csv|docx?|gif|ico|jpe?g|json|mp[34]|pdf|png|svg|txt|web[mp]|xlsx?|zip)",
     re.IGNORECASE,
 )
+_DATA_PARENTS = frozenset({"data", "instance", "public", "static", "storage", "var"})
+"""Directories that are searched for data even if they have no source."""
+_COMPOSE_FILE_LEVELS = 3
 _GENERATED = re.compile(r"_?build|assets|bin|dist|out|static(files)?")
 _CODE = re.compile(r"[Dd]ockerfile$|\.(go|java|[jt]sx?|php|py|rb)$")
 """Git may also ignore code, such as a generated client or a checkout of another project."""
@@ -44,25 +47,20 @@ def data_directories(service: Model, mount: Model) -> dict[str, Path]:
     if mount.get("read_only") or not os.path.isdir(source):  # noqa: PTH112 - it never raises
         return {}
     files = _source_files(source)
-    with_source = {parent for file in files if not file.name.startswith("README") for parent in file.parents}
+    with_source = _parents(file for file in files if not file.name.startswith("README"))
     if source not in with_source:
-        is_other = _GENERATED.fullmatch(source.name) or _NOT_NEEDED.fullmatch(source.name)
-        is_other = is_other if not _DATA_NAME.fullmatch(source.name.lstrip(".")) else None
-        has_code = any(_CODE.search(path.name) for path in source.glob("*"))
-        return (
-            {}
-            if has_code or is_other or CONFIGURATION_PATH.search(mount["target"])
-            else {mount["target"]: source}
-        )
-    with_code = {parent for file in files if not _CONTENT.fullmatch(file.name) for parent in file.parents}
+        return {mount["target"]: source} if _is_all_data(source, mount["target"]) else {}
+    with_code = _parents(file for file in files if not _CONTENT.fullmatch(file.name))
     is_covered = _inner_mounts(service, mount)
-    found: dict[str, Path] = {}
+    directories: dict[str, Path] = {}
     for path in sorted(set(_data_candidates(source, with_source)) - with_code):
-        if path.is_relative_to(source) and not (
-            is_covered(path) or any(map(path.is_relative_to, found.values())) or _belongs_to_server(path)
-        ):
-            found[str(PurePosixPath(mount["target"], escaped(path.relative_to(source))))] = path
-    return found
+        if not path.is_relative_to(source) or is_covered(path):
+            continue
+        if _is_inside(path, directories.values()) or _belongs_to_server(path):
+            continue
+        target = PurePosixPath(mount["target"], escaped(path.relative_to(source)))
+        directories[str(target)] = path
+    return directories
 
 
 def needed_files(service: Model, mount: Model, build: Model) -> Iterator[Path]:
@@ -77,7 +75,7 @@ def needed_files(service: Model, mount: Model, build: Model) -> Iterator[Path]:
     is_ignored = ignore_rule(build)
 
     def is_needed(path: Path) -> bool:
-        if _NOT_NEEDED.fullmatch(path.name) or any(map(path.is_relative_to, data)) or is_covered(path):
+        if _NOT_NEEDED.fullmatch(path.name) or _is_inside(path, data) or is_covered(path):
             return False
         return not (is_context and is_ignored(path))
 
@@ -87,17 +85,33 @@ def needed_files(service: Model, mount: Model, build: Model) -> Iterator[Path]:
         yield from (file for file in files if os.path.isfile(file) and is_needed(file))  # noqa: PTH113
 
 
+def _parents(files: Iterable[Path]) -> set[Path]:
+    return {parent for file in files for parent in file.parents}
+
+
+def _is_inside(path: Path, directories: Iterable[Path]) -> bool:
+    return any(path.is_relative_to(directory) for directory in directories)
+
+
+def _is_all_data(source: Path, target: str) -> bool:
+    """Decide for a mounted directory in which Git knows no source."""
+    has_code = any(_CODE.search(path.name) for path in source.glob("*"))
+    if has_code or CONFIGURATION_PATH.search(target):
+        return False
+    if _DATA_NAME.fullmatch(source.name.lstrip(".")):
+        return True
+    return not _GENERATED.fullmatch(source.name) and not _NOT_NEEDED.fullmatch(source.name)
+
+
 def _inner_mounts(service: Model, mount: Model) -> Callable[[Path], bool]:
     """Return a function that tells whether another mount hides a path of this one."""
     outer = PurePosixPath(unescaped(mount["target"]))
     targets = [other["target"] for other in service.get("volumes", ())]
     targets += [entry.partition(":")[0] for entry in service.get("tmpfs", ())]
-    inner = [
-        Path(unescaped(mount["source"]), target.relative_to(outer))
-        for target in map(PurePosixPath, map(unescaped, targets))
-        if outer in target.parents
-    ]
-    return lambda path: any(map(path.is_relative_to, inner))
+    paths = (PurePosixPath(unescaped(target)) for target in targets)
+    source = Path(unescaped(mount["source"]))
+    inner = [source / path.relative_to(outer) for path in paths if outer in path.parents]
+    return lambda path: _is_inside(path, inner)
 
 
 def _data_candidates(source: Path, with_source: set[Path]) -> Iterator[Path]:
@@ -108,16 +122,14 @@ def _data_candidates(source: Path, with_source: set[Path]) -> Iterator[Path]:
     for name, folders, _ in os.walk(source):
         directory = Path(name)
         yield from _ignored_uploads(directory)
-        for path in (directory / folder for folder in filter(_DATA_NAME.fullmatch, folders)):
+        for folder in filter(_DATA_NAME.fullmatch, folders):
+            path = directory / folder
             # Committed files, such as a default avatar, make it source only if new ones are not ignored.
             if path not in with_source or path.name == "uploads" or "*" in _text(path / ".gitignore").split():
                 yield path
+        needed = [folder for folder in folders if not _NOT_NEEDED.fullmatch(folder)]
         folders[:] = [
-            folder
-            for folder in folders
-            if not _NOT_NEEDED.fullmatch(folder)
-            if directory / folder in with_source
-            or folder in {"data", "instance", "public", "static", "storage", "var"}
+            folder for folder in needed if directory / folder in with_source or folder in _DATA_PARENTS
         ]
 
 
@@ -130,18 +142,22 @@ def _ignored_uploads(directory: Path) -> Iterator[Path]:
 
 def _belongs_to_server(path: Path) -> bool:
     """Return whether a database keeps its files there. The model no longer says so once it has a volume."""
-    files = (file for directory in path.parents[:3] for file in directory.glob("*compose*.y*ml"))
+    files = (
+        file for directory in path.parents[:_COMPOSE_FILE_LEVELS] for file in directory.glob("*compose*.y*ml")
+    )
     return any(directory.is_relative_to(path) for file in files for directory in _database_directories(file))
 
 
 def _database_directories(file: Path) -> Iterator[Path]:
     with suppress(UsageError):
         for service in map(entries, read_document(str(file)).section("services").values()):
-            is_database = "build" not in service and _DATABASE.search(scalar(service.get("image")))
-            for mount in items(service.get("volumes")) if is_database else ():
+            if "build" in service or not _DATABASE.search(scalar(service.get("image"))):
+                continue
+            for mount in items(service.get("volumes")):
                 text = scalar(entries(mount).get("source", mount))
-                if (found := re.search(r"\./[^:}]+", text)) and not text.endswith(":ro"):
-                    yield file.parent / found[0]
+                relative_path = re.search(r"\./[^:}]+", text)
+                if relative_path and not text.endswith(":ro"):
+                    yield file.parent / relative_path.group()
 
 
 def _text(file: Path) -> str:

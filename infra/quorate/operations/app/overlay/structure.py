@@ -34,9 +34,12 @@ def read_structure(selection: Selection, stack: str = "app") -> Model:
             elif names - placeholders.keys():
                 placeholders |= dict.fromkeys(names, _PLACEHOLDER)
             else:
-                unset = f"These variables are not set: {', '.join(sorted(placeholders))}"
-                parts = (str(error), unset if _PLACEHOLDER in str(error) else "", selection.warning)
-                raise UsageError(". ".join(filter(None, parts))) from None
+                message = str(error)
+                if _PLACEHOLDER in message:
+                    message += f". These variables are not set: {', '.join(sorted(placeholders))}"
+                if selection.warning:
+                    message += f". {selection.warning}"
+                raise UsageError(message) from None
 
 
 def _read(selection: Selection, stack: str, placeholders: dict[str, str], added: dict[Path, str]) -> Model:

@@ -48,15 +48,17 @@ def is_database_server(service: Model) -> bool:
 
 
 def holds_uploads(volume: Volume) -> bool:
-    return any(
-        _UPLOADS.search(text) for text in (volume.key, *(target.name for _, target in _targets(volume)))
-    )
+    names = [volume.key]
+    names += [target.name for _, target in _targets(volume)]
+    return any(_UPLOADS.search(name) for name in names)
 
 
 def holds_shared_uploads(volume: Volume) -> bool:
     """Rails and Laravel keep uploads in `storage`, which the web server shares with its workers."""
     targets = dict(_targets(volume))
-    return len(targets) > 1 and (holds_uploads(volume) or all(t.name == "storage" for t in targets.values()))
+    if len(targets) <= 1:
+        return False
+    return holds_uploads(volume) or all(target.name == "storage" for target in targets.values())
 
 
 def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
@@ -75,7 +77,7 @@ def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
         settings = [*(service.get("environment") or {}).values(), *(service.get("command") or ())]
         if "build" in service:
             settings += _DOCKERFILE_SETTING.findall(dockerfile_text(service["build"]).replace("\\\n", " "))
-        text = " ".join(filter(None, settings))
+        text = " ".join(setting for setting in settings if setting)
         if "sqlite" in text.lower() and not _UPLOADS.search(target.name):
             return True
         files = _DATABASE_FILE.findall(text)
