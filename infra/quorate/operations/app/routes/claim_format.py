@@ -24,4 +24,8 @@ def claimed_routes(claim: Mapping[str, Any]) -> list[Route]:
     if "all_routes" not in claim:
         return [Route(*values) for values in claim["routes"]]
     known = {field.name for field in fields(Route)}
-    return [Route(**{key: entry[key] for key in known & entry.keys()}) for entry in claim["all_routes"]]
+    routes = []
+    for entry in claim["all_routes"]:
+        values = {key: value for key, value in entry.items() if key in known}
+        routes.append(Route(**values))
+    return routes

@@ -15,13 +15,15 @@ from quorate.swarm.state.stacks import StackState
 
 def has_first_config(engine: StackEngine, state: StackState, routes: Sequence[Route]) -> bool:
     """Return whether the router has exactly these routes, in that version's configuration."""
-    name = container_of(state.specs[ROUTER])["Configs"][-1]["ConfigName"]
+    *_, routes_config = container_of(state.specs[ROUTER])["Configs"]
+    name = routes_config["ConfigName"]
     text = "".join(
         config.data.decode() for config in engine.configs(LABEL_DIGEST, ROUTER) if config.name == name
     )
-    configured = {
-        Route(backend.split()[0], service, int(port), "")
-        for backend in text.split("\nbackend ")[1:]
-        for service, port in re.findall(r" tasks\.([\w-]+)\S*:(\d+)", backend)
-    }
+    _frontend, *backends = text.split("\nbackend ")
+    configured = set()
+    for backend in backends:
+        for service, port in re.findall(r" tasks\.([\w-]+)\S*:(\d+)", backend):
+            host = backend.split()[0]
+            configured.add(Route(host, service, int(port), stack=""))
     return "default_backend others" in text and configured == {replace(route, stack="") for route in routes}

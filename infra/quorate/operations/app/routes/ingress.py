@@ -53,7 +53,7 @@ class Ingress:
     def locked(self) -> Iterator[None]:
         lock = DeployLock(INGRESS_STACK)
         try:
-            self._wait(lambda: (holder := self.ask(lock.take)) and f"a change of routes by {holder}")
+            self._wait(partial(self._try_lock, lock))
             self._lock = lock
             yield
         finally:
@@ -69,9 +69,7 @@ class Ingress:
         changed = False
         for service in services:
             if not is_written(self.state(), service):
-                self._wait(
-                    lambda: "the steward to move the router" if moving_services(self.state()) else None
-                )
+                self._wait(self._awaited_move)
                 self.ask(partial(_write, wanted=service, login=login))
                 changed = True
             self._wait(partial(self._progress, service))
@@ -79,8 +77,16 @@ class Ingress:
             time.sleep(_DNS_SECONDS)
         return changed
 
+    def _try_lock(self, lock: DeployLock) -> str | None:
+        holder = self.ask(lock.take)
+        return f"a change of routes by {holder}" if holder else None
+
+    def _awaited_move(self) -> str | None:
+        return "the steward to move the router" if moving_services(self.state()) else None
+
     def _progress(self, wanted: IngressService) -> str | None:
-        if not is_written(state := self.state(), wanted):
+        state = self.state()
+        if not is_written(state, wanted):
             raise Failed(
                 f"the update of {wanted.name} was rolled back, so the previous routes still apply. To see "
                 f"why, run `quorate cluster docker -- service ps --no-trunc {wanted.name}`"
@@ -88,16 +94,19 @@ class Ingress:
         return awaited_tasks(state, wanted.name)
 
     def _wait(self, obstacle: Callable[[], str | None]) -> None:
+        """Poll until `obstacle` names nothing to wait for. Raises Failed if one obstacle lasts too long."""
         first_seen: dict[str, float] = {}
         for elapsed in eager_polls(1.0):
-            if not (found := obstacle()):
+            if not (awaited := obstacle()):
                 return
-            if found not in first_seen:
-                self.say(INGRESS_STACK, f"waiting for {found}")
-            if elapsed - first_seen.setdefault(found, elapsed) >= _STALL_SECONDS:
-                errors = [f" (last task error: {task.error})" for task in self.state().tasks if task.error]
+            if awaited not in first_seen:
+                first_seen[awaited] = elapsed
+                self.say(INGRESS_STACK, f"waiting for {awaited}")
+            if elapsed - first_seen[awaited] >= _STALL_SECONDS:
+                errors = [task.error for task in self.state().tasks if task.error]
+                detail = f" (last task error: {errors[-1]})" if errors else ""
                 raise Failed(
-                    f"timed out after {_STALL_SECONDS:g} s waiting for {found}{''.join(errors[-1:])}. Check "
+                    f"timed out after {_STALL_SECONDS:g} s waiting for {awaited}{detail}. Check "
                     "`quorate cluster status`, and run the command again"
                 )
 
@@ -110,10 +119,13 @@ def awaited_tasks(state: StackState, name: str) -> str | None:
     """Describe what keeps a service from serving its present definition."""
     ids = {service.id for service in state.services if service.name == name}
     tasks = [task for task in state.tasks if task.service in ids and task.stays]
-    if outdated := sum(task.id in state.outdated for task in tasks):
-        return f"{name} to replace its tasks ({outdated} left)"
-    # The steward decides when a node gets a health task.
-    return None if name == HEALTH or any(task.state == "running" for task in tasks) else f"{name} to start"
+    if outdated := [task for task in tasks if task.id in state.outdated]:
+        return f"{name} to replace its tasks ({len(outdated)} left)"
+    if name == HEALTH:
+        return None  # The steward decides when a node gets a health task.
+    if any(task.state == "running" for task in tasks):
+        return None
+    return f"{name} to start"
 
 
 def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:
@@ -126,16 +138,18 @@ def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:
     configs = engine.configs(LABEL_DIGEST, wanted.name)
     ids = {config.name: config.id for config in configs}
     for file, text in wanted.files.items():
-        if (name := wanted.config_name(file)) not in ids:
+        name = wanted.config_name(file)
+        if name not in ids:
             data = base64.b64encode(text.encode()).decode()
             own = {**labels, LABEL_DIGEST: wanted.name}
             ids[name] = engine.create_object("config", {"Name": name, "Labels": own, "Data": data})
     spec = wanted.spec(ids)
-    engine.write_service(
-        present, {**spec, "Mode": restored_spec(present)["Mode"]} if present else spec, login
-    )
-    # Swarm needs the previous configs for a rollback.
-    used = {*referenced(spec, "config"), *(referenced(present.spec, "config") if present else ())}
+    used = set(referenced(spec, "config"))
+    if present:
+        spec = {**spec, "Mode": restored_spec(present)["Mode"]}
+        # Swarm needs the previous configs for a rollback.
+        used.update(referenced(present.spec, "config"))
+    engine.write_service(present, spec, login)
     for config in configs:
         if config.name not in used:
             engine.remove_config(config)

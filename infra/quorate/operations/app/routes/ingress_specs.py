@@ -22,9 +22,13 @@ from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
 INGRESS_STACK = "quorate-ingress"
-ROUTER, PROXY, HEALTH = (f"{INGRESS_STACK}_{name}" for name in ("router", "proxy", "health"))
+ROUTER = f"{INGRESS_STACK}_router"
+PROXY = f"{INGRESS_STACK}_proxy"
+HEALTH = f"{INGRESS_STACK}_health"
 LABEL_DIGEST = f"{LABEL_APP_PREFIX}ingress"
 """Marks a service as ours, and identifies its definition."""
+_PROXY_HTTPS_PORT = 8080
+_PROXY_HTTP_PORT = 8081
 _HEALTH_PORTS = {8404: 8404, 8405: 8405}
 _SECOND = 10**9
 _PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
@@ -143,7 +147,9 @@ def ingress_obstacle(plan: Plan | None, live: Mapping[str, Raw]) -> Finding | No
     for name, spec in sorted(live.items()):
         service = SwarmService("", 0, spec)
         ports = needed & {port.port for port in published_ports(service) if port.protocol == "tcp"}
-        if LABEL_DIGEST not in service.labels and (ports or service.labels.get(LABEL_STACK) == INGRESS_STACK):
+        is_ours = LABEL_DIGEST in service.labels
+        uses_stack_name = service.labels.get(LABEL_STACK) == INGRESS_STACK
+        if not is_ours and (ports or uses_stack_name):
             used = f"node port {min(ports)}" if ports else f"the stack name {INGRESS_STACK}"
             cause = f"{name} uses {used}, which Quorate's proxy needs"
             remedy = (
@@ -155,8 +161,13 @@ def ingress_obstacle(plan: Plan | None, live: Mapping[str, Raw]) -> Finding | No
 
 
 def _proxy_ports(plan: Plan | None) -> dict[int, int]:
-    listeners = {8081: _listener(plan, "tcp", 80), 8080: https_listener(plan)}  # HTTPS wins a shared target.
-    return {listener.target: port for port, listener in listeners.items() if listener}
+    """Map node ports to the proxy's own. If both listeners have the same target, HTTPS gets it."""
+    ports = {}
+    if http := _listener(plan, "tcp", 80):
+        ports[http.target] = _PROXY_HTTP_PORT
+    if https := https_listener(plan):
+        ports[https.target] = _PROXY_HTTPS_PORT
+    return ports
 
 
 def _listener(plan: Plan | None, protocol: str, port: int) -> PlannedListener | None:

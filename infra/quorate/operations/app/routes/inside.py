@@ -52,12 +52,13 @@ print([statuses[address] for address in addresses])
 
 def is_acceptable(route: Route, status: int, strict: Collection[str]) -> bool:
     is_strict = probed_address(route) in strict
-    return status < (HTTPStatus.BAD_REQUEST if is_strict else HTTPStatus.INTERNAL_SERVER_ERROR)
+    first_error = HTTPStatus.BAD_REQUEST if is_strict else HTTPStatus.INTERNAL_SERVER_ERROR
+    return status < first_error
 
 
 @dataclass
 class InsideClient:
-    """Keeps its login to a node until it is closed."""
+    """An HTTP client on a node that runs the proxy. It keeps its login until it is closed."""
 
     table: RequestTable
     leader: LeaderCalls
@@ -79,29 +80,36 @@ class InsideClient:
 
         Raises NoProxy if no node can send them.
         """
-        found: dict[Route, int] = {}
+        if not routes:
+            return {}
+        statuses: dict[Route, int] = {}
         problem = ""
-        for _ in eager_polls(3.0, _RETRY_SECONDS) if routes else ():
+        for _ in eager_polls(3.0, _RETRY_SECONDS):
             self.leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
-            nodes, port = ([], 0) if self._proxy else self._find_proxies()
+            if self._proxy is None:
+                nodes, port = self._find_proxies()  # Its errors are not retried.
             try:
-                self._proxy = self._proxy or (self._log_in(nodes), port)
-                found = dict(zip(routes, _send(*self._proxy, routes, seconds), strict=True))
+                if self._proxy is None:
+                    self._proxy = (self._log_in(nodes), port)
+                tunnel, port = self._proxy
+                statuses = dict(zip(routes, _send(tunnel, port, routes, seconds), strict=True))
             except (QuorateError, ValueError) as error:
                 problem = str(error)
                 self._failures += 1
                 self.close()
                 continue
-            if all(is_final(route, status) for route, status in found.items()):
+            if all(is_final(route, status) for route, status in statuses.items()):
                 break
-        if routes and not found:
+        if not statuses:
             raise NoProxy(problem)
-        return found
+        return statuses
 
     def _find_proxies(self) -> tuple[list[str], int]:
         """Return the nodes that run the proxy, and its port on them."""
         state = self.leader.ask(lambda engine: engine.stack(INGRESS_STACK))
-        for proxy in (service for service in state.services if service.name == PROXY):
+        for proxy in state.services:
+            if proxy.name != PROXY:
+                continue
             ports = {
                 port["TargetPort"]: port["PublishedPort"] for port in proxy.spec["EndpointSpec"]["Ports"]
             }
@@ -124,4 +132,6 @@ class NoProxy(Unknown):
 
 def _send(tunnel: EngineTunnel, port: int, routes: Sequence[Route], seconds: float) -> list[int]:
     arguments = [tunnel.running_node.address, str(port), str(seconds), *map(probed_address, routes)]
-    return list(json.loads(tunnel.run(shlex.join([*PYTHON, "-", *arguments]), _REQUESTS.encode())))
+    command = shlex.join([*PYTHON, "-", *arguments])
+    output = tunnel.run(command, _REQUESTS.encode())
+    return list(json.loads(output))

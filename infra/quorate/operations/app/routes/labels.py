@@ -20,6 +20,7 @@ _MAX_HOSTS = 20
 _MAX_PATH = 200
 _LAST_PORT = 65535
 _PATH = re.compile(r"(/(?!\.\.?(/|$))[A-Za-z0-9._~@+-]+)*")
+"""Any number of segments, none of which is `.` or `..`."""
 
 
 @dataclass(frozen=True, order=True)
@@ -119,6 +120,7 @@ def routes_of(specs: Mapping[str, Raw]) -> list[Route]:
 def taken_hosts(wanted: Iterable[Route], existing: Sequence[Route]) -> Iterator[Finding]:
     """Report the hosts that belong to another stack."""
     for route in wanted:
-        for owner in sorted({other.stack for other in existing if other.host == route.host} - {route.stack}):
+        owners = {other.stack for other in existing if other.host == route.host}
+        for owner in sorted(owners - {route.stack}):
             remedy = f"Set another {LABEL_HOST}, or remove it from that stack first"
             yield Finding("host-in-use", route.service, f"{route.host} belongs to the stack {owner}", remedy)

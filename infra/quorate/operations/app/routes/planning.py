@@ -62,7 +62,8 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
     domains = certificate_domains(draft.table.session, listener)
     inherited = _drop_inherited_hosts(draft, names)
     for name in names:
-        yield from _assign_hosts(draft, name, domains, inherited.get(name, [(draft.application.stack, "")]))
+        defaults = inherited.get(name, [(draft.application.stack, "")])
+        yield from _assign_hosts(draft, name, domains, defaults)
         service = draft.services[name]
         service["networks"] = {**(service.get("networks") or {"default": None}), EDGE_NETWORK: None}
     draft.document.setdefault("networks", {})[EDGE_NETWORK] = {"external": True}
@@ -95,7 +96,8 @@ def _validate(draft: Draft, name: str) -> None:
     if LABEL_HOST in labels:
         labels[LABEL_HOST] = ",".join(parse_hosts(labels[LABEL_HOST]))
     networks = draft.document.get("networks") or {}
-    if any((networks.get(key) or {}).get("name", key) == "host" for key in service.get("networks") or ()):
+    names = [(networks.get(key) or {}).get("name", key) for key in service.get("networks") or ()]
+    if "host" in names:
         raise ValueError(f"the router cannot reach the host network. Remove that network, or {LABEL_PORT}")
     if service["deploy"].get("mode", "").endswith("-job"):
         raise ValueError(f"a job cannot be routed. Remove {LABEL_PORT}")
@@ -108,20 +110,23 @@ def _drop_inherited_hosts(draft: Draft, names: Sequence[str]) -> dict[str, list[
     a host share its replacement, which is named after the service with the shortest path.
     """
     app = draft.application
-    addresses = {
-        name: [split_address(address) for address in draft.labels(name).pop(LABEL_HOST).split(",")]
-        for name in names
-        if app.env and LABEL_HOST in draft.labels(name) and not _environment_sets_host(draft, name)
-    }
+    if not app.env:
+        return {}
+    addresses = {}
+    for name in names:
+        if LABEL_HOST in draft.labels(name) and not _environment_sets_host(draft, name):
+            hosts = draft.labels(name).pop(LABEL_HOST)
+            addresses[name] = [split_address(address) for address in hosts.split(",")]
     owners: dict[str, str] = {}
     users = [(len(path), name, host) for name, own in addresses.items() for host, path in own]
-    for _, name, host in sorted(users):
+    for _path_length, name, host in sorted(users):
         owners.setdefault(host, name)
     is_one_site = len(addresses) == len(names) and len(set(owners.values())) == 1
-    return {
-        name: [(app.stack if is_one_site else f"{owners[host]}-{app.stack}", path) for host, path in own]
-        for name, own in addresses.items()
-    }
+
+    def prefix(host: str) -> str:
+        return app.stack if is_one_site else f"{owners[host]}-{app.stack}"
+
+    return {name: [(prefix(host), path) for host, path in own] for name, own in addresses.items()}
 
 
 def _assign_hosts(
@@ -149,7 +154,8 @@ def _assign_hosts(
 
 
 def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
-    hosts = [prefix.lower().replace("_", "-") + domain[1:] for domain in domains if domain.startswith("*.")]
+    label = prefix.lower().replace("_", "-")
+    hosts = [label + domain.removeprefix("*") for domain in domains if domain.startswith("*.")]
     plain = [] if draft.application.env else [domain for domain in domains if not domain.startswith("*.")]
     # Adding a domain to the cluster must not move a running application.
     running = routes_of(draft.running)
@@ -157,8 +163,12 @@ def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) 
     if len(own) == 1 and own[0] in (*hosts, *plain):
         return own[0]
     if draft.application.env:  # The services that share a host must keep the same one.
-        hosts.sort(key=lambda host: all(route.host != host for route in running))
-    return next(iter(hosts or (plain if len(plain) == 1 else ())), None)
+        for host in hosts:
+            if any(route.host == host for route in running):
+                return host
+    if hosts:
+        return hosts[0]
+    return plain[0] if len(plain) == 1 else None
 
 
 def _environment_sets_host(draft: Draft, name: str) -> bool:
@@ -167,7 +177,8 @@ def _environment_sets_host(draft: Draft, name: str) -> bool:
         return False
     service = read_document(str(file)).section("services").get(name)
     labels = entries(entries(service).get("deploy")).get("labels")
-    return LABEL_HOST in {*entries(labels), *(scalar(item).partition("=")[0] for item in items(labels))}
+    assignments = (scalar(item).partition("=") for item in items(labels))
+    return LABEL_HOST in entries(labels) or any(key == LABEL_HOST for key, _, _ in assignments)
 
 
 def _conflicts(draft: Draft) -> Iterator[Finding]:
@@ -175,7 +186,8 @@ def _conflicts(draft: Draft) -> Iterator[Finding]:
     yield from taken_hosts(routes, routes_of(draft.live))
     users: dict[str, str] = {}
     for route in routes:
-        if (other := users.setdefault(route.address, route.service)) != route.service:
+        other = users.setdefault(route.address, route.service)
+        if other != route.service:
             cause = f"{other} and {route.service} both use {route.address}"
             yield Finding(
                 "host-in-use", route.service, cause, f"Give each its own host or path in {LABEL_HOST}"

@@ -35,7 +35,10 @@ _MANIFEST_LIST = "application/vnd.docker.distribution.manifest.list.v2+json"
 
 @dataclass(frozen=True)
 class ProxyImage:
-    """`login` is the `X-Registry-Auth` header for a service that uses the image, or empty."""
+    """The HAProxy image that a service should run.
+
+    `login` is the `X-Registry-Auth` header for a service that uses the image, or empty.
+    """
 
     name: str
     login: str = field(default="", repr=False)
@@ -49,7 +52,9 @@ def source_image(present: str) -> str:
 def _chosen(present: str) -> str:
     if chosen := os.environ.get(_VARIABLE):
         return chosen
-    return output_of([*lab_helper(), "proxy-image"]) if lab_helper() and not present else ""
+    if lab_helper() and not present:
+        return output_of([*lab_helper(), "proxy-image"])
+    return ""
 
 
 def proxy_image(
@@ -68,8 +73,10 @@ def proxy_image(
     chosen = _chosen(present)
     name = chosen or present or _SOURCE
     is_default = name == _SOURCE or f"/{INGRESS_STACK}/{_NAME}@" in name
-    must_copy = is_default and not chosen and (refresh or not present)
-    if not plan.ecr_registry or not (must_copy or name.startswith(f"{plan.ecr_registry}/")):
+    is_due = refresh or not present
+    must_copy = is_due and is_default and not chosen
+    needs_login = must_copy or name.startswith(f"{plan.ecr_registry}/")
+    if not plan.ecr_registry or not needs_login:
         return ProxyImage(name)
     login = ""
     try:
@@ -84,21 +91,22 @@ def proxy_image(
 
 
 def _monthly_copy(
-    ecr: Any, leader: LeaderCalls, plan: Plan, login: str, say: Callable[[str, str], None]
+    ecr: Any, leader: LeaderCalls, plan: Plan, login: str, report: Callable[[str, str], None]
 ) -> str:
     """The tag is written last, so an interrupted copy starts again. The same source gives the same digest."""
     repository = repository_path(plan.cluster, INGRESS_STACK, _NAME)
     address = f"{plan.ecr_registry}/{repository}"
     tag = time.strftime(f"{_VERSION}-%Y-%m", time.gmtime())
     try:
-        for image in ecr.batch_get_image(repositoryName=repository, imageIds=[{"imageTag": tag}])["images"]:
-            return f"{address}@{image['imageId']['imageDigest']}"
+        response = ecr.batch_get_image(repositoryName=repository, imageIds=[{"imageTag": tag}])
+        if images := response["images"]:
+            return f"{address}@{images[0]['imageId']['imageDigest']}"
     except ecr.exceptions.RepositoryNotFoundException:
         with suppress(ecr.exceptions.RepositoryAlreadyExistsException):
             ecr.create_repository(
                 repositoryName=repository, tags=[{"Key": TAG_CLUSTER, "Value": plan.cluster}]
             )
-    say(INGRESS_STACK, f"copying {_SOURCE} to ECR")
+    report(INGRESS_STACK, f"copying {_SOURCE} to ECR")
     manifests = _copy_architectures(leader, f"{address}:{tag}", login)
     index = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST_LIST, "manifests": manifests})
     digest = f"sha256:{hashlib.sha256(index.encode()).hexdigest()}"
@@ -116,7 +124,9 @@ def _copy_architectures(leader: LeaderCalls, target: str, login: str) -> list[di
     with closing(ImageCopier(leader.docker_host, CALL_SECONDS)) as engine:
         own = engine.architecture()
         # The last pull decides what the source's tag means on this node.
-        for architecture in sorted(_ARCHITECTURES, key=lambda architecture: architecture == own):
+        foreign = [architecture for architecture in _ARCHITECTURES if architecture != own]
+        native = [architecture for architecture in _ARCHITECTURES if architecture == own]
+        for architecture in foreign + native:
             digest, size = engine.copy(_SOURCE, architecture, f"{target}-{architecture}", login, renew_locks)
             platform = {"os": "linux", "architecture": architecture}
             manifests[architecture] = {

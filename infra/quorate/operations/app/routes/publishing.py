@@ -37,15 +37,16 @@ from quorate.swarm.state.deployments import LABEL_LOCK_OF
 from quorate.swarm.state.services import HALTED, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 
-_CLAIMS = ("quorate.route-claim", "true")
-_NEVER = 10**10
-_ROUTE_LISTS = (listing("configs", label=["=".join(_CLAIMS)]), listing("services"))
+_LABEL_CLAIM = "quorate.route-claim"
+_NO_EXPIRY_SECONDS = 10**10
+_ROUTE_LISTS = (listing("configs", label=[f"{_LABEL_CLAIM}=true"]), listing("services"))
 """The records come first: a release deletes its record, without the lock, after writing its labels."""
 
 
 def ensure_ingress(leader: LeaderCalls, plan: Plan | None, say: Say) -> bool:
     """Install or update the packaged ingress if the cluster can run it. Return whether it has changed."""
-    if obstacle := ingress_obstacle(plan, {service.name: service.spec for service in leader.ask(_services)}):
+    live = {service.name: service.spec for service in leader.ask(_services)}
+    if obstacle := ingress_obstacle(plan, live):
         say(INGRESS_STACK, f"skipped: {obstacle.cause}")
         return False
     assert plan is not None
@@ -60,7 +61,8 @@ def publish_routes(leader: LeaderCalls, say: Say) -> None:
     """Update the router if it is installed and its routes have changed."""
     ingress = Ingress(leader, say)
     state = ingress.state()
-    if (image := _present_image(state)) and not _has_routes(ingress, state, ingress.ask(_routes)):
+    image = _present_image(state)
+    if image and not _has_routes(ingress, state, ingress.ask(_routes)):
         with ingress.locked():
             ingress.ask(_expire_claims)
             ingress.apply([router_service(image, ingress.ask(_routes))])
@@ -85,14 +87,17 @@ def set_routes(
     with leader.snapshot(*stack_listings(INGRESS_STACK), *_ROUTE_LISTS):
         state = ingress.state()
         records, services = leader.ask(_read)
-    labelled = {route for service in services for route in _labelled(service) if route.stack == stack}
+    labelled = {route for route in _labelled(services) if route.stack == stack}
     has_record = any(_stack_of(record) == stack for record in records)
     if not (routes or serving or labelled or has_record):
         return False
     plan = read_plan()
-    if routes and (obstacle := ingress_obstacle(plan, {service.name: service.spec for service in services})):
-        raise Failed(obstacle.message)
-    if needs_record := not set(routes) == set(serving) == labelled:
+    if routes:
+        live = {service.name: service.spec for service in services}
+        if obstacle := ingress_obstacle(plan, live):
+            raise Failed(obstacle.message)
+    needs_record = set(routes) != labelled or set(serving) != labelled
+    if needs_record:
         with ingress.locked():
             ingress.ask(partial(_record, stack=stack, routes=routes, serving=serving))
     elif has_record:
@@ -113,7 +118,7 @@ def set_routes(
 
 def delete_route_record(engine: StackEngine, stack: str, keep: str = "") -> None:
     """Delete a stack's record, and its claims of version 0.4.0. `keep` names their replacement."""
-    for record in engine.configs(*_CLAIMS):
+    for record in _records(engine):
         if _stack_of(record) == stack and record.name != keep:
             engine.remove_config(record)
 
@@ -121,9 +126,8 @@ def delete_route_record(engine: StackEngine, stack: str, keep: str = "") -> None
 def _has_routes(ingress: Ingress, state: StackState, routes: list[Route]) -> bool:
     """Return whether every task of the installed router has these routes."""
     is_current = is_written(state, router_service(_present_image(state), routes))
-    return (
-        is_current or ingress.ask(partial(has_first_config, state=state, routes=routes))
-    ) and not awaited_tasks(state, ROUTER)
+    is_configured = is_current or ingress.ask(partial(has_first_config, state=state, routes=routes))
+    return is_configured and not awaited_tasks(state, ROUTER)
 
 
 def _is_installed(state: StackState) -> bool:
@@ -145,7 +149,8 @@ def _install(ingress: Ingress, plan: Plan) -> None:
     with ingress.locked():
         state = ingress.state()
         services = [router_service(image.name, ingress.ask(_routes)), *node_services(image.name, plan)]
-        running = {s.name for s in state.services if any(t.state == "running" for t in state.tasks_of(s))}
+        running_ids = {task.service for task in state.tasks if task.state == "running"}
+        running = {service.name for service in state.services if service.id in running_ids}
         ingress.apply([service for service in services if service.name not in running], image.login)
 
 
@@ -155,15 +160,15 @@ def _record(engine: StackEngine, stack: str, routes: Collection[Route], serving:
     for finding in taken_hosts(routes, _routes(engine)):
         raise Failed(finding.message)
     name = f"quorate-routes.{secrets.token_hex(8)}"
-    document = {"seconds": _NEVER, **claim_fields(routes, serving)}
-    engine.create_config(name, dict([_CLAIMS, (LABEL_STACK, stack)]), json.dumps(document).encode())
+    document = {"seconds": _NO_EXPIRY_SECONDS, **claim_fields(routes, serving)}
+    engine.create_config(name, {_LABEL_CLAIM: "true", LABEL_STACK: stack}, json.dumps(document).encode())
     delete_route_record(engine, stack, keep=name)
 
 
 def _expire_claims(engine: StackEngine) -> None:
     """Remove the abandoned claims of version 0.4.0. The lock's timestamp gives the leader's time."""
     for lock in engine.configs(LABEL_LOCK_OF, INGRESS_STACK):
-        for claim in engine.configs(*_CLAIMS):
+        for claim in _records(engine):
             if lock.updated - claim.updated > json.loads(claim.data)["seconds"]:
                 engine.remove_config(claim)
 
@@ -174,28 +179,42 @@ def _routes(engine: StackEngine) -> list[Route]:
 
 def _combined(records: list[SwarmConfig], services: list[SwarmService]) -> list[Route]:
     recorded = {record.labels.get(LABEL_STACK) for record in records}
-    labelled = [route for service in services for route in _labelled(service)]
+    labelled = _labelled(services)
     routes = [route for route in labelled if route.stack not in recorded]
     routes += [route for record in records for route in claimed_routes(json.loads(record.data))]
     # Labels can be set without `quorate deploy`. Even then, a host belongs to one stack, the oldest.
     wanted = {(route.host, route.stack) for route in routes}
-    owners = {r.host: r.stack for r in reversed([*labelled, *routes]) if (r.host, r.stack) in wanted}
+    owners: dict[str, str] = {}
+    for route in (*labelled, *routes):
+        if (route.host, route.stack) in wanted:
+            owners.setdefault(route.host, route.stack)
     return [route for route in routes if owners[route.host] == route.stack]
 
 
 def _read(engine: StackEngine) -> tuple[list[SwarmConfig], list[SwarmService]]:
     with engine.snapshot(*_ROUTE_LISTS):
-        return engine.configs(*_CLAIMS), _services(engine)
+        return _records(engine), _services(engine)
+
+
+def _records(engine: StackEngine) -> list[SwarmConfig]:
+    return engine.configs(_LABEL_CLAIM, "true")
 
 
 def _stack_of(record: SwarmConfig) -> str:
-    return record.labels.get(LABEL_STACK) or claimed_routes(json.loads(record.data))[0].stack
+    if stack := record.labels.get(LABEL_STACK):
+        return stack
+    routes = claimed_routes(json.loads(record.data))  # It is a claim of version 0.4.0.
+    return routes[0].stack
 
 
-def _labelled(service: SwarmService) -> list[Route]:
+def _labelled(services: list[SwarmService]) -> list[Route]:
     """Include the previous routes of a paused update. Other tools leave one without a record."""
-    former = routes_of({service.name: service.former_spec}) if service.update in HALTED else []
-    return routes_of({service.name: service.spec}) + former
+    routes: list[Route] = []
+    for service in services:
+        routes += routes_of({service.name: service.spec})
+        if service.update in HALTED:
+            routes += routes_of({service.name: service.former_spec})
+    return routes
 
 
 def _services(engine: StackEngine) -> list[SwarmService]:
@@ -203,4 +222,7 @@ def _services(engine: StackEngine) -> list[SwarmService]:
 
 
 def _present_image(state: StackState) -> str:
-    return next((s.image for s in state.services if s.name == ROUTER and LABEL_DIGEST in s.labels), "")
+    for service in state.services:
+        if service.name == ROUTER and LABEL_DIGEST in service.labels:
+            return service.image
+    return ""

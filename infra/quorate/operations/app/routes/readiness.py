@@ -32,7 +32,9 @@ _SECOND = 10**9
 _TIMING = {"Interval": 2 * _SECOND, "Timeout": 30 * _SECOND, "Retries": 45}
 """For a service without a check of its own."""
 _DOCKER_INTERVAL = 30 * _SECOND
-_START_INTERVAL = _SECOND // 4
+_MIN_START_INTERVAL = _SECOND // 4
+_MAX_START_INTERVAL = 2 * _SECOND
+_CHECKS_PER_START_PERIOD = 60
 _MIN_START_PERIOD = 10 * _SECOND
 
 
@@ -43,11 +45,14 @@ def probed_address(route: Route) -> str:
 
 def own_check(check: Raw, image: Raw | None) -> list[str]:
     """Return the command of a service's `Healthcheck`, or else of its image's, or an empty list."""
-    match check.get("Test") or ((image or {}).get("Healthcheck") or {}).get("Test"):
+    image = image or {}
+    image_check = image.get("Healthcheck") or {}
+    match check.get("Test") or image_check.get("Test"):
         case ["CMD", *command]:
             return command
         case ["CMD-SHELL", *script]:
-            return [*((image or {}).get("Shell") or ("/bin/sh", "-c")), *script]
+            shell = image.get("Shell") or ("/bin/sh", "-c")
+            return [*shell, *script]
     return []
 
 
@@ -84,9 +89,11 @@ def with_early_checks(spec: Raw, image: Raw | None) -> Raw:
     if image is None or not own_check(check, image):
         return spec  # An unknown image may have a longer start period.
     timing = {**(image.get("Healthcheck") or {}), **check}
-    period = timing.get("StartPeriod") or max(timing.get("Interval") or _DOCKER_INTERVAL, _MIN_START_PERIOD)
+    regular_interval = timing.get("Interval") or _DOCKER_INTERVAL
+    period = timing.get("StartPeriod") or max(regular_interval, _MIN_START_PERIOD)
     # A check can be expensive, so a task that may take long is checked less often.
-    interval = timing.get("StartInterval") or min(max(_START_INTERVAL, period // 60), 2 * _SECOND)
+    spread = max(_MIN_START_INTERVAL, period // _CHECKS_PER_START_PERIOD)
+    interval = timing.get("StartInterval") or min(spread, _MAX_START_INTERVAL)
     return with_container(spec, {"Healthcheck": {**check, "StartPeriod": period, "StartInterval": interval}})
 
 

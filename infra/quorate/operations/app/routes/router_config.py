@@ -21,7 +21,10 @@ _NO_BACKEND = "none"
 
 @dataclass(frozen=True)
 class _Rule:
-    """An optional rule is skipped while its backend has no task."""
+    """A condition on a request, and the backend that gets the request if it holds.
+
+    An optional rule is skipped while its backend has no task.
+    """
 
     condition: str
     backend: str = _NO_BACKEND
@@ -32,7 +35,7 @@ class _Rule:
 
 def router_config(routes: Iterable[Route]) -> str:
     text = Path(__file__).with_name("router.cfg.j2").read_text()
-    ordered = sorted(routes, key=lambda route: (route.is_wildcard, route.host, -len(route.path), route.path))
+    ordered = sorted(routes, key=_most_specific_first)
     template: Template = Template(text, trim_blocks=True, lstrip_blocks=True)
     return template.render(
         rules=list(_rules(ordered)),
@@ -43,21 +46,29 @@ def router_config(routes: Iterable[Route]) -> str:
     )
 
 
+def _most_specific_first(route: Route) -> tuple[bool, str, int, str]:
+    """Sort exact hosts before wildcards, and each host's longer paths before its shorter ones."""
+    return route.is_wildcard, route.host, -len(route.path), route.path
+
+
 def _rules(routes: Sequence[Route]) -> Iterator[_Rule]:
     pending = {route.address for route in routes if route.is_pending}
     served = [route for route in routes if route.address not in pending]
     groups = [list(group) for _, group in groupby(routes, lambda route: route.address)]
     last_of_host = {group[0].host: group for group in groups}
     for number, group in enumerate(groups, 1):
-        route, destinations = group[0], sorted({(each.service, each.port) for each in group})
+        route = group[0]
+        destinations = sorted({(member.service, member.port) for member in group})
+        first_service, _ = destinations[0]
         yield _Rule(
             _condition(route.host, route.path),
-            f"{destinations[0][0]}:{number}",
+            f"{first_service}:{number}",
             destinations,
-            max(each.timeout for each in group),
+            max(member.timeout for member in group),
             is_optional=route.address in pending and any(_overlaps(other, route) for other in served),
         )
-        if route.path and group is last_of_host[route.host] and any(r.host == route.host for r in served):
+        lacks_root_route = bool(route.path) and group is last_of_host[route.host]
+        if lacks_root_route and any(other.host == route.host for other in served):
             # The host's other paths must not reach a wildcard, which can belong to another stack.
             yield _Rule(_condition(route.host, ""))
 

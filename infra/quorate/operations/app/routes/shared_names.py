@@ -13,18 +13,20 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 
 def without_hostname(spec: Raw) -> Raw:
-    """The name remains an alias on the stack's own networks.
+    """Remove a routed service's host name. It remains an alias on the stack's own networks.
 
     A service with a volume keeps it, because servers such as RabbitMQ find their data by their host name.
     """
-    is_shared = _shared_hostname(spec) and not _is_prefixed(spec)
-    return with_container(spec, {"Hostname": None}) if is_shared and not written_data(spec) else spec
+    if _shared_hostname(spec) and not _is_prefixed(spec) and not written_data(spec):
+        return with_container(spec, {"Hostname": None})
+    return spec
 
 
 def shared_hostnames(stack: str, specs: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterator[Finding]:
     """Report the stack's names that other stacks would resolve, and other stacks' names that hide its own."""
     for name, spec in sorted(specs.items()):
-        if (hostname := _shared_hostname(spec)) and not _is_prefixed(spec):
+        hostname = _shared_hostname(spec)
+        if hostname and not _is_prefixed(spec):
             cause = f"the routed services of every stack can resolve {hostname}, the host name of {name}"
             remedy = "Unless its data depends on that name, replace `hostname` with a network alias"
             yield Finding("hostname-shared", name, cause, remedy)
@@ -33,7 +35,8 @@ def shared_hostnames(stack: str, specs: Mapping[str, Raw], live: Mapping[str, Ra
     networks = (network for spec in specs.values() for network in spec["TaskTemplate"].get("Networks") or ())
     aliases = {alias.lower() for network in networks for alias in network.get("Aliases") or ()}
     for name, spec in sorted(live.items()):
-        if (hostname := _shared_hostname(spec)) in aliases and spec["Labels"].get(LABEL_STACK) != stack:
+        hostname = _shared_hostname(spec)
+        if hostname in aliases and spec["Labels"].get(LABEL_STACK) != stack:
             cause = f"requests of {stack} to {hostname} can reach {name}, which has that host name"
             yield Finding(
                 "hostname-shared", stack, cause, "Remove its `hostname`, and deploy that stack first"

@@ -22,12 +22,13 @@ _STATUS_CHANGE = "status-change"
 
 def _running_routes(specs: Mapping[str, Raw]) -> list[Route]:
     """Return the routes of the services that are not scaled to zero."""
-    return sorted(routes_of({n: spec for n, spec in specs.items() if SwarmService(n, 0, spec).replicas != 0}))
+    running = {name: spec for name, spec in specs.items() if SwarmService(name, 0, spec).replicas != 0}
+    return sorted(routes_of(running))
 
 
 @dataclass
 class RouteVerdict:
-    """The routes of one stack. Call `observe` before the release writes anything."""
+    """The responses of a stack's routes. Call `observe` before the release writes anything."""
 
     client: InsideClient
     stack: str
@@ -46,39 +47,44 @@ class RouteVerdict:
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
         self.failing = {
-            probed_address(r) for r, status in statuses.items() if not is_acceptable(r, status, earlier)
+            probed_address(route)
+            for route, status in statuses.items()
+            if not is_acceptable(route, status, earlier)
         }
         good = [route for route, status in statuses.items() if status < HTTPStatus.BAD_REQUEST]
         self._succeeding = {*earlier, *map(probed_address, good)}
         # A new host is held to the standard of its service's other hosts, or of the one that it replaces.
-        present, kept = ({route.address for route in routes} for routes in (routes_of(specs), wanted))
-        for new in (route for route in wanted if route.address not in present and not route.is_wildcard):
-            if any(
-                old.path == new.path and (old.service == new.service or old.address not in kept)
-                for old in good
-            ):
+        present = {route.address for route in routes_of(specs)}
+        kept = {route.address for route in wanted}
+        for new in wanted:
+            if new.address in present or new.is_wildcard:
+                continue
+            same_path = (old for old in good if old.path == new.path)
+            if any(old.service == new.service or old.address not in kept for old in same_path):
                 self._succeeding.add(probed_address(new))
 
     @property
     def strict(self) -> frozenset[str]:
         """The addresses that must keep answering below 400."""
-        return frozenset(
-            self._succeeding if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, "")) else ()
-        )
+        if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, "")):
+            return frozenset(self._succeeding)
+        return frozenset()
 
     def failures(self, specs: Mapping[str, Raw], *, is_restore: bool = False) -> list[RouteCheck]:
         """Request the routes of these specs. A restored release need not answer better than it did."""
-        routes = [r for r in _running_routes(specs) if not (is_restore and probed_address(r) in self.failing)]
+        routes = _running_routes(specs)
+        if is_restore:
+            routes = [route for route in routes if probed_address(route) not in self.failing]
         accepts = partial(is_acceptable, strict=self.strict)
         try:
             self._statuses = self.client.statuses(routes, accepts)
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the routes from inside the cluster: {error}")
             # A status is known only if the response came from this cluster's router.
-            known = {
-                url.url: url.status for url in verify_routes(self.client.leader, self.stack, self.report)
-            }
-            self._statuses = {route: status for route in routes if (status := known.get(route.url))}
+            checks = verify_routes(self.client.leader, self.stack, self.report)
+            known = {check.url: check.status for check in checks}
+            statuses = {route: known.get(route.url) for route in routes}
+            self._statuses = {route: status for route, status in statuses.items() if status}
         return [
             _failure(route, status) for route, status in self._statuses.items() if not accepts(route, status)
         ]
@@ -94,7 +100,8 @@ class RouteVerdict:
     def confirmed(self, urls: Sequence[RouteCheck]) -> Sequence[RouteCheck]:
         """Discard earlier requests from outside if an old task may have answered one differently."""
         statuses = {route.url: status for route, status in self._statuses.items()}
-        return urls if all(url.status in {None, statuses.get(url.url)} for url in urls) else ()
+        agree = all(check.status is None or check.status == statuses.get(check.url) for check in urls)
+        return urls if agree else ()
 
     def status_changes(self) -> Sequence[Finding]:
         """Report the accepted routes that now answer with 4xx."""

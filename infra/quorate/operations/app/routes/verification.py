@@ -62,9 +62,9 @@ class RouteCheck:
                 f"{self.url} responds with 400. The application may reject this host name, as Django does "
                 "unless ALLOWED_HOSTS lists it. See `quorate logs`"
             )
-        return (
-            f"{self.url} responds with {self.status}" if self.status >= HTTPStatus.BAD_REQUEST else self.url
-        )
+        if self.status > HTTPStatus.BAD_REQUEST:
+            return f"{self.url} responds with {self.status}"
+        return self.url
 
     def to_json(self) -> dict[str, Any]:
         return asdict(self)
@@ -74,8 +74,10 @@ def verify_routes(
     leader: LeaderCalls, stack: str, say: Say, table: RequestTable | None = None
 ) -> list[RouteCheck]:
     """Request `/` of each host until it responds with a status below 500, for a limited time."""
-    live = {name: read_service(raw) for name, raw in leader.ask(lambda e: e.objects("service")).items()}
-    routes = sorted(r for r in routes_of({name: s.spec for name, s in live.items()}) if r.stack == stack)
+    services = leader.ask(lambda engine: engine.objects("service"))
+    live = {name: read_service(raw) for name, raw in services.items()}
+    specs = {name: service.spec for name, service in live.items()}
+    routes = sorted(route for route in routes_of(specs) if route.stack == stack)
     checks = []
     balancer = cache(partial(_balancer, table))
     for route in routes:
@@ -98,7 +100,7 @@ def _verify(
     route: Route,
     router_id: str,
     warm_up_seconds: float,
-    say: Say,
+    report: Say,
     *,
     balancer: Callable[[], str],
 ) -> RouteCheck:
@@ -111,7 +113,8 @@ def _verify(
             direct = _request(route, router_id, "--connect-to", f"::{balancer()}:")
             if direct.state == "ok":
                 return replace(direct, state="unverified", load_balancer=balancer())
-            check = direct if direct.state == "failed" else check
+            if direct.state == "failed":
+                check = direct
         if check.state == "ok":
             return check
         if check.state == "failed" and failure is None:
@@ -120,13 +123,14 @@ def _verify(
         if elapsed >= limit:
             break
         if attempt == 0:
-            say(route.service, f"waiting up to {limit:.0f} s for {route.url}: {check.detail}")
+            report(route.service, f"waiting up to {limit:.0f} s for {route.url}: {check.detail}")
     return failure or check
 
 
 def _balancer(table: RequestTable | None) -> str:
     with suppress(Unknown):
-        if table and (plan := table.plan()):
+        plan = table.plan() if table else None
+        if table and plan:
             for listener in plan.listeners:
                 if (listener.protocol, listener.port) == ("tls", 443):
                     return balancer_dns_name(table.session, listener)
@@ -144,7 +148,8 @@ def _request(route: Route, router_id: str, *options: str) -> RouteCheck:
         failed = status >= HTTPStatus.INTERNAL_SERVER_ERROR
         return RouteCheck(route.url, route.service, "failed" if failed else "ok", status, f"status {status}")
     if result.returncode or not statuses:
-        return _unverified(route, result.stderr.strip().partition("\n")[0][:200])
+        first_line, _, _ = result.stderr.strip().partition("\n")
+        return _unverified(route, f"{first_line:.200}")
     detail = f"status {statuses[-1]} did not come from this application. Check the name's DNS record"
     return _unverified(route, detail)
 
