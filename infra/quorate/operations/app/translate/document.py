@@ -15,7 +15,8 @@ from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.unsupported_keys import REPLACEMENTS, SUPPORTED_KEYS
 from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 
-_SECTIONS = ("services", "networks", "volumes", "configs", "secrets")
+_OBJECT_SECTIONS = ("networks", "volumes", "configs", "secrets")
+_SECTIONS = ("services", *_OBJECT_SECTIONS)
 
 
 def translate(draft: Draft) -> list[Finding]:
@@ -47,12 +48,13 @@ def _copy(value: Any) -> Any:
 def _scope_names(draft: Draft) -> None:
     """Keep environments apart, even where the file gives a volume or network a fixed name."""
     application = draft.application
-    for section in _SECTIONS[1:]:
+    for section in _OBJECT_SECTIONS:
         for key, definition in draft.document[section].items():
             if definition.get("external"):
                 continue
             name = definition.pop("name", None)
-            if section in {"networks", "volumes"} and name not in {None, f"{draft.model.get('name')}_{key}"}:
+            is_fixed = name is not None and name != f"{draft.model.get('name')}_{key}"
+            if is_fixed and section in {"networks", "volumes"}:
                 definition["name"] = f"{application.stack}_{name}" if application.env else name
 
 
@@ -74,25 +76,46 @@ def _translate_files(draft: Draft, sources: Sources) -> Iterator[Finding]:
                 content = content or draft.variables.get(variable, "")
                 definition["file"] = private_file(draft, f"{section}/{name}", os.fsencode(content))
                 if not content:
-                    source = f"variable {variable}" if variable else "its content"
-                    source = os.path.relpath(file, draft.application.root) if file else source
-                    cause = f"{section[:-1]} {name} has no value, because {source:.200} is missing or empty"
+                    kind = section.removesuffix("s")
+                    source = _describe_source(draft, file, variable)
+                    cause = f"{kind} {name} has no value, because {source:.200} is missing or empty"
                     remedy = "Provide the file, or use `environment: NAME` and `quorate variables set NAME`"
                     yield sources.finding("invalid-file", (section, name), cause, remedy)
+
+
+def _describe_source(draft: Draft, file: str, variable: str) -> str:
+    if file:
+        return os.path.relpath(file, draft.application.root)
+    return f"variable {variable}" if variable else "its content"
 
 
 def _remove_unsupported(
     sources: Sources, value: Any, pattern: str, path: tuple[str, ...]
 ) -> Iterator[Finding]:
+    """Remove the keys that Swarm lacks below `path`. `pattern` is that path with * for the user's names."""
     supported = SUPPORTED_KEYS.get(pattern, "").split()
     has_names = f"{pattern}.*" in SUPPORTED_KEYS
-    for mapping in value if isinstance(value, list) else [value]:
-        for key in list(mapping) if isinstance(mapping, dict) and (supported or has_names) else ():
-            inner = f"{pattern}.{'*' if has_names else key}".lstrip(".")
-            if has_names or (key in supported and mapping[key] is not None):
-                yield from _remove_unsupported(sources, mapping[key], inner, (*path, key))
-            elif mapping.pop(key) and not key.startswith("x-"):
-                cause = f"{path[1]} sets `{'.'.join((*path[2:], key))}`, which Swarm does not support"
-                remedy = f"To deploy without it, set the key to `!reset null` in {OVERLAY_FILE}"
-                remedy = f"{REPLACEMENTS[inner]}. {remedy}" if inner in REPLACEMENTS else remedy
-                yield sources.finding("unsupported-key", (*path, key), cause, remedy)
+    if not supported and not has_names:
+        return
+    mappings = value if isinstance(value, list) else [value]
+    for mapping in mappings:
+        if not isinstance(mapping, dict):
+            continue
+        for key, setting in list(mapping.items()):
+            segment = "*" if has_names else key
+            inner = f"{pattern}.{segment}".lstrip(".")
+            if has_names or (key in supported and setting is not None):
+                yield from _remove_unsupported(sources, setting, inner, (*path, key))
+                continue
+            del mapping[key]
+            if setting and not key.startswith("x-"):
+                yield _unsupported_key(sources, inner, (*path, key))
+
+
+def _unsupported_key(sources: Sources, pattern: str, path: tuple[str, ...]) -> Finding:
+    _section, name, *keys = path
+    cause = f"{name} sets `{'.'.join(keys)}`, which Swarm does not support"
+    remedy = f"To deploy without it, set the key to `!reset null` in {OVERLAY_FILE}"
+    if pattern in REPLACEMENTS:
+        remedy = f"{REPLACEMENTS[pattern]}. {remedy}"
+    return sources.finding("unsupported-key", path, cause, remedy)

@@ -15,9 +15,14 @@ from quorate.operations.deploy.findings import Finding
 
 _LOOPBACK = "127.0.0.1"
 _BEFORE_HOST = r"(?<!https)://(?:[^\s\0/@]*@)?|[\s\0](?:-h|-z|--host)[\s\0=]"
-"""A certificate would not match another address. NUL separates the arguments."""
+"""The start of a URL, or an option that takes a host. NUL separates the arguments.
+
+An HTTPS URL is left alone, because its certificate would not match another address.
+"""
 _BEFORE_ADDRESS = r"(?<!-u)(?<!--user)(?<!:)[\s\0](?=[\w.-]+:\d)"
 """A bare HOST:PORT, but not USER:PASSWORD or a header's value."""
+_AFTER_HOST = r"(?=(?::[\w${}]+)?(?:[\s\0/'\";]|$))"
+"""An optional port, which may be a variable, and then the end of the address."""
 
 
 def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool) -> Iterator[Finding]:
@@ -26,11 +31,12 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
     names = {name, service.get("container_name", name), service.get("hostname", name)}
     # /etc/hosts has these names, but a routed service can lose its host name.
     names -= {re.split("[=:]", entry)[0] for entry in service.get("extra_hosts", ())}
-    names -= set() if is_routed else {service.get("hostname")}
+    if not is_routed:
+        names.discard(service.get("hostname"))
     if not names or draft.application.rules == 1:
         return
     own = "|".join(map(re.escape, sorted(names)))
-    pattern = rf"({_BEFORE_HOST}|{_BEFORE_ADDRESS})(?:{own})(?=(?::[\w${{}}]+)?(?:[\s\0/'\";]|$))"
+    pattern = f"({_BEFORE_HOST}|{_BEFORE_ADDRESS})(?:{own}){_AFTER_HOST}"
     test, count = re.subn(pattern, rf"\g<1>{_LOOPBACK}", "\0".join(check.get("test", ())))
     if count:
         check["test"] = test.split("\0")

@@ -24,6 +24,8 @@ PLACEHOLDERS = frozenset({".DS_Store", ".gitignore", ".gitkeep", ".keep"})
 
 @dataclass(frozen=True)
 class MountedFile:
+    """A file of the repository, and its path in the container."""
+
     target: PurePosixPath
     content: bytes
     executable: bool
@@ -39,13 +41,15 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
     """Raises ValueError with the reason why the path cannot become configs, or OSError."""
     if not source.exists():
         raise ValueError("it does not exist")
-    for path in () if read_only else sqlite_files(source):
-        raise ValueError(f"{path.name} is a SQLite database, which needs a named volume for its directory")
+    database = None if read_only else next(sqlite_files(source), None)
+    if database:
+        raise ValueError(
+            f"{database.name} is a SQLite database, which needs a named volume for its directory"
+        )
     paths = list(islice(_walk(source), MAX_FILES + 1)) if source.is_dir() else [source]
     if len(paths) > MAX_FILES:
         raise ValueError(f"it has more than {MAX_FILES} files")
-    is_input = paths and (CONFIGURATION_PATH.search(target) or WEB_ROOT.search(target))
-    if source.is_dir() and not (read_only or is_input or target.startswith("/docker-entrypoint")):
+    if source.is_dir() and not read_only and not _is_input(target, has_files=bool(paths)):
         raise ValueError("it is a writable directory, and writes to a copy would be lost")
     files = []
     for path in sorted(paths):
@@ -55,7 +59,9 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
         if status.st_size > MAX_BYTES:
             raise ValueError(f"{path.name} has {status.st_size:,} bytes, and the limit is {MAX_BYTES:,}")
         content = path.read_bytes()
-        if not read_only and (content.startswith(_SQLITE) or (path == source and not content)):
+        is_empty_mounted_file = path == source and not content
+        is_data = content.startswith(_SQLITE) or is_empty_mounted_file
+        if is_data and not read_only:
             raise ValueError(f"{path.name} is a writable data file, and a copy would be read-only")
         destination = PurePosixPath(target, path.relative_to(source))
         files.append(MountedFile(destination, content, executable=bool(status.st_mode & stat.S_IXUSR)))
@@ -71,6 +77,13 @@ def sqlite_files(source: Path) -> Iterator[Path]:
                     header = stream.read(len(_SQLITE))
                 if header in {b"", _SQLITE}:
                     yield path
+
+
+def _is_input(target: str, *, has_files: bool) -> bool:
+    """Return whether the container is expected to only read a mounted directory."""
+    if target.startswith("/docker-entrypoint"):
+        return True
+    return has_files and bool(CONFIGURATION_PATH.search(target) or WEB_ROOT.search(target))
 
 
 def _walk(directory: Path) -> Iterator[Path]:

@@ -78,12 +78,9 @@ def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None
     if draft.dotenv and source in draft.application.dotenv_files:
         source = draft.dotenv
         repository = draft.dotenv.parent
-    taken = [
-        unescaped(entry["target"])
-        for key in ("volumes", "configs", "secrets")
-        for entry in service.get(key, ())
-        if "target" in entry
-    ]
+    taken: list[str] = []
+    for key in ("volumes", "configs", "secrets"):
+        taken += [unescaped(entry["target"]) for entry in service.get(key, ()) if "target" in entry]
     read_only = bool(mount.get("read_only"))
     is_web_root = bool(WEB_ROOT.search(mount["target"]))
     # A web server would publish the file, and stored variables must not mix with this machine's.
@@ -102,15 +99,19 @@ def _copy_mount(draft: Draft, name: str, mount: Model, repository: Path) -> None
 def _attach(draft: Draft, name: str, file: MountedFile) -> None:
     section = "secrets" if _SECRET_NAME.search(file.target.name) else "configs"
     readable = re.sub(r"[^A-Za-z0-9]+", "-", file.target.name)
-    key = f"{readable:.12}-{_digest(f'{name}:{file.target}')}".lstrip("-")
+    digest = _digest(f"{name}:{file.target}")
+    key = f"{readable:.12}-{digest}".lstrip("-")
     draft.document[section][key] = {"file": private_file(draft, key, file.content)}
     reference = {"source": key, "target": escaped(file.target), "mode": 0o555 if file.executable else 0o444}
     draft.services[name].setdefault(section, []).append(reference)
 
 
 def _translate_tmpfs(service: Model, sources: Sources, name: str) -> Iterator[Finding]:
-    shared_memory = [f"/dev/shm:size={service.pop('shm_size')}"] if "shm_size" in service else []  # noqa: S108
-    for entry in (*service.pop("tmpfs", ()), *shared_memory):
+    entries = list(service.pop("tmpfs", ()))
+    if "shm_size" in service:
+        size = service.pop("shm_size")
+        entries.append(f"/dev/shm:size={size}")  # noqa: S108
+    for entry in entries:
         target, _, options = entry.partition(":")
         mount = {"type": "tmpfs", "target": target}
         for option in sorted(set(options.split(",")) - _TMPFS_DEFAULTS):

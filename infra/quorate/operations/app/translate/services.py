@@ -23,6 +23,7 @@ ROUTE_LABELS = frozenset({LABEL_HOST, LABEL_PORT})
 _LAPTOP_KEYS = ("attach", "build", "develop", "env_file", "expose", "label_file", "profiles", "pull_policy")
 _CLI_VARIABLES = frozenset({"DOCKER_API_VERSION", "DOCKER_CONFIG", "HOME", "PATH"})
 """The Docker CLI needs these, so `hidden_variables` cannot cover them."""
+_RESTART_CONDITIONS = {"no": "none", "on-failure": "on-failure"}
 _RESOURCES = {
     "cpus": ("limits", "cpus"),
     "mem_limit": ("limits", "memory"),
@@ -40,7 +41,8 @@ def translate_service(draft: Draft, sources: Sources, name: str) -> Iterator[Fin
     _translate_values(service)
     for key in _LAPTOP_KEYS:
         service.pop(key, None)
-    if not (platform := service.pop("platform", "linux")).startswith("linux"):
+    platform = service.pop("platform", "linux")
+    if not platform.startswith("linux"):
         cause = f"{name} needs the platform {platform:.80}, and nodes run only Linux containers"
         yield sources.finding("platform", ("services", name, "platform"), cause)
     yield from check_own_task(draft, sources, name, is_routed=is_routed)
@@ -53,8 +55,9 @@ def _translate_ports(draft: Draft, sources: Sources, name: str, *, is_routed: bo
     merged = service.pop("ports", None)
     written = (entries(overlay.section("services").get(name)).get("ports") for overlay in sources.overlays)
     try:
-        for node in filter(None, written):
-            service["ports"] = [port for item in items(node) for port in _ports(item, draft.variables)]
+        for node in written:
+            if node is not None:
+                service["ports"] = [port for item in items(node) for port in _ports(item, draft.variables)]
     except (ValueError, InvalidValue):
         cause = f"invalid ports of {name}: expected one published port for each target, such as 8080:80"
         yield sources.finding("invalid-file", ("services", name, "ports"), cause)
@@ -66,18 +69,24 @@ def _translate_ports(draft: Draft, sources: Sources, name: str, *, is_routed: bo
 
 def hidden_variables(services: Mapping[str, Model]) -> dict[str, str]:
     """Return the variables to hide from the Docker CLI, which would fill an empty value from the shell."""
-    environments = (service.get("environment", {}) for service in services.values())
-    return {name: HIDDEN for environment in environments for name, value in environment.items() if not value}
+    hidden: dict[str, str] = {}
+    for service in services.values():
+        hidden |= {name: HIDDEN for name, value in service.get("environment", {}).items() if not value}
+    return hidden
 
 
 def add_aliases(services: Mapping[str, Model]) -> None:
     """Keep the host names that `container_name`, `hostname` and `links` define on a laptop."""
     for name, service in services.items():
         aliases = [(name, service.pop("container_name", "")), (name, service.get("hostname", ""))]
-        aliases += [link.partition(":")[::2] for link in service.pop("links", ())]
+        for link in service.pop("links", ()):
+            target, _, alias = link.partition(":")
+            aliases.append((target, alias))
         for target, alias in aliases:
+            if not alias or alias == target or "{{" in alias:
+                continue
             networks = services.get(target, {}).get("networks", {})
-            for network in networks if alias not in {"", target} and "{{" not in alias else ():
+            for network in networks:
                 settings = networks[network] or {}
                 networks[network] = {**settings, "aliases": sorted({*settings.get("aliases", ()), alias})}
 
@@ -89,10 +98,12 @@ def _is_migration(services: Mapping[str, Model], name: str) -> bool:
 
 def _translate_restart(service: Model, *, is_server: bool, is_migration: bool) -> None:
     """A server always restarts, because Swarm would otherwise not replace a task that loses its node."""
-    restart, _, attempts = service.pop("restart", "no" if is_migration else "always").partition(":")
-    if is_migration or (restart in {"no", "on-failure"} and not is_server):
+    default = "no" if is_migration else "always"
+    restart, _, attempts = service.pop("restart", default).partition(":")
+    may_finish = restart in _RESTART_CONDITIONS and not is_server
+    if is_migration or may_finish:
         policy = service["deploy"].setdefault("restart_policy", {})
-        policy.setdefault("condition", {"no": "none", "on-failure": "on-failure"}.get(restart, "any"))
+        policy.setdefault("condition", _RESTART_CONDITIONS.get(restart, "any"))
         if attempts.isdecimal():
             policy.setdefault("max_attempts", int(attempts))
 
@@ -102,7 +113,8 @@ def _translate_resources(service: Model) -> None:
     if "scale" in service:
         deploy.setdefault("replicas", service.pop("scale"))
     for key, (kind, resource) in _RESOURCES.items():
-        if float(amount := service.pop(key, 0)) > 0:
+        amount = service.pop(key, 0)
+        if float(amount) > 0:
             deploy.setdefault("resources", {}).setdefault(kind, {}).setdefault(resource, amount)
     for amounts in deploy.get("resources", {}).values():
         if "cpus" in amounts:
@@ -131,20 +143,27 @@ def _translate_values(service: Model) -> None:
 
 def _as_text(name: str, value: str) -> str:
     """Swarm expands each value as a Go template."""
-    return '{{""}}' if not value and name in _CLI_VARIABLES else value.replace("{{", '{{"{{"}}')
+    if not value and name in _CLI_VARIABLES:
+        return '{{""}}'  # The Docker CLI would fill an empty value from the shell.
+    return value.replace("{{", '{{"{{"}}')
 
 
 def _ports(node: Node, variables: Mapping[str, str]) -> Iterator[Model]:
     ports = [{key: compose_value(scalar(value), variables) for key, value in entries(node).items()}]
     if scalar(node):
         ports = []
-        for inner, outers in build_port_bindings([compose_value(scalar(node), variables)]).items():
-            address, published = outers[0] if isinstance(outers[0], tuple) else ("", outers[0])
+        bindings = build_port_bindings([compose_value(scalar(node), variables)])
+        for inner, outers in bindings.items():
+            address = ""
+            published = outers[0]
+            if isinstance(published, tuple):
+                address, published = published
             target, _, protocol = inner.partition("/")
             ports.append({"host_ip": address, "published": published, "target": target, "protocol": protocol})
     for port in ports:
-        yield {
-            key: int(value) if key in {"published", "target"} else value
-            for key, value in port.items()
-            if value and key not in {"name", "app_protocol"}
+        settings: Model = {
+            key: value for key, value in port.items() if value and key not in {"name", "app_protocol"}
         }
+        for key in settings.keys() & {"published", "target"}:
+            settings[key] = int(settings[key])
+        yield settings

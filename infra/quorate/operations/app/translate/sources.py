@@ -40,13 +40,14 @@ class Sources:
     def __init__(self, application: Application) -> None:
         self._application = application
         self.overlays = [read_document(str(file)) for file in application.overlays]
-        self.documents = [found for file in application.files for found in _with_imports(file, set())]
+        self.documents = [document for file in application.files for document in _with_imports(file, set())]
 
     def locate(self, *path: str) -> tuple[str, int]:
         """Return the file and line of a key, or else of the nearest key above it."""
         for length in range(len(path), 0, -1):
             # The overlay repeats the names of services and volumes, but does not define them.
-            documents = self.documents if path[2:length] else self.documents[::-1]
+            is_setting = length > 2  # The first two keys are a section and a name.
+            documents = self.documents if is_setting else list(reversed(self.documents))
             file, line = locate(documents, *path[:length])
             if file:
                 return os.path.relpath(file, self._application.root), line
@@ -58,20 +59,24 @@ class Sources:
             node = document.root
             for key in path:
                 node = entries(node).get(key)
-            for found in _scalars(node):
-                if re.search(pattern, scalar(found)):
-                    return os.path.relpath(document.name, self._application.root), found.start_mark.line + 1
+            for candidate in _scalars(node):
+                if re.search(pattern, scalar(candidate)):
+                    file = os.path.relpath(document.name, self._application.root)
+                    return file, candidate.start_mark.line + 1
         return None
 
     def mount_finding(self, code: str, service: str, target: str, cause: str, remedy: str = "") -> Finding:
         """Return a finding about one mount. Several files can add to a service's list."""
         path = ("services", service, "volumes")
-        place = self.search(rf"(^|:){re.escape(target.rstrip('/'))}/?($|[:}}])", *path) or self.locate(*path)
+        directory = re.escape(target.rstrip("/"))
+        as_field_of_mount = rf"(^|:){directory}/?($|[:}}])"
+        place = self.search(as_field_of_mount, *path) or self.locate(*path)
         return Finding(code, self._application.service(service), cause, remedy, *place)
 
     def finding(self, code: str, path: tuple[str, ...], cause: str, remedy: str = "") -> Finding:
         """Return a finding about the key at `path`, such as ("services", "web", "ports")."""
-        return Finding(code, self._application.service(path[1]), cause, remedy, *self.locate(*path))
+        name = path[1]
+        return Finding(code, self._application.service(name), cause, remedy, *self.locate(*path))
 
     def dropped_mounts(self, service: str) -> set[str]:
         node = self._decision("services", service, "drop_mounts")
@@ -80,7 +85,7 @@ class Sources:
     def database(self, service: str) -> str:
         """Return the service's RDS database, or an empty string. An environment never inherits one."""
         env = self._application.env
-        own = [found for found in self.overlays if f".quorate.{env}." in Path(found.name).name]
+        own = [document for document in self.overlays if f".quorate.{env}." in Path(document.name).name]
         return scalar(self._decision("services", service, "database", own if env else None))
 
     def storage(self, volume: str) -> str:
@@ -105,28 +110,41 @@ class Sources:
         self, section: str, name: str, key: str, documents: list[ComposeDocument] | None = None
     ) -> Node | None:
         decisions: dict[str, Node] = {}
-        for document in self.documents if documents is None else documents:
-            decisions |= entries(entries(document.section(section).get(name)).get(EXTENSION))
+        if documents is None:
+            documents = self.documents
+        for document in documents:
+            definition = entries(document.section(section).get(name))
+            decisions |= entries(definition.get(EXTENSION))
         return decisions.get(key)
 
 
 def _scalars(node: Node | None) -> Iterator[Node]:
     if node is not None and scalar(node):
         yield node
-    for inner in (*items(node), *(part for pair in pairs(node) for part in pair)):
-        yield from _scalars(inner)
+    for item in items(node):
+        yield from _scalars(item)
+    for key, value in pairs(node):
+        yield from _scalars(key)
+        yield from _scalars(value)
 
 
 def _is_valid(section: str, node: Node) -> bool:
     if node.tag == "tag:yaml.org,2002:null":  # The user has deleted its last setting.
         return True
-    return isinstance(node, MappingNode) and all(
-        key == "storage" and scalar(value) in STORAGE_KINDS
-        if section == "volumes"
-        else (key == "drop_mounts" and isinstance(value, SequenceNode))
-        or (key == "database" and DATABASE_NAME.fullmatch(scalar(value)))
-        for key, value in entries(node).items()
-    )
+    if not isinstance(node, MappingNode):
+        return False
+    return all(_is_valid_setting(section, key, value) for key, value in entries(node).items())
+
+
+def _is_valid_setting(section: str, key: str, value: Node) -> bool:
+    match section, key:
+        case "volumes", "storage":
+            return scalar(value) in STORAGE_KINDS
+        case "services", "drop_mounts":
+            return isinstance(value, SequenceNode)
+        case "services", "database":
+            return bool(DATABASE_NAME.fullmatch(scalar(value)))
+    return False
 
 
 def _with_imports(file: Path, seen: set[str]) -> Iterator[ComposeDocument]:
@@ -134,7 +152,8 @@ def _with_imports(file: Path, seen: set[str]) -> Iterator[ComposeDocument]:
         return
     seen.add(os.path.realpath(file))
     document = read_document(str(file))
-    nodes = [entries(entries(s).get("extends")).get("file") for s in document.section("services").values()]
+    bases = (entries(service).get("extends") for service in document.section("services").values())
+    nodes = [entries(base).get("file") for base in bases]
     for entry in items(entries(document.root).get("include")):
         paths = entries(entry).get("path", entry)
         nodes += items(paths) or [paths]
