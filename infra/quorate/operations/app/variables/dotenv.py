@@ -56,16 +56,14 @@ def shell_dependencies(
     file: Path, values: Mapping[str, str], shell: Mapping[str, str]
 ) -> dict[str, list[str]]:
     """Return the shell's names that each of a file's `values` refers to."""
-    found: dict[str, list[str]] = {}
+    dependencies: dict[str, list[str]] = {}
     for statement in statements(read_env_text(str(file))):
         if statement.key in values:
-            text = (
-                re.sub(r"\\.", "", statement.text) if statement.quote else statement.text.partition(" #")[0]
-            )
-            names = references(text) if statement.separator else {statement.key}
-            taken = [name for name in names if name in shell and name not in found and statement.quote != "'"]
-            found[statement.key] = sorted({*found.get(statement.key, ()), *taken})
-    return {key: names for key, names in found.items() if names}
+            taken = [
+                name for name in _referenced_names(statement) if name in shell and name not in dependencies
+            ]
+            dependencies[statement.key] = sorted({*dependencies.get(statement.key, ()), *taken})
+    return {key: names for key, names in dependencies.items() if names}
 
 
 def local_values(files: Iterable[Path]) -> dict[str, str]:
@@ -73,9 +71,8 @@ def local_values(files: Iterable[Path]) -> dict[str, str]:
     values: dict[str, str] = {}
     for file in filter(os.path.isfile, files):
         with suppress(UsageError):
-            for statement, value in compose_assignments(
-                _UNQUOTED_PEM.sub("=\n", read_env_text(str(file))), values
-            ):
+            text = _UNQUOTED_PEM.sub("=\n", read_env_text(str(file)))
+            for statement, value in compose_assignments(text, values):
                 if value is not None:
                     values[statement.key] = value
     return values
@@ -91,6 +88,18 @@ def view_with_dotenv(
     return view.path(root)
 
 
+def _referenced_names(statement: Statement) -> set[str]:
+    if statement.quote == "'":
+        return set()
+    if not statement.separator:  # A name alone is passed through.
+        return {statement.key}
+    if statement.quote:
+        without_escapes = re.sub(r"\\.", "", statement.text)
+        return references(without_escapes)
+    value, _, _comment = statement.text.partition(" #")
+    return references(value)
+
+
 def _has_unset_reference(statement: Statement, known: Mapping[str, str]) -> bool:
     unset: list[str] = []
     statement.compose_value(known, lambda name, _braced: unset.append(name))
@@ -103,4 +112,6 @@ def _quoted(value: str) -> str:
         return value
     if not re.search(r"['\\\r\n]", value):
         return f"'{value}'"
-    return '"{}"'.format(re.sub(r'([\\"$])', r"\\\1", value).replace("\n", r"\n").replace("\r", r"\r"))
+    escaped = re.sub(r'([\\"$])', r"\\\1", value)
+    escaped = escaped.replace("\n", r"\n").replace("\r", r"\r")
+    return f'"{escaped}"'

@@ -39,12 +39,10 @@ class Usage:
 
     def among(self, candidates: Iterable[str]) -> set[str]:
         """Return the candidates that would reach the service."""
-        return {
-            name
-            for name in candidates
-            if name in self.names
-            or (self.reads_dotenv and name not in self.overridden and not name.startswith("COMPOSE_"))
-        }
+        return {name for name in candidates if name in self.names or self._takes_from_dotenv(name)}
+
+    def _takes_from_dotenv(self, name: str) -> bool:
+        return self.reads_dotenv and name not in self.overridden and not name.startswith("COMPOSE_")
 
 
 def written_models(application: Application) -> list[Model]:
@@ -62,10 +60,12 @@ def read_usage(
     """Return the usage of each service in `model`. `templates` are models that are not interpolated."""
     usages = {}
     for name, service in (model.get("services") or {}).items():
-        usage = usages[name] = Usage()
+        usage = Usage()
+        usages[name] = usage
         for file, written in _definitions(templates, name, set()):
             # Only the paths of an included or extended file are relative to that file.
-            base = Path(file) if file and Path(file) not in application.files else application.files[0]
+            is_imported = bool(file) and Path(file) not in application.files
+            base = Path(file) if is_imported else application.files[0]
             _read_env_files(usage, application, written, values, base.parent)
             build = written.get("build")
             environment = _assignments(written.get("environment"))
@@ -77,10 +77,10 @@ def read_usage(
         for section, key in _objects(service):
             definition = (model.get(section) or {}).get(key) or {}
             paths.append(definition.get("file", ""))
-            usage.names |= {definition.get("environment", "")} - {""}
-            usage.names |= references(
-                json.dumps([(other.get(section) or {}).get(key) for other in templates])
-            )
+            if variable := definition.get("environment"):
+                usage.names.add(variable)
+            as_written = [(template.get(section) or {}).get(key) for template in templates]
+            usage.names |= references(json.dumps(as_written))
         if any(Path(unescaped(path)) in application.dotenv_files for path in paths):
             usage.reads_dotenv = True
             usage.overridden = set()
@@ -95,9 +95,9 @@ def needed_names(model: Model, templates: Sequence[Model], values: Mapping[str, 
     Compose also warns about those in an inactive service, in an overridden setting, and in the unused branch
     of `${A:+${A}}` or `${A:-${B}}`.
     """
-    parts = [
-        found for name in model.get("services") or () for _, found in _definitions(templates, name, set())
-    ]
+    parts: list[object] = []
+    for name in model.get("services") or ():
+        parts += [definition for _, definition in _definitions(templates, name, set())]
     for template in templates:
         parts += [part for key, part in template.items() if key != "services" and not key.startswith("x-")]
     needed: set[str] = set()
@@ -116,17 +116,22 @@ def references(text: str) -> set[str]:
 def _strings(value: object) -> Iterator[str]:
     if isinstance(value, str):
         yield value
-    elif isinstance(value, dict | list | tuple):
-        for inner in value.items() if isinstance(value, dict) else value:
+    elif isinstance(value, dict):
+        for pair in value.items():
+            yield from _strings(pair)
+    elif isinstance(value, list | tuple):
+        for inner in value:
             yield from _strings(inner)
 
 
 def _definitions(templates: Sequence[Model], name: str, seen: set[str]) -> Iterator[tuple[str, Model]]:
     seen.add(name)
     for template in templates:
-        if isinstance(service := (template.get("services") or {}).get(name), dict):
-            base = service.get("extends") or name
-            if (base := base.get("service", name) if isinstance(base, dict) else base) not in seen:
+        service = (template.get("services") or {}).get(name)
+        if isinstance(service, dict):
+            extends = service.get("extends") or name
+            base = extends.get("service", name) if isinstance(extends, dict) else extends
+            if base not in seen:
                 yield from _definitions(templates, base, seen)
             yield template.get(_FILE, ""), service
 
@@ -143,10 +148,13 @@ def _read_env_files(
     usage: Usage, application: Application, service: Model, values: Mapping[str, str], directory: Path
 ) -> None:
     listed = service.get("env_file") or []
-    for entry in listed if isinstance(listed, list) else [listed]:
+    if not isinstance(listed, list):
+        listed = [listed]
+    for entry in listed:
         with suppress(InvalidValue, UsageError):  # An optional file may be missing.
+            path = entry["path"] if isinstance(entry, dict) else entry
             # Compose has made the path absolute, although a variable at its start may be absolute too.
-            written = (entry["path"] if isinstance(entry, dict) else entry).removeprefix(f"{directory}/")
+            written = path.removeprefix(f"{directory}/")
             file = Path(os.path.normpath(directory / compose_value(written, values)))
             if file in application.dotenv_files:
                 usage.reads_dotenv = True
@@ -172,4 +180,6 @@ def _plain(node: Node | None) -> Any:
         return None
     if isinstance(node, MappingNode):
         return {key: _plain(value) for key, value in entries(node).items()}
-    return list(map(_plain, items(node))) if isinstance(node, SequenceNode) else scalar(node)
+    if isinstance(node, SequenceNode):
+        return [_plain(item) for item in items(node)]
+    return scalar(node)

@@ -48,7 +48,10 @@ class Resolved:
     def used(self, candidates: Iterable[str]) -> set[str]:
         """Return the candidates that the files use."""
         names = set(candidates)
-        return (names & self.selectors).union(*(usage.among(names) for usage in self.usage.values()))
+        used = names & self.selectors
+        for usage in self.usage.values():
+            used |= usage.among(names)
+        return used
 
     @property
     def secrets(self) -> list[bytes]:
@@ -91,14 +94,15 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
     try:
         output = run_config(root, files, application.stack, shell)
     except UsageError as error:
-        message = SecretMask(secret_values(values))(str(error).replace(str(view), ""))
+        mask = SecretMask(secret_values(values))
+        message = mask(str(error).replace(str(view), ""))
         raise UsageError(_with_remedy(application, message, values | shell)) from None
     model = View(view).with_real_paths(output.model)
     written = written_models(application)
     known = {**values, **shell, "PWD": str(application.root)}
     templates = written
     usage = read_usage(application, model, written, known)
-    if re.search(r"\$|env_file", json.dumps(written)) or any(found.names for found in usage.values()):
+    if re.search(r"\$|env_file", json.dumps(written)) or any(service.names for service in usage.values()):
         # Compose 2.26 cannot parse some files without their values, such as one with `${A:-./a}:/a:ro`.
         with suppress(UsageError, Unknown):
             flags = ["--no-interpolate", "--no-normalize", "--no-consistency"]
@@ -106,11 +110,13 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
             templates = [View(view).with_real_paths(template)]
             usage = read_usage(application, model, templates, known)
     if unset := output.unset:
-        env_files = [file for found in usage.values() for file in found.env_files]
-        env_files += () if stored.in_use else filter(Path.is_file, application.dotenv_files)
-        unset -= _only_in_settings(written, env_files) - needed_names(model, templates, known)
+        env_files = [file for service in usage.values() for file in service.env_files]
+        if not stored.in_use:
+            env_files += [file for file in application.dotenv_files if file.is_file()]
+        without_effect = _only_in_settings(written, env_files) - needed_names(model, templates, known)
+        unset -= without_effect
     selectors = _selectors(application, written)
-    named = selectors.union(*(found.names for found in usage.values()))
+    named = selectors.union(*(service.names for service in usage.values()))
     resolved = Resolved(model=model, unset=unset, usage=usage, selectors=selectors)
     from_shell = {name: os.environ[name] for name in (named - _MACHINE) & os.environ.keys()}
     if not stored.in_use:
@@ -152,6 +158,7 @@ def _selectors(application: Application, written: list[Model]) -> frozenset[str]
 def _with_remedy(application: Application, message: str, values: Mapping[str, str]) -> str:
     if "required variable" in message:  # Compose stops at the first one.
         required = re.findall(r"(?<!\$)\$\{(\w+)(:?)\?", json.dumps(written_models(application)))
+        # With a colon, as in ${NAME:?}, an empty value counts as missing.
         missing = {name for name, colon in required if name not in values or (colon and not values[name])}
         if len(missing) > 1:
             message += f". These required variables have no value: {', '.join(sorted(missing))}"

@@ -34,7 +34,9 @@ def is_secret(name: str, value: str) -> bool:
 
 def looks_secret(name: str, value: str) -> bool:
     """Decide for a literal of the Compose files, which is harmless unless its name or form says otherwise."""
-    return is_secret(name, value) and (bool(_SECRET_NAME.search(name.upper())) or not _is_plain(value))
+    if not is_secret(name, value):
+        return False
+    return bool(_SECRET_NAME.search(name.upper())) or not _is_plain(value)
 
 
 def _is_plain(value: str) -> bool:

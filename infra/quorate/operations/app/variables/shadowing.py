@@ -27,22 +27,22 @@ def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     for service, usage in resolved.usage.items():
         environment = resolved.model["services"][service].get("environment") or {}
         for file in usage.env_files:
-            if names := [
-                name
-                for name, value in local_values([file]).items()
-                if value == unescaped(environment.get(name) or "") != stored.values.get(name)
-                if name in stored.values or os.path.realpath(file) in dotenvs
-            ]:
+            names = []
+            for name, value in local_values([file]).items():
+                is_in_effect = value == unescaped(environment.get(name) or "")
+                belongs_in_store = name in stored.values or os.path.realpath(file) in dotenvs
+                if is_in_effect and belongs_in_store and value != stored.values.get(name):
+                    names.append(name)
+            if names:
                 yield finding(
                     service, names, file, "List them in the service's `environment`, which takes precedence"
                 )
         for document in sources.documents:
             # Compose fills the variables of an included file from the .env beside it.
             file = Path(os.path.normpath(document.name)).with_name(DOTENV)
-            is_included = Path(document.name) not in application.files and service in document.section(
-                "services"
-            )
-            if is_included and file not in application.dotenv_files:
+            is_included = Path(document.name) not in application.files
+            defines_service = service in document.section("services")
+            if is_included and defines_service and file not in application.dotenv_files:
                 taken = (usage.names & local_values([file]).keys()) - stored.values.keys()
                 if taken:
                     yield finding(service, taken, file, "Store them with `quorate variables import FILE`")

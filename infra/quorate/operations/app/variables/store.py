@@ -24,13 +24,16 @@ _UNSET = "quorate:unset"
 """The value that records an intended removal."""
 _OWNER = "0-project"
 """The parameter that names the project. No variable starts with a digit."""
-_PATIENT = Config(retries={"mode": "standard", "total_max_attempts": 10})
+_MORE_RETRIES = Config(retries={"mode": "standard", "total_max_attempts": 10})
 """Parameter Store accepts only a few writes per second."""
 
 
 @dataclass(frozen=True)
 class StoredVariables:
-    """`unset` names the variables that were removed on purpose."""
+    """The variables that a stack has in Parameter Store.
+
+    `unset` names the variables that were removed on purpose.
+    """
 
     values: Mapping[str, str] = field(default_factory=dict, repr=False)
     unset: frozenset[str] = frozenset()
@@ -50,7 +53,7 @@ class VariableStore:
         """`cluster` and `region` default to the table's."""
         self._owner = application.owner
         self._path = f"/quorate/{cluster or table.cluster}/variables/{application.stack}"
-        self._ssm = table.session.client("ssm", region_name=region or None, config=CALLS.merge(_PATIENT))
+        self._ssm = table.session.client("ssm", region_name=region or None, config=CALLS.merge(_MORE_RETRIES))
 
     def exists(self) -> bool:
         """Return whether any variable is stored, without decrypting one."""
@@ -62,19 +65,20 @@ class VariableStore:
         """Raises Failed if another project has stored them."""
         with translate_aws_errors(f"ssm GetParametersByPath {self._path}"):
             pages = self._ssm.get_paginator("get_parameters_by_path")
-            found = {
-                parameter["Name"].rpartition("/")[2]: parameter["Value"]
-                for page in pages.paginate(Path=self._path, WithDecryption=True)
-                for parameter in page["Parameters"]
-            }
-        if (owner := found.pop(_OWNER, self._owner)) != self._owner and not any_owner:
+            texts = {}
+            for page in pages.paginate(Path=self._path, WithDecryption=True):
+                for parameter in page["Parameters"]:
+                    _, _, name = parameter["Name"].rpartition("/")
+                    texts[name] = parameter["Value"]
+        owner = texts.pop(_OWNER, self._owner)
+        if owner != self._owner and not any_owner:
             raise Failed(
                 f"the variables in {self._path} belong to project {owner:.100}, and this is {self._owner}. "
                 f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}, or correct {EXTENSION}.project if both "
                 "are the same application"
             )
-        unset = frozenset(name for name, text in found.items() if text == _UNSET)
-        return StoredVariables({name: _decode(found[name]) for name in sorted(found.keys() - unset)}, unset)
+        unset = frozenset(name for name, text in texts.items() if text == _UNSET)
+        return StoredVariables({name: _decode(texts[name]) for name in sorted(texts.keys() - unset)}, unset)
 
     def claim(self) -> None:
         """Record the project. Call it before the first write."""
@@ -115,7 +119,9 @@ def check_variable(name: str, value: str = "") -> None:
 
 def _encode(value: str) -> str:
     """Parameter Store refuses an empty value and {{...}}, so those are stored as JSON strings."""
-    if value.strip() and value != _UNSET and "{{" not in value and not value.startswith('"'):
+    is_refused = not value.strip() or "{{" in value
+    is_ambiguous = value == _UNSET or value.startswith('"')
+    if not is_refused and not is_ambiguous:
         return value
     return json.dumps(value, ensure_ascii=False).replace("{", r"\u007b")
 

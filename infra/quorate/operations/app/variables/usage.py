@@ -41,10 +41,9 @@ def released_secrets(specs: Mapping[str, Raw]) -> list[bytes]:
         container = container_of(spec)
         labels = spec.get("Labels") or {}
         marked = {*labels.get(_LABEL_MASKED, "").split(), *released_names([spec])}
-        environment = (entry.partition("=")[::2] for entry in container.get("Env") or ())
-        values += secret_values(
-            {key: value for key, value in environment if key in marked or looks_secret(key, value)}
-        )
+        environment = (entry.partition("=") for entry in container.get("Env") or ())
+        private = {key: value for key, _, value in environment if key in marked or looks_secret(key, value)}
+        values += secret_values(private)
         command = " ".join([*(container.get("Command") or ()), *(container.get("Args") or ())])
         spans = re.findall(r"(\d{1,9})-(\d{1,9})", labels.get(_LABEL_MASKED, ""))
         parts = [command[int(start) : int(end)] for start, end in spans]
@@ -81,13 +80,17 @@ def _record_names(draft: Draft, service: str, values: Mapping[str, str]) -> None
         # A recorded name is required of the next release. Version 0.4.0 did not record a mere switch.
         text = unescaped(json.dumps([draft.model["services"][service], draft.model.get("secrets")]))
         kept = {"COMPOSE_PROFILES", *local_values(draft.application.dotenv_files)}
-        names = [
-            name
-            for name, value in values.items()
-            if name in kept or f': "{name}"' in text or (value and json.dumps(value)[1:-1] in text)
-        ]
+        names = [name for name, value in values.items() if name in kept or _appears_in(text, name, value)]
     if names:
         draft.labels(service)[LABEL_VARIABLES] = " ".join(names)
+
+
+def _appears_in(model_json: str, name: str, value: str) -> bool:
+    """Return whether a model has a variable's value, or its name as a value, as a secret's source does."""
+    if f': "{name}"' in model_json:
+        return True
+    escaped_value = json.dumps(value)[1:-1]  # Without the quotes.
+    return bool(value) and escaped_value in model_json
 
 
 def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: Usage) -> None:
@@ -95,10 +98,15 @@ def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: U
     in_files = local_values(usage.env_files)
     command = unescaped(" ".join([*(service.get("entrypoint") or ()), *(service.get("command") or ())]))
     secrets = [value for key, value in values.items() if value and is_secret(key, value)]
-    marks = [f"{start}-{start + len(value)}" for value in secrets if (start := command.find(value)) >= 0]
+    marks = []
+    for value in secrets:
+        if value in command:
+            start = command.index(value)
+            marks.append(f"{start}-{start + len(value)}")
     for key, value in sorted(service.get("environment", {}).items()):
         is_literal = key not in in_files and not any(secret in value for secret in secrets)
-        if not (is_literal or key in values or looks_secret(key, value)) and is_secret(key, value):
+        is_masked_anyway = key in values or looks_secret(key, value)
+        if not is_literal and not is_masked_anyway and is_secret(key, value):
             marks.append(key)
     if marks:
         draft.labels(name)[_LABEL_MASKED] = " ".join(marks)
@@ -131,9 +139,13 @@ def _notes(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         yield Finding(
             "variables-unused", stack, f"x-quorate.profiles in {OVERLAY_FILE} overrides COMPOSE_PROFILES"
         )
-    environments = (service.get("environment") or {} for service in draft.model["services"].values())
-    passed = {name for environment in environments for name, value in environment.items() if value is None}
-    if passed := passed - stored.unset - local_values(application.dotenv_files).keys():
+    passed: set[str] = set()
+    for service in draft.model["services"].values():
+        environment = service.get("environment") or {}
+        passed |= {name for name, value in environment.items() if value is None}
+    passed -= stored.unset
+    passed -= local_values(application.dotenv_files).keys()
+    if passed:
         yield Finding("other", stack, f"these names in `environment` have no value: {_listed(passed)}")
 
 
@@ -182,12 +194,15 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         else:
             remedy = f"Set it in {DOTENV}, or write ${{NAME:-}} if it may be empty"
             yield finding("variable-unset", name, f"the files need {name}, which is not set", remedy)
-    known = {*resolved.values, *stored.unset, *(resolved.unset if stored.in_use else ())}
+    known = {*resolved.values, *stored.unset}
+    if stored.in_use:
+        known |= resolved.unset  # These were reported above.
     for name in sorted(resolved.used(local - known - released)):
         cause = f"the files use {name}, which is in {DOTENV} but is not stored"
         yield finding("variable-not-stored", name, cause, set_or_unset)
     for name in sorted(released - known):
-        cause, is_used = f"the running release has {name}, which is not stored", resolved.used([name])
+        cause = f"the running release has {name}, which is not stored"
+        is_used = bool(resolved.used([name]))
         if is_used and stored.in_use:
             yield finding("variable-missing", name, cause, set_or_unset)
         elif (
@@ -215,7 +230,8 @@ def _shared_dotenv(draft: Draft, resolved: Resolved, env: str) -> Iterator[Findi
     # A mounted directory takes the whole file along.
     files = (entry for service in draft.services.values() for entry in service.get("secrets", ()))
     is_mounted = any(entry.get("target", "").endswith(f"/{DOTENV}") for entry in files)
-    if not (names := local if is_mounted else resolved.used(local)):
+    names = local if is_mounted else resolved.used(local)
+    if not names:
         return
     try:
         main = find_application(start=draft.application.root)
