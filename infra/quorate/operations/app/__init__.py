@@ -1,4 +1,4 @@
-"""Deploy an application from its repository. This is a thin layer over `operations.deploy`.
+"""Deploy an application from its repository. `operations.deploy` checks and writes its services.
 
 Start with release.py, which runs these steps in order:
 

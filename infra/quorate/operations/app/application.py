@@ -97,7 +97,7 @@ def find_root(start: Path | None = None) -> Path | None:
 
 def find_application(env: str | None = None, start: Path | None = None) -> Application:
     """Raises UsageError if there is no application, or its settings are invalid."""
-    if env is not None and not (len(env) < LONGEST_NAME and _ENV_NAME.fullmatch(env)):
+    if env is not None and not _is_env_name(env):
         raise UsageError(
             f"invalid --env {env!r:.80}: expected a short name of lowercase letters, digits and hyphens, "
             "such as staging. Omit the option for the default environment"
@@ -112,12 +112,9 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
     overlays = [root / OVERLAY_FILE]
     settings = _settings(root / OVERLAY_FILE, _KEYS)
     rules = int(settings.pop("rules", 1))
-    # Under the first rules, reading a .yml file could move a running environment to another cluster.
-    for suffix in ("yaml", "yml") if rules > 1 else ("yaml",):
-        if env and (own := root / f"compose.quorate.{env}.{suffix}").is_file():
-            overlays.append(own)
-            settings |= _settings(own, _ENV_KEYS)
-            break
+    if env_overlay := _env_overlay(root, env, rules):
+        overlays.append(env_overlay)
+        settings |= _settings(env_overlay, _ENV_KEYS)
     files = (*_own_files(root, settings.pop("files", ())), *overlays)
     if missing := [key for key in ("stack", "project") if key not in settings]:
         raise UsageError(
@@ -131,6 +128,19 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
             f"digits, optionally separated by - or _. Change {EXTENSION}.stack in {OVERLAY_FILE}"
         )
     return application
+
+
+def _is_env_name(name: str) -> bool:
+    return len(name) < LONGEST_NAME and bool(_ENV_NAME.fullmatch(name))
+
+
+def _env_overlay(root: Path, env: str | None, rules: int) -> Path | None:
+    if not env:
+        return None
+    # Under the first rules, reading a .yml file could move a running environment to another cluster.
+    suffixes = ("yaml", "yml") if rules > 1 else ("yaml",)
+    files = (root / f"compose.quorate.{env}.{suffix}" for suffix in suffixes)
+    return next((file for file in files if file.is_file()), None)
 
 
 def _own_files(root: Path, names: Sequence[str]) -> list[Path]:
@@ -154,26 +164,30 @@ def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, Any]:
     if document.error:
         raise UsageError(f"{file} is not valid YAML: {document.error}")
     section = document.section(EXTENSION)
+    known_rules = [str(number) for number in range(1, LATEST_RULES + 1)]
+    settings: dict[str, Any] = {}
     for key, node in section.items():
         if key not in keys:
             raise document.error_at(node, f"unknown key {key!r:.80} in {EXTENSION}: use {', '.join(keys)}")
-        if key == "rules" and scalar(node) not in map(str, range(1, LATEST_RULES + 1)):
+        if key == "rules" and scalar(node) not in known_rules:
             raise document.error_at(
                 node,
                 f"invalid {EXTENSION}.rules {scalar(node)!r:.80}: expected 1 to {LATEST_RULES}. "
                 "Later rules need a newer Quorate",
             )
         if key in _LISTS:
-            if not (
-                isinstance(node, SequenceNode)
-                and all(scalar(i) and "$" not in scalar(i) for i in items(node))
-            ):
+            values = tuple(scalar(item) for item in items(node))
+            if not isinstance(node, SequenceNode) or not all(map(_is_literal, values)):
                 raise document.error_at(
                     node, f"{EXTENSION}.{key} must be a list without variables, such as [a, b]"
                 )
-        elif not scalar(node) or "$" in scalar(node):
+            settings[key] = values
+        elif _is_literal(scalar(node)):
+            settings[key] = scalar(node)
+        else:
             raise document.error_at(node, f"{EXTENSION}.{key} must be a name without variables")
-    return {
-        key: tuple(map(scalar, items(node))) if key in _LISTS else scalar(node)
-        for key, node in section.items()
-    }
+    return settings
+
+
+def _is_literal(text: str) -> bool:
+    return bool(text) and "$" not in text

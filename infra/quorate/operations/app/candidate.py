@@ -28,7 +28,10 @@ _STEWARD_SECONDS = 120.0
 
 @dataclass(frozen=True)
 class Candidate:
-    """`findings` are those of the application's own checks."""
+    """A release that the pipeline has yet to check.
+
+    `findings` are those of the application's own checks.
+    """
 
     source: ComposeFiles | Revision
     rules: ReleaseRules
@@ -44,12 +47,12 @@ def from_files(
     report: Callable[[str, str], None],
 ) -> Candidate:
     released = history.last_good.specs if history.last_good else {}
-    existing = {
-        service.name: service
-        for service in state.services
-        if not is_done(service)
-        and (service.name in released or not is_undecided(service) or _has_kept_running(service, state))
-    }
+    existing = {}
+    for service in state.services:
+        if is_done(service):
+            continue
+        if service.name in released or not is_undecided(service) or _has_kept_running(service, state):
+            existing[service.name] = service
     undeclared = may_run_once(draft)
     first_runs = frozenset(undeclared - existing.keys())
     repeating = {name for name in undeclared & existing.keys() if clean_exit(existing[name], state.tasks)}

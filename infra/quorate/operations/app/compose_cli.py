@@ -62,7 +62,7 @@ def run_config(
     # With --file, Compose does not read compose.override.yaml, which is for the laptop.
     options = [f"--project-name={name.lower()}", *(f"--file={file}" for file in files)]
     present = list(filter(os.path.isfile, dotenv_files(root, files)))
-    if files[0].parent != root:  # Versions of Compose differ in which of the two they read.
+    if files[0].parent != root:  # Versions of Compose differ in which `.env` they read.
         options += [f"--env-file={file}" for file in present]
     try:
         result = subprocess.run(
@@ -86,17 +86,20 @@ def run_config(
         raise Failed(f"the Docker CLI has no Compose plugin. {_INSTALL}")
     unset = frozenset(_UNSET.findall(result.stderr))
     if result.returncode:
-        for file in filter(is_utf_16, present):
-            raise UsageError(
-                f"{file} is encoded as UTF-16, which Docker Compose cannot read. Save it as UTF-8"
-            )
-        reason = _QUOTED_VALUE.sub(r"\1", _LOG_LINE.sub("", result.stderr)).replace(f"{root}/", "")
-        if "yaml: " in reason and (broken := next((found for found in documents if found.error), None)):
+        for file in present:
+            if is_utf_16(file):
+                raise UsageError(
+                    f"{file} is encoded as UTF-16, which Docker Compose cannot read. Save it as UTF-8"
+                )
+        reason = _LOG_LINE.sub("", result.stderr)
+        reason = _QUOTED_VALUE.sub(r"\1", reason)
+        reason = reason.replace(f"{root}/", "")
+        broken = next((document for document in documents if document.error), None)
+        if broken and "yaml: " in reason:
             # Compose does not say which of the files it is.
             reason = f"{os.path.relpath(broken.name, root)} is not valid YAML: {broken.error}"
-        raise InvalidModel(
-            f"Docker Compose cannot read the files: {' '.join(reason.split()).rstrip('.'):.600}", unset
-        )
+        one_line = " ".join(reason.split()).rstrip(".")
+        raise InvalidModel(f"Docker Compose cannot read the files: {one_line:.600}", unset)
     try:
         return ComposeOutput(dict(json.loads(result.stdout)), unset)
     except (ValueError, TypeError):

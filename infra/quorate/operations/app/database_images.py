@@ -7,12 +7,17 @@ from dataclasses import dataclass
 
 from quorate.operations.app.compose_cli import Model
 
+_REGISTRY_OR_DIGEST = re.compile(r"^(docker\.io/|public\.ecr\.aws/docker/)?(library/)?|@.*")
+_SERVER_OR_OPTION = re.compile(r"-.*|postgres|(mysql|mariadb|mongo)d|\w+-server")
 _POSTGRES_WITH_NEW_PATH = 18
 
 
 @dataclass(frozen=True)
 class Database:
-    """`data` needs a named volume. `disposable` may be lost, unless the user mounts a volume there."""
+    """The paths that a database image declares with VOLUME.
+
+    `data` needs a named volume. `disposable` may be lost, unless the user mounts a volume there.
+    """
 
     data: str = ""
     disposable: str = ""
@@ -29,17 +34,18 @@ _DATABASES = {
 
 def database_of(service: Model) -> Database | None:
     """Return None for other images, and for a client that only borrows a database's image."""
-    image = re.sub(r"^(docker\.io/|public\.ecr\.aws/docker/)?(library/)?|@.*", "", service.get("image", ""))
+    image = _REGISTRY_OR_DIGEST.sub("", service.get("image", ""))
     repository, _, tag = image.partition(":")
-    program = next(iter(service.get("entrypoint") or service.get("command") or ()), "-")
-    if not re.fullmatch(r"-.*|postgres|(mysql|mariadb|mongo)d|\w+-server", program):
+    command = service.get("entrypoint") or service.get("command")
+    if command and not _SERVER_OR_OPTION.fullmatch(command[0]):
         return None
     if repository not in {"postgres", "postgis/postgis", "pgvector/pgvector"}:
         return _DATABASES.get(repository)
     major = re.search(r"pg(\d+)", tag) or re.match(r"(\d+)", tag)
     if not major and "@" in service["image"]:
-        return Database()
-    is_older = major and int(major[1]) < _POSTGRES_WITH_NEW_PATH
+        return Database()  # The path depends on the version, which a digest does not show.
+    is_older = major is not None and int(major[1]) < _POSTGRES_WITH_NEW_PATH
     default = "/var/lib/postgresql/data" if is_older else "/var/lib/postgresql"
-    own = service.get("environment", {}).get("PGDATA") or default
-    return Database(own if own.startswith("/") and not own.startswith(f"{default}/") else default)
+    pgdata = service.get("environment", {}).get("PGDATA") or default
+    is_elsewhere = pgdata.startswith("/") and not pgdata.startswith(f"{default}/")
+    return Database(pgdata if is_elsewhere else default)

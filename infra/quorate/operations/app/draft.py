@@ -17,7 +17,10 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 @dataclass(kw_only=True, repr=False)
 class Draft:
-    """Steps edit only `document` and `folder`. They run before the build, and again under the lock."""
+    """A stack file in preparation, with the inputs of the steps that write it.
+
+    Steps edit only `document` and `folder`. They run before the build, and again under the lock.
+    """
 
     application: Application
     model: Model

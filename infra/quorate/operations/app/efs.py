@@ -42,27 +42,22 @@ def mount_on_efs(
     """`existing` has the driver options with which a running service mounts the volume, if any."""
     volumes = draft.document["volumes"]
     name = volumes[key].get("name", draft.application.service(key))
-    # The lab has no NFS client, and binds a shared directory instead.
-    options = {
-        "type": "nfs",
-        "o": ",".join([f"addr={address}", _OPTIONS, *(["bind"] if lab_helper() else [])]),
-    }
+    options = {"type": "nfs", "o": f"addr={address},{_OPTIONS}"}
+    if lab_helper():
+        options["o"] += ",bind"  # The lab has no NFS client, and binds a shared directory instead.
     volumes[key]["driver_opts"] = dict(existing) or {**options, "device": f":/{name}"}
     volumes[EFS_SERVICE] = {"driver_opts": {**options, "device": ":/"}}
-    mounts = [
-        (user, m)
-        for user in dict.fromkeys(users)
-        for m in draft.services[user]["volumes"]
-        if m.get("source") == key
-    ]
-    # A proxy that serves the files waits for the application that has them.
-    owner, first = min(
-        mounts,
-        key=lambda entry: (
-            bool(entry[1].get("read_only")),
-            len(set(users).intersection(draft.services[entry[0]].get("depends_on", ()))),
-        ),
-    )
+    mounts: list[tuple[str, Model]] = []
+    for user in dict.fromkeys(users):
+        mounts += [(user, mount) for mount in draft.services[user]["volumes"] if mount.get("source") == key]
+
+    def independent_writers_first(entry: tuple[str, Model]) -> tuple[bool, int]:
+        """A proxy that serves the files waits for the application that has them."""
+        user, mount = entry
+        awaited_users = set(users).intersection(draft.services[user].get("depends_on", ()))
+        return bool(mount.get("read_only")), len(awaited_users)
+
+    owner, first = min(mounts, key=independent_writers_first)
     creator = _creator(draft, owner)
     seed = "/dev/null" if first.get("volume", {}).get("nocopy") else first["target"]
     draft.services[creator]["command"] += [seed, f"/efs/{name}"]
@@ -77,11 +72,8 @@ def complete_creators(draft: Draft) -> Iterable[Finding]:
     for name, service in draft.services.items():
         if owner := draft.labels(name).pop(_LABEL_IMAGE_OF, ""):
             runner = "env"
-            if all(
-                PROBE_LABEL in node.engine_labels
-                for node in draft.ask(StackEngine.occupancy).nodes
-                if node.ready
-            ):
+            nodes = draft.ask(StackEngine.occupancy).nodes
+            if all(PROBE_LABEL in node.engine_labels for node in nodes if node.ready):
                 runner = PROBE_TARGET
                 service["volumes"].append(
                     {"type": "bind", "source": PROBE_SOURCE, "target": runner, "read_only": True}
@@ -92,6 +84,7 @@ def complete_creators(draft: Draft) -> Iterable[Finding]:
 
 
 def _creator(draft: Draft, owner: str) -> str:
+    """Return the name of the migration that runs in `owner`'s image, after adding it if it is missing."""
     is_free = EFS_SERVICE not in draft.services or draft.labels(EFS_SERVICE).get(_LABEL_IMAGE_OF) == owner
     name = EFS_SERVICE if is_free else f"efs-{owner}"
     service: Model = {
@@ -113,4 +106,5 @@ def _creator(draft: Draft, owner: str) -> str:
 def _runs_with_copy(draft: Draft, user: str, volume: str) -> bool:
     """A service that an earlier version has deployed must not restart for this option."""
     mounts = mounts_of(draft.running[user]) if user in draft.running else ()
-    return any(m.get("Source") == volume and not (m.get("VolumeOptions") or {}).get("NoCopy") for m in mounts)
+    options = (mount.get("VolumeOptions") or {} for mount in mounts if mount.get("Source") == volume)
+    return any(not option.get("NoCopy") for option in options)

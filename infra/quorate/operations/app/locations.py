@@ -31,16 +31,36 @@ _LABEL = re.compile(r"(?:x-)?q[a-z]{4,7}[._-][\w.-]*\w", re.IGNORECASE)
 
 
 def located(sources: Sources, application: Application, finding: Finding) -> Finding:
-    """Return the finding at the label or key that it is about, or else at its service."""
-    service = application.short_name(finding.subject)
-    path = ("services", service)
-    if not any(service in document.section("services") for document in sources.documents):
-        objects = ((section, service) for section in ("networks", "volumes", "secrets", "configs"))
-        defined = (key for key in objects if any(service in d.section(key[0]) for d in sources.documents))
-        file, line = sources.locate(*next(defined, ()))
-        return replace(finding, file=file, line=line)
-    labels = filter(None, [*_LABEL.findall(finding.cause), _LABELS.get(finding.code)])
-    places = (sources.search(rf"^{re.escape(label)}(=|$)", *path) for label in labels)
-    keys = _KEYS.get(finding.code) or "".join(_NAMED_KEY.findall(finding.cause)[:1]).split(".")
-    file, line = next(filter(None, places), None) or sources.locate(*path, *keys)
+    """Return the finding at the label or key that it is about, or else at its service or object."""
+    name = application.short_name(finding.subject)
+    if _defines(sources, "services", name):
+        file, line = _locate_in_service(sources, name, finding)
+    else:
+        file, line = _locate_object(sources, name)
     return replace(finding, file=file, line=line)
+
+
+def _defines(sources: Sources, section: str, name: str) -> bool:
+    return any(name in document.section(section) for document in sources.documents)
+
+
+def _locate_in_service(sources: Sources, service: str, finding: Finding) -> tuple[str, int]:
+    path = ("services", service)
+    labels = _LABEL.findall(finding.cause)
+    if finding.code in _LABELS:
+        labels.append(_LABELS[finding.code])
+    for label in labels:
+        if place := sources.search(rf"^{re.escape(label)}(=|$)", *path):
+            return place
+    if finding.code in _KEYS:
+        return sources.locate(*path, *_KEYS[finding.code])
+    match = _NAMED_KEY.search(finding.cause)
+    dotted_key = match[1] if match else ""
+    return sources.locate(*path, *dotted_key.split("."))
+
+
+def _locate_object(sources: Sources, name: str) -> tuple[str, int]:
+    for section in ("networks", "volumes", "secrets", "configs"):
+        if _defines(sources, section, name):
+            return sources.locate(section, name)
+    return "", 0

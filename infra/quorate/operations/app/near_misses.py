@@ -17,16 +17,22 @@ from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import pairs, scalar
 from quorate.swarm.state.stacks import LABEL_STACK
 
+_COMPOSE_FILE = re.compile(r"(?:docker-)?compose(?:[._-](?P<tool>q[a-z]{4,7}))?(?:[._-](?P<env>.+))?\.ya?ml")
+"""`tool` is a word that may be a misspelling of quorate."""
+_COMPARED_CHARACTERS = 40
+
 
 def near_misses(draft: Draft) -> Iterator[Finding]:
     application = draft.application
     yield from environment_near_misses(application)
     yield from _other_compose_files(application)
-    if application.env and not draft.running and not application.overlays[1:]:
+    if application.env and not draft.running and not _has_env_overlay(application):
         stacks = {(spec.get("Labels") or {}).get(LABEL_STACK, "") for spec in draft.live.values()}
         prefix = f"{application.name}-"
         known = {stack.removeprefix(prefix) for stack in stacks if stack.startswith(prefix)}
-        known |= {file.name.split(".")[2] for file in application.root.glob("compose.quorate.*.y*ml")}
+        for file in application.root.glob("compose.quorate.*.y*ml"):
+            env, _, _ = file.name.removeprefix("compose.quorate.").partition(".")
+            known.add(env)
         # Numbered environments, such as pr-11 and pr-12, are alike on purpose.
         known = {env for env in known if re.sub(r"\d", "", env) != re.sub(r"\d", "", application.env)}
         for env in get_close_matches(application.env, known, n=1, cutoff=0.75):
@@ -46,11 +52,9 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
             *document.section("volumes").values(),
         ):
             for key, value in pairs(parent):
-                if (name := scalar(key)) != EXTENSION:
-                    is_close = get_close_matches(
-                        name.lower().partition(".")[0][:40], [EXTENSION], cutoff=0.85
-                    )
-                    remedy = f"Write {EXTENSION}" if is_close else ""
+                name = scalar(key)
+                if name != EXTENSION:
+                    remedy = f"Write {EXTENSION}" if _resembles_extension(name) else ""
                 elif parent is not document.root:
                     continue
                 elif document not in sources.overlays:
@@ -68,15 +72,13 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
 def _unread_overlays(application: Application) -> Iterator[Finding]:
     env = application.env
     for file in sorted(set(application.root.glob("*ompose*")) - set(application.files)):
-        found = re.fullmatch(
-            r"(?:docker-)?compose(?:[._-](q[a-z]{4,7}))?(?:[._-](.+))?\.ya?ml", file.name.lower()
-        )
-        if not found or found[2] not in {None, env}:
+        match = _COMPOSE_FILE.fullmatch(file.name.lower())
+        if not match or match["env"] not in {None, env}:
             continue
-        expected = f"compose.quorate.{env}.yaml" if found[2] else OVERLAY_FILE
-        if found[1] and get_close_matches(found[1], ["quorate"], cutoff=0.8):
+        expected = f"compose.quorate.{env}.yaml" if match["env"] else OVERLAY_FILE
+        if match["tool"] and get_close_matches(match["tool"], ["quorate"], cutoff=0.8):
             remedy = f"Move its content to {expected}"
-        elif found[2] and not application.overlays[1:]:
+        elif match["env"] and not _has_env_overlay(application):
             remedy = f"Create {expected}, and list the files to deploy under its {EXTENSION}.files"
         else:
             continue
@@ -96,3 +98,12 @@ def _other_compose_files(application: Application) -> Iterator[Finding]:
                 f"COMPOSE_FILE names {name:.200}, which is not read",
                 remedy,
             )
+
+
+def _resembles_extension(key: str) -> bool:
+    prefix, _, _ = key.lower().partition(".")
+    return bool(get_close_matches(prefix[:_COMPARED_CHARACTERS], [EXTENSION], cutoff=0.85))
+
+
+def _has_env_overlay(application: Application) -> bool:
+    return len(application.overlays) > 1

@@ -19,21 +19,33 @@ from quorate.operations.deploy.findings import Finding
 
 _HTTPS = 443
 _LONGEST_VALUE = 4096
+_LAST_PORT = 65535
+_ALL_PROTOCOLS = "-1"
 _DEFAULT_PORTS = {
-    **{"http": 80, "ws": 80, "smtp": 25, "smtps": 465, "imap": 143, "imaps": 993, "ldap": 389, "ldaps": 636},
-    **{"postgres": 5432, "postgresql": 5432, "postgis": 5432, "mysql": 3306, "mysql2": 3306, "mariadb": 3306},
-    **{
-        "redis": 6379,
-        "rediss": 6379,
-        "mongodb": 27017,
-        "amqp": 5672,
-        "amqps": 5671,
-        "nats": 4222,
-        "sftp": 22,
-    },
+    "http": 80,
+    "ws": 80,
+    "smtp": 25,
+    "smtps": 465,
+    "imap": 143,
+    "imaps": 993,
+    "ldap": 389,
+    "ldaps": 636,
+    "postgres": 5432,
+    "postgresql": 5432,
+    "postgis": 5432,
+    "mysql": 3306,
+    "mysql2": 3306,
+    "mariadb": 3306,
+    "redis": 6379,
+    "rediss": 6379,
+    "mongodb": 27017,
+    "amqp": 5672,
+    "amqps": 5671,
+    "nats": 4222,
+    "sftp": 22,
 }
 _PORTS_BY_NAME = {"SMTP": 587, "MAIL": 587, "POSTGRES": 5432, "PGHOST": 5432, "MYSQL": 3306, "REDIS": 6379}
-_HOST_NAME = re.compile(r"(.*?)(HOST|HOSTNAME|SERVER|ADDRESS|ADDR)")
+_HOST_NAME = re.compile(r"(?P<prefix>.*?)(HOST|HOSTNAME|SERVER|ADDRESS|ADDR)")
 _LOCAL_SUFFIXES = (".localhost", ".local", ".test", ".docker.internal")
 
 
@@ -41,12 +53,12 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
     """Yield a note that never quotes a value. AWS is asked only if a variable names an outside host."""
     services = draft.model.get("services") or {}
     inside = {name.lower() for service, settings in services.items() for name in _names_of(service, settings)}
-    targets = [
-        (service, name, host, port)
-        for service in draft.services
-        for name, host, port in _targets((services.get(service) or {}).get("environment") or {})
-        if port != _HTTPS and host not in inside and _is_outside(host)
-    ]
+    targets = []
+    for service in draft.services:
+        environment = (services.get(service) or {}).get("environment") or {}
+        for name, host, port in _targets(environment):
+            if port != _HTTPS and host not in inside and _is_outside(host):
+                targets.append((service, name, host, port))
     try:
         rules = _outbound_rules(draft) if targets else []
     except Unknown as error:
@@ -71,20 +83,33 @@ def _names_of(service: str, settings: Mapping[str, Any]) -> Iterator[str]:
 def _targets(environment: Mapping[str, str | None]) -> Iterator[tuple[str, str, int]]:
     """Yield the name, host and port of each URL, HOST:PORT, and pair such as MAIL_HOST and MAIL_PORT."""
     for name, value in environment.items():
-        if not value or len(value := str(value)) > _LONGEST_VALUE:
+        text = str(value or "")
+        if not text or len(text) > _LONGEST_VALUE:
             continue
-        scheme, is_url, rest = value.removeprefix("jdbc:").rpartition("://")
-        if scheme == "udp" or ("@" in rest and not is_url):
+        scheme, separator, rest = text.removeprefix("jdbc:").rpartition("://")
+        is_url = bool(separator)
+        is_email_address = "@" in rest and not is_url
+        if scheme == "udp" or is_email_address:
             continue
-        default: object = _DEFAULT_PORTS.get(scheme.partition("+")[0].lower())
-        if not is_url and (pair := _HOST_NAME.fullmatch(name)):
-            implied = next((port for word, port in _PORTS_BY_NAME.items() if word in name), None)
-            default = environment.get(f"{pair[1]}PORT") or implied
-        with suppress(ValueError):
-            # Drop the credentials first: a password with a slash would be taken for the port.
-            address = urlsplit("//" + re.split("[,;]", rest.rpartition("@")[2])[0])
-            if address.hostname and 0 < (port := address.port or int(str(default))) < 2**16:
+        protocol, _, _driver = scheme.lower().partition("+")
+        default = _DEFAULT_PORTS.get(protocol) if is_url else _paired_port(name, environment)
+        # Drop the credentials first: a password with a slash would be taken for the port.
+        _, _, hosts = rest.rpartition("@")
+        first_host = re.split("[,;]", hosts)[0]
+        with suppress(ValueError):  # The value is not an address, or has no known port.
+            address = urlsplit(f"//{first_host}")
+            port = address.port or int(str(default))
+            if address.hostname and 0 < port <= _LAST_PORT:
                 yield name, address.hostname, port
+
+
+def _paired_port(name: str, environment: Mapping[str, str | None]) -> str | int | None:
+    """For a name such as MAIL_HOST, return MAIL_PORT, or else the port that the name implies."""
+    match = _HOST_NAME.fullmatch(name)
+    if not match:
+        return None
+    implied = next((port for word, port in _PORTS_BY_NAME.items() if word in name), None)
+    return environment.get(f"{match['prefix']}PORT") or implied
 
 
 def _is_outside(host: str) -> bool:
@@ -98,10 +123,10 @@ def _is_outside(host: str) -> bool:
 def _outbound_rules(draft: Draft) -> list[Mapping[str, Any]]:
     with translate_aws_errors("ec2 DescribeInstances and DescribeSecurityGroupRules"):
         ec2 = all_pages(draft.table.session.client("ec2", config=CALLS))
-        found = ec2.describe_instances(
+        response = ec2.describe_instances(
             Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [draft.table.cluster]}]
         )
-        nodes = [node for reservation in found["Reservations"] for node in reservation["Instances"]]
+        nodes = [node for reservation in response["Reservations"] for node in reservation["Instances"]]
         groups = sorted({group["GroupId"] for node in nodes for group in node.get("SecurityGroups", ())})
         if not groups:
             raise Unknown("EC2 lists no security group of the nodes")
@@ -114,7 +139,6 @@ def _allows(rule: Mapping[str, Any], host: str, port: int) -> bool:
     with suppress(ValueError, KeyError):
         if ip_address(host) not in ip_network(rule["CidrIpv4"]):
             return False
-    return bool(
-        rule["IpProtocol"] == "-1"
-        or (rule["IpProtocol"] == "tcp" and rule["FromPort"] <= port <= rule["ToPort"])
-    )
+    if rule["IpProtocol"] == _ALL_PROTOCOLS:
+        return True
+    return bool(rule["IpProtocol"] == "tcp" and rule["FromPort"] <= port <= rule["ToPort"])

@@ -40,21 +40,23 @@ def _used_volumes(engine: StackEngine, application: Application) -> dict[str, st
     stack = application.stack
     releases = [engine.stack(stack).specs, *(revision.specs for revision in read_revisions(engine, stack))]
     specs = [spec for release in releases for spec in release.values()]
-    mounts = (
-        m for spec in specs if spec["Labels"].get(LABEL_PROJECT) == application.owner for m in mounts_of(spec)
-    )
-    return {
-        mount["Source"]: place.name
-        for mount in mounts
-        if mount.get("Source") and (place := volume_place(mount))
-    }
+    owned = [spec for spec in specs if spec["Labels"].get(LABEL_PROJECT) == application.owner]
+    volumes = {}
+    for spec in owned:
+        for mount in mounts_of(spec):
+            place = volume_place(mount) if mount.get("Source") else None
+            if place:
+                volumes[mount["Source"]] = place.name
+    return volumes
 
 
 def former_shared_volumes(engine: StackEngine, application: Application) -> set[str]:
     """Return the volumes that the stack has had on shared storage, also before it was removed."""
     records = engine.configs(_LABEL_OWNER_OF, application.stack)
-    known = [_used_volumes(engine, application), *(json.loads(record.data)["volumes"] for record in records)]
-    return {name for volumes in known for name, place in volumes.items() if place == VolumePlace.SHARED.name}
+    volumes = list(_used_volumes(engine, application).items())
+    for record in records:
+        volumes += json.loads(record.data)["volumes"].items()
+    return {name for name, place in volumes if place == VolumePlace.SHARED.name}
 
 
 def remember_owner(engine: StackEngine, application: Application) -> None:
@@ -79,13 +81,15 @@ def inherited_volumes(draft: Draft) -> Iterator[Finding]:
     """Report the volumes that another project has left under this stack's name."""
     stack = draft.application.stack
     owner = draft.application.owner
-    for record in () if draft.running else draft.ask(lambda engine: engine.configs(_LABEL_OWNER_OF, stack)):
-        found = json.loads(record.data)
-        if found["project"] == owner:
+    if draft.running:
+        return
+    for record in draft.ask(lambda engine: engine.configs(_LABEL_OWNER_OF, stack)):
+        former = json.loads(record.data)
+        if former["project"] == owner:
             continue
         facts = draft.readers.volume_facts()
-        if names := [name for name, place in found["volumes"].items() if _may_exist(name, place, facts)]:
-            cause = f"stack {stack} belonged to project {found['project']:.100}, which has left "
+        if names := [name for name, place in former["volumes"].items() if _may_exist(name, place, facts)]:
+            cause = f"stack {stack} belonged to project {former['project']:.100}, which has left "
             cause += ", ".join(names)[:200]
             remedy = f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}, or delete those volumes"
             yield Finding("stack-inherited", stack, cause, remedy)
@@ -96,8 +100,11 @@ def _may_exist(name: str, place: str, facts: VolumeFacts) -> bool:
     if place == VolumePlace.ATTACHED.name and facts.registry and "{{" not in name:
         return bool(facts.registry.named(name))
     if place == VolumePlace.NODE.name and facts.inventories and "{{" not in name:
-        nodes = facts.inventories.values()
-        return any(n.from_specs or n.truncated or name in {mount.name for mount in n.mounts} for n in nodes)
+        for inventory in facts.inventories.values():
+            is_incomplete = inventory.from_specs or inventory.truncated
+            if is_incomplete or any(mount.name == name for mount in inventory.mounts):
+                return True
+        return False
     return True
 
 

@@ -22,13 +22,12 @@ def private_folder() -> Iterator[Path]:
     for folder in parent.glob(f"{_PREFIX}*"):
         with suppress(OSError):
             _delete_if_abandoned(folder)
-    with (
-        TemporaryDirectory(prefix=_PREFIX, dir=parent) as name,
-        (file := Path(name, "new")).open("w") as lock,
-    ):
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        file.rename(file.with_name(_LOCK))  # Other commands must never find it unlocked.
-        yield Path(name).resolve()
+    with TemporaryDirectory(prefix=_PREFIX, dir=parent) as name:
+        file = Path(name, "new")
+        with file.open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            file.rename(file.with_name(_LOCK))  # Other commands must never find it unlocked.
+            yield Path(name).resolve()
 
 
 def _delete_if_abandoned(folder: Path) -> None:

@@ -17,7 +17,7 @@ from quorate.swarm.state.deployments import LogEntry, Stage
 from quorate.swarm.state.first_runs import is_undecided
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.migrations import is_migration
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
 
 
@@ -39,47 +39,57 @@ def without_one_shots(target: Revision, state: StackState) -> tuple[Revision, fr
         service = SwarmService(name, 0, spec)
         tasks = state.tasks_of(live[name]) if name in live else []
         # Older revisions do not say which of their services have finished.
-        container = container_of(as_released(spec))
-        own = [t.state for t in tasks if container_of(as_released({"TaskTemplate": t.template})) == container]
-        may_finish = service.restart_condition != "any" and LABEL_PORT not in service.labels
-        has_finished = may_finish and own[-1:] == ["complete"] and not {"running", "shutdown"} & set(own)
+        has_finished = _has_finished(service, tasks)
         if not schedule_of(service) and (service.is_job or has_finished):
             one_shots.add(name)
     specs = {name: spec for name, spec in target.specs.items() if name not in one_shots - target.migrations}
     # One that would now keep restarting is removed, but only if it was certainly meant to run once.
     once = {
         name for name, spec in target.specs.items() if SwarmService(name, 0, spec).restart_condition == "none"
-    } - needed_services(target.specs)
-    stopped = {
-        name
-        for name in one_shots & live.keys()
-        if not (is_undecided(live[name]) or (name in once and live[name].restart_condition == "any"))
     }
+    once -= needed_services(target.specs)
+    stopped = set()
+    for name in one_shots & live.keys():
+        keeps_restarting = name in once and live[name].restart_condition == "any"
+        if not is_undecided(live[name]) and not keeps_restarting:
+            stopped.add(name)
     # A finished service stays even if the target lacks it, or the next release would run it again.
     return replace(target, specs=specs), frozenset((finished | stopped) - specs.keys())
 
 
+def _has_finished(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+    """Return whether the last task of this spec has completed, and none is running or was shut down."""
+    if service.restart_condition == "any" or LABEL_PORT in service.labels:
+        return False
+    container = container_of(as_released(service.spec))
+    states = [
+        task.state
+        for task in tasks
+        if container_of(as_released({"TaskTemplate": task.template})) == container
+    ]
+    if not states or "running" in states or "shutdown" in states:
+        return False
+    return states[-1] == "complete"
+
+
+def _keeps_running(service: SwarmService) -> bool:
+    return not service.is_job and bool(service.replicas) and service.restart_condition == "any"
+
+
 def former_one_shots(target: Revision, state: StackState) -> list[str]:
     """Name a revision's one-shot services that have become servers. Restoring one would run it again."""
-    spared = target.specs.keys() - without_one_shots(target, state)[0].specs.keys()
-    return [
-        service.name
-        for service in state.services
-        if service.name in spared
-        and not service.is_job
-        and service.replicas
-        and service.restart_condition == "any"
-    ]
+    restored, _ = without_one_shots(target, state)
+    spared = target.specs.keys() - restored.specs.keys()
+    return [service.name for service in state.services if service.name in spared and _keeps_running(service)]
 
 
 def to_restore(serving: Revision, state: StackState) -> set[str]:
     """Name the services that a failed release has added, changed or removed."""
     target, untouched = without_one_shots(serving, state)
-    untouched |= {*serving.migrations, *(service.name for service in state.services if is_migration(service))}
-    wanted, present = (
-        {name: by_path(as_released(spec)) for name, spec in specs.items()}
-        for specs in (target.specs, state.specs)
-    )
+    untouched |= serving.migrations
+    untouched |= {service.name for service in state.services if is_migration(service)}
+    wanted = {name: by_path(as_released(spec)) for name, spec in target.specs.items()}
+    present = {name: by_path(as_released(spec)) for name, spec in state.specs.items()}
     return {name for name in {*wanted, *present} - untouched if wanted.get(name) != present.get(name)}
 
 
@@ -94,10 +104,13 @@ def previous_release(
 ) -> Revision | None:
     """Return the good release before the running one, and never one that a rollback has left."""
     good = [revision for revision in revisions if revision.converged]
+    # A repeated command completes an unfinished rollback.
     if log and log[-1].restores and log[-1].stage != Stage.CONVERGED:
         return next((revision for revision in revisions if revision.number == log[-1].restores), None)
     # A rollback stores its target again under a new number, so continue from the original.
-    origins = {e.revision: e.restores for e in log if e.stage == Stage.CONVERGED and e.restores}
+    origins = {
+        entry.revision: entry.restores for entry in log if entry.stage == Stage.CONVERGED and entry.restores
+    }
     original = None
     while good and (good[-1].number == original or is_running(good[-1], state)):
         current = good.pop().number
@@ -111,32 +124,39 @@ def downgrades(
 ) -> Iterator[Finding]:
     """Report each service that may have opened the data of one of the target's with another image."""
     live = {service.name: service for service in state.services if not is_migration(service)}
-    releases = [{name: service.spec for name, service in live.items()}]
+    live_specs = {name: service.spec for name, service in live.items()}
+    releases = [live_specs]
     for revision in sorted(revisions, key=lambda revision: revision.number, reverse=True):
         if revision.number > target.number:
             releases.append(
                 {name: spec for name, spec in revision.specs.items() if name not in revision.migrations}
             )
-    restored = without_one_shots(target, state)[0].specs
-    found = set()
-    for name in restored.keys() - target.migrations - set(exempt):
-        image = _image(restored[name])
-        for volume in written_data(restored[name]):
-            for index, specs in enumerate(releases):
-                writers = {other for other, spec in specs.items() if volume in written_data(spec)}
-                # If the service itself is not among them, a new writer may be it under another name.
-                successors = writers & {name} or {
-                    other for other in writers if volume not in written_data(target.specs.get(other))
-                }
-                for other in (other for other in successors if _image(specs[other]) != image):
-                    if index or _may_have_started(live[other], image, state):
-                        found.add(other)
+    restored, _ = without_one_shots(target, state)
+    upgraded = set()
+    for name in restored.specs.keys() - target.migrations - set(exempt):
+        image = _image(restored.specs[name])
+        for volume in written_data(restored.specs[name]):
+            for specs in releases:
+                successors = _successors(name, volume, specs, target)
+                changed = {other for other in successors if _image(specs[other]) != image}
+                if specs is live_specs:
+                    changed = {other for other in changed if _may_have_started(live[other], image, state)}
+                upgraded |= changed
                 if successors:
-                    break
-    for name in sorted(found):
+                    break  # Only the latest release that wrote to the volume counts.
+    for name in sorted(upgraded):
         cause = f"{name} has started on a new image, which may have converted its data"
         remedy = f"Deploy a fix, or check that the image of revision {target.number} can read the data"
         yield Finding("data-downgrade", name, cause, remedy)
+
+
+def _successors(name: str, volume: str, specs: Mapping[str, Raw], target: Revision) -> set[str]:
+    """Name the services in `specs` that write to a volume in place of the target's service `name`."""
+    writers = {other for other, spec in specs.items() if volume in written_data(spec)}
+    if name in writers:
+        return {name}
+    # A new writer may be the service under another name.
+    return {other for other in writers if volume not in written_data(target.specs.get(other))}
 
 
 def _may_have_started(service: SwarmService, earlier: str, state: StackState) -> bool:
@@ -149,4 +169,7 @@ def _may_have_started(service: SwarmService, earlier: str, state: StackState) ->
 
 
 def _image(spec: Raw) -> str:
-    return str(container_of(spec).get("Image", "")).rpartition("@")[2]
+    """Return the image's digest, or its name if it has none."""
+    image = str(container_of(spec).get("Image", ""))
+    _, _, digest_or_name = image.rpartition("@")
+    return digest_or_name

@@ -58,8 +58,10 @@ class StackHistory:
         return next((revision for revision in reversed(self.revisions) if revision.converged), None)
 
     def find(self, number: int) -> Revision | None:
-        found = next((revision for revision in self.revisions if revision.number == number), None)
-        return found and with_later_migrations(found, self.revisions)
+        for revision in self.revisions:
+            if revision.number == number:
+                return with_later_migrations(revision, self.revisions)
+        return None
 
     def verified(self, state: StackState) -> set[str]:
         """Name the services that have the spec of the last good release."""
@@ -72,17 +74,30 @@ class StackHistory:
 
     def changes_since(self, seen: StackHistory, stack: str) -> list[Finding]:
         """Report a deployment that has come in between. One that was killed may have stored no revision."""
-        before, now = ([(r.number, r.created) for r in history.revisions[-1:]] for history in (seen, self))
+        has_other_revision = _latest_revision(self) != _latest_revision(seen)
         last = self.log[-1] if self.log else None
-        if before == now and (last is None or last in seen.log or last.stage == Stage.CONVERGED):
+        has_new_attempt = last is not None and last not in seen.log and last.stage != Stage.CONVERGED
+        if not has_other_revision and not has_new_attempt:
             return []
         change = f"{stack} was removed"
         if last:
-            change = f"{last.deployed_by or 'another user'} deployed"
-            change += f" revision {now[0][0]}" if now and now != before else f" {stack}"
-            change += f" from commit {last.commit:.8}" if last.commit else ""
+            user = last.deployed_by or "another user"
+            if self.revisions and has_other_revision:
+                change = f"{user} deployed revision {self.revisions[-1].number}"
+            else:
+                change = f"{user} deployed {stack}"
+            if last.commit:
+                change += f" from commit {last.commit:.8}"
         remedy = "Check that your source includes that change, and deploy again"
         return [Finding("release-changed", stack, f"{change} after this command had started", remedy)]
+
+
+def _latest_revision(history: StackHistory) -> tuple[int, str] | None:
+    """Return the number and the creation time that identify the latest revision."""
+    if not history.revisions:
+        return None
+    latest = history.revisions[-1]
+    return latest.number, latest.created
 
 
 def content_digest(specs: Mapping[str, Raw], fingerprints: Mapping[str, Fingerprints]) -> str:
@@ -100,8 +115,11 @@ def content_digest(specs: Mapping[str, Raw], fingerprints: Mapping[str, Fingerpr
 
 def unfinished_attempt(history: StackHistory, content: str, now: float) -> LogEntry | None:
     """Return the last entry of the deployment that this one repeats."""
-    last = history.log[-1] if history.log else None
-    if last and last.content == content and last.stage != Stage.CONVERGED and now - last.at < _REPEAT_SECONDS:
+    if not history.log:
+        return None
+    last = history.log[-1]
+    is_recent = now - last.at < _REPEAT_SECONDS
+    if is_recent and last.content == content and last.stage != Stage.CONVERGED:
         return last
     return None
 
@@ -114,17 +132,20 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
     """
     good = history.last_good
     specs = state.specs
-    found = {
+    observed = {
         service.name: _serving_spec(service, specs[service.name], state, history, now)
         for service in state.services
     }
-    serving = {name: spec for name, spec in found.items() if spec}
+    serving = {name: spec for name, spec in observed.items() if spec}
     is_public = any(LABEL_PORT in spec["Labels"] for spec in serving.values())
-    if not found or (good is None and history.revisions and not is_public and serving != specs):
+    has_only_failed = good is None and bool(history.revisions)
+    is_useful = is_public or serving == specs
+    if not observed or (has_only_failed and not is_useful):
         return None
     is_complete = serving == specs and responds and _was_written_whole(specs, history, now)
-    for name in found.keys() - serving.keys():
-        if earlier := (good.specs if good else specs).get(name):
+    substitutes = good.specs if good else specs
+    for name in observed.keys() - serving.keys():
+        if earlier := substitutes.get(name):
             serving[name] = keep_scaled_count(earlier, specs[name])
     migrations = frozenset(service.name for service in state.services if is_migration(service))
     finished = finished_services(state)
@@ -141,10 +162,13 @@ def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revisio
 
     for revision in reversed(read_revisions(engine, stack)):
         if revision.converged and settings(revision) == settings(serving):
-            same = (name for name in serving.finished if name in revision.specs)
-            finished = revision.finished.union(
-                n for n in same if container_of(revision.specs[n]) == container_of(serving.specs[n])
-            )
+            common = serving.finished.intersection(revision.specs)
+            unchanged = {
+                name
+                for name in common
+                if container_of(revision.specs[name]) == container_of(serving.specs[name])
+            }
+            finished = revision.finished | unchanged
             if finished != revision.finished:
                 mark_finished(engine, stack, revision.number, finished)
             migrations = revision.migrations | serving.migrations
@@ -174,13 +198,21 @@ def _serving_spec(
     if earlier := [task for task in state.serving_tasks(service) if task.id in state.outdated]:
         # Its update is unfinished. Only a revision has the labels that belong to the oldest task.
         template = earlier[0].template
-        for revision in sorted(history.revisions, key=lambda r: (r.converged, r.number), reverse=True):
+        # Prefer a good revision, and among those the latest.
+        best_first = sorted(
+            history.revisions, key=lambda revision: (revision.converged, revision.number), reverse=True
+        )
+        for revision in best_first:
             stored = revision.specs.get(service.name)
             if stored and settings(stored["TaskTemplate"]) == settings(template):
                 return keep_scaled_count(stored, spec)
         return {**spec, "TaskTemplate": {**template, "Placement": spec["TaskTemplate"].get("Placement")}}
-    found = service_state(service, state.tasks, now)
-    return spec if found.healthy or found.ready > (found.phase is Phase.CRASH_LOOPING) else None
+    status = service_state(service, state.tasks, now)
+    # A slot in a crash loop counts as ready between its crashes, so another one must be ready too.
+    required = 2 if status.phase is Phase.CRASH_LOOPING else 1
+    if status.healthy or status.ready >= required:
+        return spec
+    return None
 
 
 def _was_written_whole(specs: Mapping[str, Raw], history: StackHistory, now: float) -> bool:
@@ -193,4 +225,4 @@ def _was_written_whole(specs: Mapping[str, Raw], history: StackHistory, now: flo
     # A deployment stores its revision, with its origin, only after it has written the services.
     if latest is None or not latest.has(specs) or not latest.origin.deployed_by:
         return False
-    return all(e.stage == Stage.INTERRUPTED for e in history.log if e.revision == latest.number)
+    return all(entry.stage == Stage.INTERRUPTED for entry in history.log if entry.revision == latest.number)

@@ -63,7 +63,8 @@ def stack_files(draft: Draft) -> ComposeFiles:
     file = draft.folder / "stack.yaml"
     # JSON's surrogate pairs are not valid YAML.
     text = json.dumps(draft.document, indent=1, ensure_ascii=False)
-    file.write_text(_UNPRINTABLE.sub(lambda found: f"\\u{ord(found[0]):04x}", text), encoding="utf-8")
+    text = _UNPRINTABLE.sub(_unicode_escape, text)
+    file.write_text(text, encoding="utf-8")
     try:
         return replace(
             read_files(draft.application.stack, [str(file)]),
@@ -90,3 +91,7 @@ def for_user(application: Application, findings: Iterable[Finding]) -> list[Find
             remedy = _REMEDIES.get(finding.code, finding.remedy)
             adapted.append(located(sources, application, replace(finding, remedy=remedy)))
     return adapted
+
+
+def _unicode_escape(character: re.Match[str]) -> str:
+    return f"\\u{ord(character.group()):04x}"

@@ -53,16 +53,14 @@ class Volume:
 def managed_volumes(model: Model) -> Iterator[Volume]:
     """Yield the mounted volumes for which the files choose neither a driver nor a mark such as disposable."""
     for key, definition in model.get("volumes", {}).items():
-        users = [
-            (name, service)
-            for name, service in model["services"].items()
-            for mount in service.get("volumes", ())
-            if mount["type"] == "volume" and mount.get("source") == key
-        ]
-        has_driver = definition.get("driver", "local") != "local" or "device" in definition.get(
-            "driver_opts", {}
-        )
-        if not (has_driver or definition.get("external")) and any(is_data(key, user) for _, user in users):
+        users: list[tuple[str, Model]] = []
+        for name, service in model["services"].items():
+            users += [(name, service) for mount in _volume_mounts(service) if mount.get("source") == key]
+        has_driver = definition.get("driver", "local") != "local"
+        has_device = "device" in definition.get("driver_opts", {})
+        if has_driver or has_device or definition.get("external"):
+            continue
+        if any(is_data(key, user) for _, user in users):
             yield Volume(key, definition, users)
 
 
@@ -88,12 +86,17 @@ def stored_volumes(draft: Draft, keys: Collection[str]) -> Iterator[str]:
     assignment = _Assignment(draft, Sources(draft.application))
     for volume in managed_volumes(draft.document):
         name = volume.definition.get("name", draft.application.service(volume.key))
-        if volume.key in keys and assignment.existing(name, volume)[0]:
+        if volume.key not in keys:
+            continue
+        storage, _ = assignment.existing(name, volume)
+        if storage:
             yield name
 
 
 @dataclass
 class _Assignment:
+    """Chooses the storage of one draft's volumes, and reports the risks to their data."""
+
     draft: Draft
     sources: Sources
 
@@ -130,8 +133,8 @@ class _Assignment:
 
     def unmanaged_data(self) -> Iterator[Finding]:
         for name, service in self.draft.services.items():
-            for mount in (mount for mount in service.get("volumes", ()) if mount["type"] == "volume"):
-                key = mount.get("source")
+            for mount in _volume_mounts(service):
+                key = mount.get("source", "")
                 target = mount["target"]
                 path = ("services", name, "volumes")
                 definition = self.draft.document["volumes"].get(key, {})
@@ -152,13 +155,11 @@ class _Assignment:
     def marked_files(self, managed: Collection[str]) -> Iterator[Finding]:
         """A mark such as disposable keeps a volume on its node, whatever its `storage` is."""
         for name, service in self.draft.services.items():
-            for key in (m.get("source") for m in service.get("volumes", ()) if m["type"] == "volume"):
-                if (
-                    key
-                    and key not in managed
-                    and self.sources.storage(key) == "efs"
-                    and not is_data(key, service)
-                ):
+            for mount in _volume_mounts(service):
+                key = mount.get("source")
+                if not key or key in managed:
+                    continue
+                if self.sources.storage(key) == "efs" and not is_data(key, service):
                     cause = f"a label of {name} marks volume {key}, which would be on its node instead of EFS"
                     remedy = "Remove the volume from that `quorate.volumes` label, or remove its `storage`"
                     yield self.sources.finding("files-on-efs", ("volumes", key), cause, remedy)
@@ -166,26 +167,27 @@ class _Assignment:
     def foreign_data(self) -> Iterator[Finding]:
         """A fixed name or an NFS path can lead a staging copy or another project to production's data."""
         application = self.draft.application
-        live = self.draft.live
-        mounts = (mount for service in self.draft.services.values() for mount in service.get("volumes", ()))
-        written = {m.get("source") for m in mounts if m["type"] == "volume" and not m.get("read_only")}
+        mounts = (mount for service in self.draft.services.values() for mount in _volume_mounts(service))
+        written = {mount.get("source") for mount in mounts if not mount.get("read_only")}
         for key, definition in self.draft.document["volumes"].items():
             name = definition.get("name", application.service(key))
             options = definition.get("driver_opts", {})
             is_remote = options.get("type", "").startswith(("nfs", "cifs"))
-            stacks = {
-                (spec.get("Labels") or {}).get(LABEL_STACK, service)
-                for service, spec in live.items()
-                for mount in mounts_of(spec)
-                if (mount.get("Source") == name and ".Service." not in name)
-                or (is_remote and driver_of(mount)[1] == options)
-            }
+            stacks = set()
+            for service, spec in self.draft.live.items():
+                for mount in mounts_of(spec):
+                    _, mounted_options = driver_of(mount)
+                    has_same_name = mount.get("Source") == name and ".Service." not in name
+                    has_same_path = is_remote and mounted_options == options
+                    if has_same_name or has_same_path:
+                        stacks.add((spec.get("Labels") or {}).get(LABEL_STACK, service))
             if key in written and stacks and application.stack not in stacks:
                 cause = (
                     f"volume {key} has the data of {min(stacks)}, and {application.stack} would write to it"
                 )
                 file = f"compose.quorate.{application.env}.yaml" if application.env else OVERLAY_FILE
-                remedy = f"Give it another `{'driver_opts.device' if is_remote else 'name'}` in {file}"
+                setting = "driver_opts.device" if is_remote else "name"
+                remedy = f"Give it another `{setting}` in {file}"
                 yield self.sources.finding("volume-in-use", ("volumes", key), cause, remedy)
 
     @cached_property
@@ -196,18 +198,24 @@ class _Assignment:
     def existing(self, name: str, volume: Volume) -> tuple[str, Mapping[str, str]]:
         """Return a volume's present storage and driver options, also if no service mounts it any more."""
         mounts = (mount for spec in self.draft.live.values() for mount in mounts_of(spec))
-        driver, options = next((driver_of(m) for m in mounts if m.get("Source") == name), ("", {}))
+        drivers = (driver_of(mount) for mount in mounts if mount.get("Source") == name)
+        driver, options = next(drivers, ("", {}))
         if driver == DRIVER:
             return "durable", options
-        first = DurableMount(name, {}).volume_name(self.draft.application.service(volume.users[0][0]), 1)
+        user, _ = volume.users[0]
+        # If the name is a template, look for the volume of the first slot.
+        first = DurableMount(name, {}).volume_name(self.draft.application.service(user), 1)
         registry = self._stored.registry
-        if registry and (copies := registry.named(first)):
+        copies = registry.named(first) if registry else None
+        if registry and copies:
             # The volume stays in its zone without the option, and may have moved since it was set.
             stored = (registry.active(first) or copies[0]).options.to_driver_opts()
             return "durable", {option: value for option, value in stored.items() if option != "zone"}
         if options.get("type", "").startswith("nfs"):
             return "efs", options
-        return "pinned" if driver or self._stored.local_holders(first) else "", {}
+        if driver or self._stored.local_holders(first):
+            return "pinned", {}
+        return "", {}
 
     def _files_on_efs(self, name: str, volume: Volume, kind: str) -> Iterator[Finding]:
         """Report a volume that no service mounts yet, and that may take the place of one on EFS."""
@@ -217,10 +225,9 @@ class _Assignment:
             return
         former = draft.ask(partial(former_shared_volumes, application=draft.application))
         revisions = draft.ask(partial(read_revisions, stack=draft.application.stack))
-        is_released = draft.running and any(revision.converged for revision in revisions)
-        is_candidate = not is_released and not any(
-            database_of(draft.model["services"][user]) for user, _ in volume.users
-        )
+        is_released = bool(draft.running) and any(revision.converged for revision in revisions)
+        databases = (database_of(draft.model["services"][user]) for user, _ in volume.users)
+        is_candidate = not is_released and not any(databases)
         # No API lists the directories of a file system, and an earlier cluster has left no other record.
         is_unknown = is_candidate and REATTACHED in (draft.table.get(FILE_SYSTEM_ITEM) or {})
         volumes = draft.document["volumes"].items()
@@ -256,5 +263,13 @@ def _has_one_task(service: Model) -> bool:
 
 def _owner(volume: Volume) -> dict[str, str]:
     """Without this option, the volume gets the owner of the image's directory."""
-    found = re.fullmatch(r"([1-9][0-9]*)(?::([0-9]+))?", volume.users[0][1].get("user", ""))
-    return {"owner": f"{found[1]}:{found[2] or 0}"} if found else {}
+    _, service = volume.users[0]
+    match = re.fullmatch(r"([1-9][0-9]*)(?::([0-9]+))?", service.get("user", ""))
+    if not match:
+        return {}
+    uid, gid = match.groups(default="0")
+    return {"owner": f"{uid}:{gid}"}
+
+
+def _volume_mounts(service: Model) -> list[Model]:
+    return [mount for mount in service.get("volumes", ()) if mount["type"] == "volume"]

@@ -48,7 +48,10 @@ _SECOND = 10**9
 
 @dataclass
 class TaskDefaults:
-    """`first_runs` names the services that may turn out to run once; see `swarm.state.first_runs`."""
+    """The default probes, stop periods and restart policies of one release's services.
+
+    `first_runs` names the services that may turn out to run once; see `swarm.state.first_runs`.
+    """
 
     draft: Draft
     report: Callable[[str, str], None]
@@ -63,7 +66,7 @@ class TaskDefaults:
         for name in sorted(self._long_running):
             spec = specs[name]
             live = current.get(name)
-            kept = live and _with_present_defaults(spec, live)
+            kept = _with_present_defaults(spec, live) if live else None
             if live and kept and not replaces_tasks(kept, live, networks):
                 result[name] = kept
                 if _LABEL_OWN not in live["Labels"]:
@@ -80,18 +83,19 @@ class TaskDefaults:
 
     def unchecked_builds(self) -> set[str]:
         """Name the built services that Swarm counts as ready as soon as they start."""
-        probed = {
-            n for n in self._built if LABEL_PORT in self.draft.labels(self._key(n)) and not self._outdated
-        }
-        return {name for name in self._built & self._long_running - probed if not self.has_check(name)}
+        routed = {name for name in self._built if LABEL_PORT in self.draft.labels(self._key(name))}
+        unprobed = self._built & self._long_running
+        if routed and not self._outdated:
+            unprobed -= routed
+        return {name for name in unprobed if not self.has_check(name)}
 
     def has_check(self, name: str) -> bool:
         """Return whether the file or a built image has a health check. Other images are not pulled."""
         check = self.draft.services[self._key(name)].get("healthcheck") or {}
         test = ["NONE"] if check.get("disable") else check.get("test")
-        return bool(
-            own_check({"Test": test}, self._image(name) if name in self._built and not test else None)
-        )
+        needs_image = name in self._built and not test
+        image = self._image(name) if needs_image else None
+        return bool(own_check({"Test": test}, image))
 
     def _with_defaults(self, spec: Raw, findings: list[Finding]) -> Raw:
         name = spec["Name"]
@@ -143,7 +147,8 @@ class TaskDefaults:
         return with_probe(spec, image)
 
     def _image(self, name: str) -> Raw | None:
-        if (image := self.draft.services[self._key(name)]["image"]) not in self._images:
+        image = self.draft.services[self._key(name)]["image"]
+        if image not in self._images:
             self._images[image] = image_config(self.draft, self._key(name))
         return self._images[image]
 
@@ -167,12 +172,13 @@ class TaskDefaults:
         application = self.draft.application
         edges = (edge for service in services.values() for edge in (service.get("depends_on") or {}).items())
         awaited = {key for key, edge in edges if edge.get("condition") == Condition.COMPLETED}
-        return {
-            application.service(key)
-            for key, service in services.items()
-            if key not in awaited and not service["deploy"].get("mode", "").endswith("-job")
-            if LABEL_PORT in self.draft.labels(key) or not _was_migration(self.draft, key)
-        }
+        names = set()
+        for key, service in services.items():
+            if key in awaited or service["deploy"].get("mode", "").endswith("-job"):
+                continue
+            if LABEL_PORT in self.draft.labels(key) or not _was_migration(self.draft, key):
+                names.add(application.service(key))
+        return names
 
 
 def may_run_once(draft: Draft) -> set[str]:
@@ -182,11 +188,12 @@ def may_run_once(draft: Draft) -> set[str]:
         service = draft.services[key]
         written = draft.model["services"].get(key)
         deploy = service["deploy"]
-        if written is None or any(map(written.get, ("restart", "ports", "expose"))):
+        if written is None or any(written.get(setting) for setting in ("restart", "ports", "expose")):
             continue
         if LABEL_PORT in draft.labels(key) or deploy.get("restart_policy") or _was_migration(draft, key):
             continue
-        is_single = (deploy.get("mode") or "replicated", deploy.get("replicas", 1)) == ("replicated", 1)
+        mode = deploy.get("mode") or "replicated"
+        is_single = mode == "replicated" and deploy.get("replicas", 1) == 1
         if is_single and not scale_labels(draft.labels(key)):
             names.add(draft.application.service(key))
     return names

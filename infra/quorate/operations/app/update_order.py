@@ -22,6 +22,7 @@ from quorate.swarm.state.services import START_FIRST, Raw
 from quorate.swarm.state.stacks import StackState
 from quorate.swarm.state.volumes import VolumePlace, driver_place, zonal_volumes
 
+_SEARCHED_CONFIG_CHARACTERS = 100_000
 LABEL_CALLED = f"{LABEL_APP_PREFIX}called"
 """Says whether other services call this one, for the release whose files no longer have it."""
 
@@ -47,20 +48,16 @@ def called_services(draft: Draft) -> set[str]:
 
 def needed_services(specs: Mapping[str, Raw]) -> set[str]:
     """Name the deployed services that are routed or called."""
-    texts = {
-        name: "\n".join(
-            text for key in ("Env", "Command", "Args") for text in container_of(spec).get(key) or ()
-        )
-        for name, spec in specs.items()
-    }
+    texts = {name: _deployed_text(spec) for name, spec in specs.items()}
     needed = set()
     for name, spec in specs.items():
         if LABEL_CALLED in spec["Labels"]:
             is_called = spec["Labels"][LABEL_CALLED] == "true"
         else:  # Version 0.4.0 has deployed it.
-            networks = spec["TaskTemplate"].get("Networks") or ()
-            aliases = {name}.union(*(network.get("Aliases") or () for network in networks))
-            is_called = starts_first(spec) or _has_address(aliases, texts | {name: ""})
+            aliases = {name}
+            for network in spec["TaskTemplate"].get("Networks") or ():
+                aliases.update(network.get("Aliases") or ())
+            is_called = starts_first(spec) or _is_addressed(name, aliases, texts)
         if is_called or LABEL_PORT in spec["Labels"] or published(spec.get("EndpointSpec")):
             needed.add(name)
     return needed
@@ -79,11 +76,8 @@ def interruptions(prepared: Prepared, before: StackState, needed: Collection[str
             taken = taken_over(service.spec, specs.values(), present)
             reason = f"because its successor needs {', '.join(taken)}" if taken else ""
         if reason:
-            effect = (
-                "Its URL is unavailable meanwhile"
-                if LABEL_HOST in service.labels and service.replicas == 1
-                else ""
-            )
+            is_only_server = LABEL_HOST in service.labels and service.replicas == 1
+            effect = "Its URL is unavailable meanwhile" if is_only_server else ""
             yield Finding("stops-first", name, f"{name} stops before its new task starts, {reason}", effect)
 
 
@@ -92,7 +86,8 @@ def _why_stop_first(spec: Raw, *, is_needed: bool) -> str:
         return ""
     if volumes := sorted(written_data(spec)) or zonal_volumes(spec["TaskTemplate"]):
         return f"because only one task may use {volumes[0]}"
-    if "host" in {*published(spec.get("EndpointSpec")).values(), *referenced(spec, "network")}:
+    port_modes = published(spec.get("EndpointSpec")).values()
+    if "host" in port_modes or "host" in referenced(spec, "network"):
         return "because it uses a port of its node"
     return "as its update_config.order says" if is_needed else "so that it never runs twice"
 
@@ -107,34 +102,48 @@ def _is_called(draft: Draft, name: str, texts: dict[str, str]) -> bool:
     }
     if "service_completed_successfully" in conditions:
         return False
-    if conditions and any(map(services.get(name, {}).get, ("ports", "expose"))):
+    written = services.get(name, {})
+    if conditions and (written.get("ports") or written.get("expose")):
         return True
-    networks = (draft.services[name].get("networks") or {}).values()
-    names = {name, draft.application.service(name)}.union(*((n or {}).get("aliases", ()) for n in networks))
-    if _has_address(names, texts | {name: ""}):
+    aliases = {name, draft.application.service(name)}
+    for network in (draft.services[name].get("networks") or {}).values():
+        aliases.update((network or {}).get("aliases", ()))
+    if _is_addressed(name, aliases, texts):
         return True
     # A web server's image often has the address of its backend.
     routed = (service for key, service in draft.services.items() if LABEL_PORT in draft.labels(key))
-    return any(name in (service.get("depends_on") or {}) for service in routed) and (
-        "service_healthy" in conditions or _has_check(draft, name)
-    )
+    if not any(name in (service.get("depends_on") or {}) for service in routed):
+        return False
+    return "service_healthy" in conditions or _has_check(draft, name)
 
 
 def _has_check(draft: Draft, name: str) -> bool:
     check = draft.services[name].get("healthcheck") or {}
-    if check.get("disable") or check.get("test"):
-        return not check.get("disable") and check["test"] != ["NONE"]
+    if check.get("disable"):
+        return False
+    if check.get("test"):
+        return bool(check["test"] != ["NONE"])
     return name in image_sources(draft) and bool(has_health_check(draft, name))
 
 
-def _has_address(names: Collection[str], texts: Mapping[str, str]) -> bool:
-    host = f"(?:tasks\\.)?(?:{'|'.join(map(re.escape, names))})"
-    address = re.compile(
-        rf"(?://|@|(?:host|hostname|addr|address|server)=){host}(?![\w.@-]|:[^\s/]*@)"
-        rf"|(?<![\w./-]){host}:\d+(?![\w@])",
-        re.IGNORECASE,
-    )
-    return any(address.search(text) for text in texts.values() if any(name in text for name in names))
+def _is_addressed(name: str, aliases: Collection[str], texts: Mapping[str, str]) -> bool:
+    """Return whether another service's settings use one of a service's aliases as a host."""
+    any_alias = "|".join(map(re.escape, aliases))
+    host = rf"(?:tasks\.)?(?:{any_alias})"
+    in_url_or_setting = rf"(?://|@|(?:host|hostname|addr|address|server)=){host}(?![\w.@-]|:[^\s/]*@)"
+    with_port = rf"(?<![\w./-]){host}:\d+(?![\w@])"
+    address = re.compile(f"{in_url_or_setting}|{with_port}", re.IGNORECASE)
+    others = (text for other, text in texts.items() if other != name)
+    mentions = (text for text in others if any(alias in text for alias in aliases))
+    return any(address.search(text) for text in mentions)
+
+
+def _deployed_text(spec: Raw) -> str:
+    """Return the settings in which a deployed service can name the hosts that it calls."""
+    parts: list[str] = []
+    for key in ("Env", "Command", "Args"):
+        parts += container_of(spec).get(key) or ()
+    return "\n".join(parts)
 
 
 def _settings_text(draft: Draft, service: Model) -> str:
@@ -145,7 +154,7 @@ def _settings_text(draft: Draft, service: Model) -> str:
         with suppress(OSError, KeyError):  # The pipeline reports an unreadable file.
             path = Path(draft.document["configs"][entry["source"]]["file"].replace("$$", "$"))
             with path.open(errors="replace") as file:
-                parts.append(file.read(100_000))
+                parts.append(file.read(_SEARCHED_CONFIG_CHARACTERS))
     return "\n".join(parts)
 
 
@@ -169,8 +178,7 @@ def _is_exclusive(draft: Draft, service: Model) -> bool:
                 continue
             if place is VolumePlace.ATTACHED or (place and not mount.get("read_only")):
                 return True
-    networks = [
-        (draft.document.get("networks") or {}).get(key) or {} for key in service.get("networks") or ()
-    ]
+    definitions = draft.document.get("networks") or {}
+    networks = [definitions.get(key) or {} for key in service.get("networks") or ()]
     on_host = any(network.get("name") == "host" for network in networks)
     return on_host or any(port.get("mode") == "host" for port in service.get("ports") or ())

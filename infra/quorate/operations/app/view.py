@@ -33,4 +33,7 @@ class View:
         return self.folder / real.relative_to(real.anchor)
 
     def with_real_paths(self, model: Model) -> Model:
-        return dict(json.loads(json.dumps(model).replace(json.dumps(str(self.folder))[1:-1], "")))
+        """Remove the view's folder from every path in a model."""
+        escaped_folder = json.dumps(str(self.folder))[1:-1]  # Without the quotes.
+        text = json.dumps(model).replace(escaped_folder, "")
+        return dict(json.loads(text))
