@@ -41,40 +41,37 @@ def read_anonymous_volumes(
     request: DeployRequest, state: StackState, names: Iterable[str]
 ) -> AnonymousVolumes:
     """Examine one running task of each named service, with as few SSH sessions as possible."""
-    found = AnonymousVolumes()
+    volumes = AnonymousVolumes()
     inspect = request.readers.inspect_tasks
     services = {service.name: service for service in state.services if not _is_all_disposable(service)}
-    running = {
-        name: tasks
-        for name in sorted(names)
-        if name in services and (tasks := _oldest_running(state, services[name]))
-    }
+    oldest = {name: _oldest_running(state, services[name]) for name in sorted(names) if name in services}
+    running = {name: tasks for name, tasks in oldest.items() if tasks}
     if inspect is None or not running:
-        return found
-    found.specs = {
-        name: {**services[name].spec, "TaskTemplate": next(iter(tasks.values())).template}
-        for name, tasks in running.items()
-    }
+        return volumes
+    for name, tasks_by_node in running.items():
+        any_task = next(iter(tasks_by_node.values()))
+        volumes.specs[name] = {**services[name].spec, "TaskTemplate": any_task.template}
     reported = _reported_paths(request, running)
     # An inventory may be outdated, so it is only a fallback where data may be at stake.
-    found.paths |= reported
-    unread = [name for name in running if name not in reported or has_named_volume(found.specs[name])]
+    volumes.paths |= reported
+    unread = [name for name in running if name not in reported or has_named_volume(volumes.specs[name])]
     pool = ThreadPoolExecutor(_SESSIONS)
     try:
-        sessions = [
-            (tasks, pool.submit(inspect, state.hostnames.get(node, node), [t.id for t in tasks.values()]))
-            for node, tasks in _on_fewest_nodes({name: running[name] for name in unread})
-        ]
+        sessions = []
+        for node, tasks in _on_fewest_nodes({name: running[name] for name in unread}):
+            hostname = state.hostnames.get(node, node)
+            task_ids = [task.id for task in tasks.values()]
+            sessions.append((tasks, pool.submit(inspect, hostname, task_ids)))
         while wait([session for _, session in sessions], _RENEWAL_SECONDS).not_done:
             request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
     finally:
         pool.shutdown(wait=False, cancel_futures=True)
     for tasks, session in sessions:
         try:
-            found.paths |= {name: _paths(session.result()[task.id], task) for name, task in tasks.items()}
+            volumes.paths |= {name: _paths(session.result()[task.id], task) for name, task in tasks.items()}
         except QuorateError as error:
-            found.errors |= {name: str(error) for name in tasks if name not in reported}
-    return found
+            volumes.errors |= {name: str(error) for name in tasks if name not in reported}
+    return volumes
 
 
 def has_named_volume(spec: Raw) -> bool:
@@ -91,8 +88,10 @@ def _is_all_disposable(service: SwarmService) -> bool:
 def _oldest_running(state: StackState, service: SwarmService) -> dict[str, ServiceTask]:
     """Return, by node, the running tasks of the oldest spec. After a paused update, those have the data."""
     tasks = [task for task in state.tasks_of(service) if task.state == "running" and task.stays]
-    settings = [container_settings(task.template) for task in tasks]
-    return {task.node: task for task, own in zip(tasks, settings, strict=True) if own == settings[0]}
+    if not tasks:
+        return {}
+    oldest = container_settings(tasks[0].template)
+    return {task.node: task for task in tasks if container_settings(task.template) == oldest}
 
 
 def _on_fewest_nodes(
@@ -100,7 +99,8 @@ def _on_fewest_nodes(
 ) -> Iterator[tuple[str, dict[str, ServiceTask]]]:
     """Yield nodes with their tasks by service, until every service has appeared once."""
     while running:
-        ((node, _),) = Counter(node for tasks in running.values() for node in tasks).most_common(1)
+        services_per_node = Counter(node for tasks in running.values() for node in tasks)
+        node = max(services_per_node, key=lambda node: services_per_node[node])
         yield node, {name: tasks[node] for name, tasks in running.items() if node in tasks}
         running = {name: tasks for name, tasks in running.items() if node not in tasks}
 
@@ -109,25 +109,26 @@ def _reported_paths(
     request: DeployRequest, running: Mapping[str, Mapping[str, ServiceTask]]
 ) -> dict[str, list[str]]:
     """Return the paths of the services that a node's inventory is known to cover."""
-    settled = {
-        name: node
-        for name, tasks in running.items()
-        for node, task in tasks.items()
-        if time.time() - task.changed >= _REPORTED_SECONDS
-    }
+    settled = {}
+    for name, tasks in running.items():
+        for node, task in tasks.items():
+            if time.time() - task.changed >= _REPORTED_SECONDS:
+                settled[name] = node
     inventories = request.readers.volume_facts().inventories if settled else None
     if not inventories:
         return {}
     by_node = {node.id: inventories.get(node.instance or "") for node in request.ask(StackEngine.nodes)}
-    return {
-        name: [
+    paths = {}
+    for name, node in settled.items():
+        inventory = by_node.get(node)
+        if not inventory or inventory.from_specs or inventory.truncated:
+            continue
+        paths[name] = [
             mount.name.removeprefix(f"{name}:")
             for mount in inventory.mounts
             if mount.kind is MountKind.ANONYMOUS and mount.name.startswith(f"{name}:")
         ]
-        for name, node in settled.items()
-        if (inventory := by_node.get(node)) and not (inventory.from_specs or inventory.truncated)
-    }
+    return paths
 
 
 def _paths(container: Raw, task: ServiceTask) -> list[str]:

@@ -89,10 +89,11 @@ def read_pinning(table: RequestTable) -> Pinning | None:
         plan = table.plan()
         if plan is None or not plan.pin_volumes:
             return None
-        inventories, report = None, table.report()
+        report = table.report()
     except QuorateError:
         # A pipeline needs no access to the table. The homes are in the swarm, and exist only with the key.
         return Pinning()
+    inventories = None
     with suppress(Unknown, ValueError):  # An older copy of the operator's policy does not allow this read.
         inventories = table.read_item(INVENTORY_ITEM, decode) or {}
     # An agent reports the keys of the plan that it does not know.
@@ -127,10 +128,9 @@ def _inspect_tasks(
     table: RequestTable, leader: LeaderCalls | None, hostname: str, task_ids: Sequence[str]
 ) -> dict[str, Raw]:
     tunnel = leader.connection if leader else None
-    own = leader.engine if leader else None
-    with (
-        nullcontext(own)
-        if own and isinstance(tunnel, EngineTunnel) and tunnel.node == hostname and not tunnel.lost
-        else node_engine(table, hostname)
-    ) as engine:
+    leader_engine = leader.engine if leader else None
+    is_connected = isinstance(tunnel, EngineTunnel) and tunnel.node == hostname and not tunnel.lost
+    open_engine = leader_engine if is_connected else None
+    connection = nullcontext(open_engine) if open_engine else node_engine(table, hostname)
+    with connection as engine:
         return {task_id: engine.task_container(task_id) for task_id in task_ids}

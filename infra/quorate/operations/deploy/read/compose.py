@@ -34,6 +34,7 @@ HIDDEN = "\0"
 """As a variable's value, it hides the shell's variable of that name from the CLI."""
 NO_ENGINE = "unix:///dev/null"
 REPRODUCE = "Reproduce the error with `docker stack config --compose-file FILE`"
+_MAX_ERROR_CHARACTERS = 600
 _QUOTED_VALUE = re.compile(
     r'(invalid interpolation format for .*?): "(?!required variable )(?:\\.|[^"\\])*+"'
 )
@@ -68,20 +69,16 @@ def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = Non
     """
     check_files(files)
     with _cli_input(files) as source:
-        code, printed, complaint = _run(NO_ENGINE, ["config"], source, lambda: None, variables)
+        code, stdout, stderr = _run(NO_ENGINE, ["config"], source, lambda: None, variables)
     if code == 0:
-        return printed
+        return stdout
     # A CLI without this subcommand treats the option as one of `docker stack`.
-    if "unknown flag: --compose-file" in complaint:
+    if "unknown flag: --compose-file" in stderr:
         return None
-    advice = (
-        "Correct the file, or remove settings that `docker stack deploy` does not support"
-        if source.stdin
-        else REPRODUCE
-    )
-    raise UsageError(
-        Explanation(f"{', '.join(files):.200} cannot be deployed: {_one_line(complaint)}", advice)
-    )
+    advice = REPRODUCE
+    if source.stdin:  # The CLI has read edited copies, so the files would not reproduce the error.
+        advice = "Correct the file, or remove settings that `docker stack deploy` does not support"
+    raise UsageError(Explanation(f"{', '.join(files):.200} cannot be deployed: {_one_line(stderr)}", advice))
 
 
 def stack_deploy(
@@ -98,13 +95,16 @@ def stack_deploy(
     Raises Unknown for a retryable error, otherwise Failed.
     """
     with _cli_input(files) as source:
-        code, _, complaint = _run(docker_host, ["deploy", *options, stack], source, meanwhile, variables)
+        code, _, stderr = _run(docker_host, ["deploy", *options, stack], source, meanwhile, variables)
     # Drop the CLI's advice to let it wait for tasks: it would wait forever for one that fails.
-    lines = [line for line in complaint.splitlines() if line.strip() and "--detach=false" not in line]
+    lines = [line for line in stderr.splitlines() if line.strip() and "--detach=false" not in line]
     if code == 0:
         return lines
-    kind = Unknown if lines and PASSING.search(lines[-1]) else Failed
-    raise kind(f"`docker stack deploy` failed: {_one_line(' '.join(lines[-3:]))}")
+    last_lines = " ".join(lines[-3:])
+    message = f"`docker stack deploy` failed: {_one_line(last_lines)}"
+    if lines and PASSING.search(lines[-1]):
+        raise Unknown(message)
+    raise Failed(message)
 
 
 @dataclass(frozen=True)
@@ -145,18 +145,22 @@ def _run(
     variables: Mapping[str, str] | None = None,
 ) -> tuple[int, str, str]:
     # The CLI reads its environment as UTF-8, whatever the locale.
-    own = {
+    given = {
         key: os.fsdecode(value.encode(errors="surrogateescape")) for key, value in (variables or {}).items()
     }
-    merged = {**own, **os.environ}  # As in Docker Compose, the shell overrides env files.
+    merged = {**given, **os.environ}  # As in Docker Compose, the shell overrides env files.
     environment = {
-        key: value for key, value in merged.items() if key not in ENGINE_VARIABLES and own.get(key) != HIDDEN
+        key: value
+        for key, value in merged.items()
+        if key not in ENGINE_VARIABLES and given.get(key) != HIDDEN
     }
     if source.directory and environment.get("DOCKER_CONFIG"):
         environment["DOCKER_CONFIG"] = str(Path(environment["DOCKER_CONFIG"]).absolute())
-    program = str(Path(found).absolute()) if (found := shutil.which("docker")) else "docker"
+    docker = shutil.which("docker")
+    program = str(Path(docker).absolute()) if docker else "docker"
+    subcommand, *options = arguments
     with subprocess.Popen(
-        [program, "--host", docker_host, "stack", arguments[0], *_file_options(source.names), *arguments[1:]],
+        [program, "--host", docker_host, "stack", subcommand, *_file_options(source.names), *options],
         cwd=source.directory,
         stdin=source.stdin or subprocess.DEVNULL,
         stdout=subprocess.PIPE,
@@ -168,14 +172,16 @@ def _run(
         try:
             while True:
                 try:
-                    printed, complaint = process.communicate(timeout=1.0)
+                    stdout, stderr = process.communicate(timeout=1.0)
                 except subprocess.TimeoutExpired:
                     meanwhile()
                 else:
-                    return process.returncode, printed, complaint
+                    return process.returncode, stdout, stderr
         finally:
             process.kill()
 
 
 def _one_line(text: str) -> str:
-    return " ".join(_QUOTED_VALUE.sub(r"\1", text).split())[-600:].rstrip(".") or "no error message"
+    without_values = _QUOTED_VALUE.sub(r"\1", text)
+    line = " ".join(without_values.split())
+    return line[-_MAX_ERROR_CHARACTERS:].rstrip(".") or "no error message"

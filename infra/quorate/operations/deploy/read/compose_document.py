@@ -48,7 +48,8 @@ def pairs(node: Node | None) -> Iterator[tuple[Node, Node]]:
         return
     for key, value in node.value:
         if key.tag == _MERGE:
-            for source in reversed(value.value) if isinstance(value, SequenceNode) else [value]:
+            sources = value.value if isinstance(value, SequenceNode) else [value]
+            for source in reversed(sources):  # In a list of merged maps, the first takes precedence.
                 yield from pairs(source)
     yield from ((key, value) for key, value in node.value if key.tag != _MERGE)
 
@@ -82,13 +83,15 @@ def locate(documents: Sequence[ComposeDocument], *path: str) -> tuple[str, int]:
 def label_keys(definition: Node | None) -> set[str]:
     """Return the keys of a definition's labels, which are a map or a list of KEY=VALUE."""
     labels = entries(definition).get("labels")
-    return {*entries(labels), *(scalar(item).partition("=")[0] for item in items(labels))}
+    assignments = (scalar(item).partition("=") for item in items(labels))
+    return set(entries(labels)) | {key for key, _, _ in assignments}
 
 
 @lru_cache(maxsize=16)
 def _parse(name: str, content: bytes) -> ComposeDocument:
     try:
-        text = content.decode("utf-16" if content[:2] in {codecs.BOM_LE, codecs.BOM_BE} else "utf-8-sig")
+        is_utf16 = content.startswith((codecs.BOM_LE, codecs.BOM_BE))
+        text = content.decode("utf-16" if is_utf16 else "utf-8-sig")
         root = compose_nodes(text, name)
     except TooManyValues as error:
         raise UsageError(f"{name:.200}, line {error.problem_mark.line + 1}: {error.problem}") from None

@@ -36,15 +36,15 @@ def edited_texts(documents: Sequence[ComposeDocument]) -> list[str] | None:
     if not any(edits):
         return None
     texts = []
-    for document, own in zip(documents, edits, strict=True):
+    for document, document_edits in zip(documents, edits, strict=True):
         if document.error:
             raise UsageError(f"{document.name:.200} is not valid YAML: {document.error:.300}")
         version = entries(document.root).get("version")
         if version is not None and _WITHOUT_EXTENSIONS.fullmatch(scalar(version)):
-            own.add((version.start_mark.index, version.end_mark.index, '"3.7"'))
+            document_edits.add((version.start_mark.index, version.end_mark.index, '"3.7"'))
         parts = []
         position = 0
-        for start, end, replacement in sorted(own):
+        for start, end, replacement in sorted(document_edits):
             parts += [document.text[position:start], replacement]
             position = end
         texts.append("".join([*parts, document.text[position:]]))
@@ -54,11 +54,10 @@ def edited_texts(documents: Sequence[ComposeDocument]) -> list[str] | None:
 def _hidden_keys(document: ComposeDocument) -> Iterator[_Edit]:
     keys = [key for key, _ in pairs(document.root) if scalar(key) == "name"]
     for service in document.section("services").values():
-        keys += [
-            key
-            for key, value in pairs(service)
-            if scalar(key) in HIDDEN_KEYS or (scalar(key) == "depends_on" and isinstance(value, MappingNode))
-        ]
+        for key, value in pairs(service):
+            has_conditions = scalar(key) == "depends_on" and isinstance(value, MappingNode)
+            if has_conditions or scalar(key) in HIDDEN_KEYS:
+                keys.append(key)
     for key in keys:
         yield key.start_mark.index, key.end_mark.index, f'"{HIDDEN_PREFIX}{key.value}"'
 
@@ -66,7 +65,10 @@ def _hidden_keys(document: ComposeDocument) -> Iterator[_Edit]:
 def _placeholder_files(document: ComposeDocument) -> Iterator[_Edit]:
     """Give the Docker CLI an empty file to read for each secret that comes from AWS."""
     for secret in document.section("secrets").values():
-        if LABEL_SOURCE in label_keys(secret) and not entries(secret).keys() & {"file", "external", "driver"}:
-            first = secret.value[0][0].start_mark
-            separator = ", " if secret.flow_style else "\n" + " " * first.column
-            yield first.index, first.index, f"file: /dev/null{separator}"
+        has_content = any(key in entries(secret) for key in ("file", "external", "driver"))
+        if LABEL_SOURCE in label_keys(secret) and not has_content:
+            first_key, _ = secret.value[0]
+            start = first_key.start_mark
+            indent = " " * start.column
+            separator = ", " if secret.flow_style else f"\n{indent}"
+            yield start.index, start.index, f"file: /dev/null{separator}"

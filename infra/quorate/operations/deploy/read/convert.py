@@ -29,6 +29,8 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
 PLACEHOLDER_ID = "unresolved"
+_COLLECTIONS = frozenset({"services", "networks", "configs", "secrets"})
+_SHUTDOWN_POLL_SECONDS = 0.01
 
 
 def convert(
@@ -62,6 +64,8 @@ def convert(
 
 
 class _Recorder:
+    """Answers the Docker CLI's requests in place of the engine, and keeps the specs that it writes."""
+
     def __init__(self, engine: StackEngine, registry: RegistryAccess | None = None) -> None:
         self._registry = registry or RegistryAccess()
         self.api_version = engine.api_version()
@@ -74,7 +78,9 @@ class _Recorder:
     def respond(self, method: str, url: str, login: str, body: bytes) -> tuple[int, Any]:
         parts = urlsplit(url)
         result: Any
-        match method, *re.sub(r"^/v[\d.]+", "", parts.path).split("/")[1:]:
+        unversioned_path = re.sub(r"^/v[\d.]+", "", parts.path)
+        _, *segments = unversioned_path.split("/")
+        match [method, *segments]:
             case _, "_ping":
                 result = "OK"
             case "GET", "info":
@@ -84,7 +90,8 @@ class _Recorder:
             case "GET", "networks", *_:
                 result = {"Scope": "swarm"}
             case "GET", "configs" | "secrets":
-                names = json.loads(parse_qs(parts.query).get("filters", ["{}"])[0]).get("name", ())
+                filters = parse_qs(parts.query).get("filters", ["{}"])
+                names = json.loads(filters[0]).get("name", ())
                 result = [{"ID": PLACEHOLDER_ID, "Spec": {"Name": name}} for name in names]
             case "GET", "configs" | "secrets", *_:
                 return HTTPStatus.NOT_FOUND, {"message": "not found"}
@@ -92,9 +99,10 @@ class _Recorder:
                 return self._look_up(unquote("/".join(image)), url, login)
             case "GET", *_:
                 return self._forward(url, login)
-            case "POST", kinds, *_, "create" | "update" if kinds[:-1] in self.written:
+            case "POST", collection, *_, "create" | "update" if collection in _COLLECTIONS:
                 spec = json.loads(body)
-                self.written[kinds[:-1]][spec["Name"]] = spec
+                kind = collection.removesuffix("s")
+                self.written[kind][spec["Name"]] = spec
                 if login:
                     self.logins[spec["Name"]] = login
                 result = {"ID": PLACEHOLDER_ID}
@@ -145,13 +153,12 @@ def _serving(recorder: _Recorder) -> Iterator[str]:
 
         do_HEAD = do_POST = do_PUT = do_DELETE = do_GET
 
-    with (
-        TemporaryDirectory(prefix="quorate-") as folder,
-        ThreadingUnixStreamServer(path := f"{folder}/docker.sock", Handler) as server,
-    ):
-        server.daemon_threads = True
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            yield f"unix://{path}"
-        finally:
-            server.shutdown()
+    with TemporaryDirectory(prefix="quorate-") as folder:
+        path = f"{folder}/docker.sock"
+        with ThreadingUnixStreamServer(path, Handler) as server:
+            server.daemon_threads = True
+            threading.Thread(target=server.serve_forever, args=(_SHUTDOWN_POLL_SECONDS,), daemon=True).start()
+            try:
+                yield f"unix://{path}"
+            finally:
+                server.shutdown()

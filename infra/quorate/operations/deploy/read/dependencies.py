@@ -55,8 +55,8 @@ def read_dependencies(
     for document, service, node in declared:
         for name, dependency in _Reader(document, {**variables, **os.environ}).read(node):
             merged[service][name] = dependency
-    for service, own in merged.items():
-        for name, dependency in own.items():
+    for service, awaited in merged.items():
+        for name, dependency in awaited.items():
             if dependency.required and name not in merged:
                 raise UsageError(
                     f"service {service:.80} depends on {name!r:.80}, which the Compose files do not define. "
@@ -65,8 +65,8 @@ def read_dependencies(
     if cycle := find_cycle(merged):
         raise UsageError(f"depends_on forms a cycle: {' -> '.join(cycle):.400}. Remove one of its entries")
     return {
-        f"{stack}_{service}": {f"{stack}_{name}": own[name] for name in own if name in merged}
-        for service, own in merged.items()
+        f"{stack}_{service}": {f"{stack}_{name}": awaited[name] for name in awaited if name in merged}
+        for service, awaited in merged.items()
     }
 
 
@@ -75,15 +75,16 @@ def find_cycle(graph: Mapping[str, Iterable[str]]) -> list[str]:
     try:
         TopologicalSorter(graph).prepare()
     except CycleError as error:
-        return list(reversed(error.args[1]))
+        _, cycle = error.args
+        return list(reversed(cycle))
     return []
 
 
 def migrations_of(dependencies: Dependencies) -> dict[str, list[str]]:
     """Return each service that must run to completion, with the services that wait for it directly."""
     migrations: dict[str, list[str]] = {}
-    for service, own in sorted(dependencies.items()):
-        for name, dependency in own.items():
+    for service, awaited in sorted(dependencies.items()):
+        for name, dependency in awaited.items():
             if dependency.condition is Condition.COMPLETED:
                 migrations.setdefault(name, []).append(service)
     return migrations
@@ -106,9 +107,9 @@ class _Reader:
                 cause = f"depends_on.{name:.80} needs a condition, such as `condition: {Condition.STARTED}`"
                 raise self.document.error_at(definition, cause)
             condition = self._choice(settings, "condition", list(Condition))
-            required = (
-                "required" not in settings or self._choice(settings, "required", ("true", "false")) == "true"
-            )
+            required = True
+            if "required" in settings:
+                required = self._choice(settings, "required", ("true", "false")) == "true"
             yield name, Dependency(Condition(condition), required)
 
     def _choice(self, settings: Mapping[str, Node], key: str, choices: Sequence[str]) -> str:

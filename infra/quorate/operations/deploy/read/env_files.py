@@ -47,7 +47,8 @@ def read_variables(names: Sequence[str], on_difference: OnDifference) -> dict[st
                 value, warnings = _evaluate(statement, known)
             except InvalidValue as invalid:
                 raise UsageError(f"invalid {place}: {key:.80} {invalid}") from None
-            size += len(value.encode(errors="replace")) - len(variables.get(key, "").encode(errors="replace"))
+            size -= len(variables.get(key, "").encode(errors="replace"))
+            size += len(value.encode(errors="replace"))
             if size > _MAX_TOTAL_BYTES:
                 raise UsageError(
                     f"invalid {place}: the variables exceed {_MAX_TOTAL_BYTES} bytes in total. Move large "
@@ -101,21 +102,29 @@ def _evaluate(statement: Statement, known: Mapping[str, str]) -> tuple[str, list
 def _expand(statement: Statement, expander: Expander) -> str:
     quote = statement.quote
     if not quote:
-        return expander.expand(re.split(r"\s#", statement.text, maxsplit=1)[0].strip())
+        without_comment = re.split(r"\s#", statement.text, maxsplit=1)[0]
+        return expander.expand(without_comment.strip())
 
     def unescape(escape: re.Match[str]) -> str:
-        if quote + escape[1] == '"$':
+        character = escape[1]
+        if quote == '"' and character == "$":
             return "\0"  # NUL cannot occur in the file, so it can stand in for the escape.
-        return codecs.decode(escape[0], "unicode-escape") if escape[1] in _ESCAPED[quote] else escape[0]
+        if character in _ESCAPED[quote]:
+            return codecs.decode(escape[0], "unicode-escape")
+        return escape[0]
 
     value = re.sub(r"(?s)\\(.)", unescape, statement.text.replace("\r\n", "\n"))
     if quote == "'":
         return value
-    # `\$` escapes only a reference. Elsewhere, existing passwords contain the backslash.
-    end = value.rfind("}")
-    kept = re.sub(
-        "\0({?)", lambda found: found[0] if found[1] and found.end() <= end else f"\\{found[0]}", value
-    )
+    last_brace = value.rfind("}")
+
+    def restore_backslash(escape: re.Match[str]) -> str:
+        # `\$` escapes only a reference. Elsewhere, existing passwords contain the backslash.
+        if escape["brace"] and escape.end() <= last_brace:
+            return escape[0]
+        return f"\\{escape[0]}"
+
+    kept = re.sub("\0(?P<brace>{?)", restore_backslash, value)
     if kept != value:
         expander.warnings.append(
             Explanation(
@@ -135,7 +144,8 @@ def read_env_text(name: str, kind: str = "--env-file") -> str:
                 f"invalid {kind} {name!r:.200}: it exceeds {MAX_BYTES} bytes. Move large values to "
                 "configs or secrets"
             )
-        return data.decode("utf-16" if data[:2] in {codecs.BOM_LE, codecs.BOM_BE} else "utf-8-sig")
+        is_utf16 = data.startswith((codecs.BOM_LE, codecs.BOM_BE))
+        return data.decode("utf-16" if is_utf16 else "utf-8-sig")
     except OSError as error:
         raise UsageError(f"cannot read {kind} {name!r:.200}: {error.strerror}") from error
     except UnicodeError:

@@ -18,7 +18,7 @@ _DOLLAR = re.compile(
     rf"\$\$|\$(?P<bare>{IDENTIFIER})|\$\{{(?:(?P<name>{IDENTIFIER})(?P<operator>:?[-+?]|(?=\}})))?"
 )
 _WHOLE_NAME = re.compile(rf"\$\{{(?P<name>{NAME.pattern})(?P<operator>:-|(?=\}}))")
-_ESCAPES = re.compile(r"(?:\$\$)+(\$?\{)?")
+_ESCAPES = re.compile(r"(?P<dollars>(?:\$\$)+)(?P<opening>\$?\{)?")
 _BRACE = re.compile(r"[{}\n]")
 
 
@@ -47,51 +47,54 @@ class Expander:
         position = 0
         last_brace = text.rfind("}")
         unclosed_until = -1
-        while found := _DOLLAR.search(text, position):
-            yield text[position : found.start()]
-            position = found.end()
-            if escapes := _ESCAPES.match(text, found.start()):
+        while dollar := _DOLLAR.search(text, position):
+            yield text[position : dollar.start()]
+            position = dollar.end()
+            if escapes := _ESCAPES.match(text, dollar.start()):
                 # Before a reference, `$$` is Compose's way to prevent expansion.
-                prevents = escapes[1] and escapes.end() <= last_brace
-                position = escapes.start(1) if prevents else escapes.end()
-                yield "$" * ((position - found.start()) // 2) if prevents else escapes[0]
-                if not prevents:
+                if escapes["opening"] and escapes.end() <= last_brace:
+                    position = escapes.start("opening")
+                    yield escapes["dollars"].replace("$$", "$")
+                else:
+                    position = escapes.end()
+                    yield escapes[0]
                     self._warn(
                         "keeps its $$, which Docker Compose reads as $", "To confirm, single-quote the value"
                     )
-            elif bare := found["bare"]:
-                yield found[0]
+            elif bare := dollar["bare"]:
+                yield dollar[0]
                 # An unknown name is probably part of a password.
                 if bare in self.variables:
                     self._warn(f"keeps ${bare} as text", f"Write ${{{bare}}}, or single-quote the value")
                 else:
                     self._warn("keeps a $ that starts a variable in Docker Compose", "Single-quote the value")
             else:
-                reference = self._reference(found)
-                can_close = reference["name"] and position > unclosed_until
-                if can_close and (end := _closing_brace(text, reference.end())) is not None:
+                reference = self._reference(dollar)
+                can_close = bool(reference["name"]) and position > unclosed_until
+                end = _closing_brace(text, reference.end()) if can_close else None
+                if end is not None:
                     name = reference["name"]
                     operator = reference["operator"]
                     yield from self._braced(name, operator, text[reference.end() : end], depth)
                     position = end + 1
                     continue
                 if can_close:
-                    unclosed_until = line_end if (line_end := text.find("\n", position)) >= 0 else len(text)
-                yield found[0]
+                    # The rest of this line has no closing brace, so do not search it again.
+                    line_end = text.find("\n", position)
+                    unclosed_until = line_end if line_end >= 0 else len(text)
+                yield dollar[0]
                 self._warn(
                     "keeps an invalid ${ as text, which Docker Compose refuses", "Single-quote the value"
                 )
         yield text[position:]
 
-    def _reference(self, found: re.Match[str]) -> re.Match[str]:
+    def _reference(self, dollar: re.Match[str]) -> re.Match[str]:
         """Prefer a name with `-` or `.` if it is defined, or if the text has no other meaning."""
-        whole = _WHOLE_NAME.match(found.string, found.start())
-        if (
-            not whole
-            or whole["name"] == found["name"]
-            or (found["name"] and whole["name"] not in self.variables)
-        ):
-            return found
+        whole = _WHOLE_NAME.match(dollar.string, dollar.start())
+        if not whole or whole["name"] == dollar["name"]:
+            return dollar
+        if dollar["name"] and whole["name"] not in self.variables:
+            return dollar
         self._warn(
             f"uses {whole['name']:.80}, which Docker Compose cannot refer to", "Replace - and . with _"
         )
@@ -100,7 +103,9 @@ class Expander:
     def _braced(self, name: str, operator: str, argument: str, depth: int) -> Iterator[str]:
         value = self.variables.get(name)
         is_set = bool(value) if operator.startswith(":") else value is not None
-        if operator.endswith("+" if is_set else "-"):
+        uses_alternative = operator.endswith("+") and is_set
+        uses_default = operator.endswith("-") and not is_set
+        if uses_alternative or uses_default:
             yield from self._parts(argument, depth + 1)
         elif operator.endswith("?") and not is_set:
             message = f" ({argument:.200})" if argument else ""
@@ -124,7 +129,7 @@ def _closing_brace(text: str, start: int) -> int | None:
         if brace[0] == "{":
             depth += 1
         elif brace[0] == "}":
-            depth = depth - 1
+            depth -= 1
             last = brace.start()
         if brace[0] == "\n" or depth == 0:
             break

@@ -62,9 +62,10 @@ def read_files(stack: str, names: Sequence[str], env_files: Sequence[str] = ()) 
         invalid = list(invalid_definitions(stack, documents, rejected=True))
         if not invalid and not findings:
             raise
-        unexplained = [] if invalid and explains(str(error)) else [Finding("invalid-file", stack, str(error))]
+        if not invalid or not explains(str(error)):
+            invalid.append(Finding("invalid-file", stack, str(error)))
         ignored = ignored_keys(stack, documents, ordered=True)
-        raise InvalidFiles([*findings, *ignored, *invalid, *unexplained]) from None
+        raise InvalidFiles([*findings, *ignored, *invalid]) from None
     ordered = bool(read_dependencies(stack, documents, variables))
     services = None if printed is None else read_stack_file(stack, printed)
     if services is None:
@@ -85,4 +86,5 @@ def _empty_images(
 ) -> Iterator[Finding]:
     for name, service in services.items():
         if not service.image:
-            yield no_image(name, *locate(documents, "services", name.removeprefix(f"{stack}_")))
+            file, line = locate(documents, "services", name.removeprefix(f"{stack}_"))
+            yield no_image(name, file, line)

@@ -41,7 +41,7 @@ SERVICE_KEYS = HIDDEN_KEYS | {*_SETTINGS, "build", "container_name", "expose", "
 _CHECKED_ELSEWHERE = frozenset({"expose", "restart"})
 """`expose` changes nothing in Docker Compose either, and the Docker CLI converts most values of `restart`."""
 _MERGE_TAGS = ("!reset", "!override")
-_LOG_LINE = re.compile(r'time="[^"]*" level=\w+ msg="(.*)"|WARN\[\d+\] *(.*)')
+_LOG_LINE = re.compile(r'time="[^"]*" level=\w+ msg="(?P<quoted>.*)"|WARN\[\d+\] *(?P<plain>.*)')
 _FAILED_LOOKUP = re.compile(
     r"image \S+ could not be accessed on a registry|its digest\. Each node"
     r"|possibly leading to|versions of the image"
@@ -86,8 +86,10 @@ def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: b
 def cli_findings(stack: str, lines: Iterable[str], *, inspected: bool) -> Iterator[Finding]:
     """Translate the Docker CLI's warnings. If the files were `inspected`, drop those that a check repeats."""
     for line in lines:
-        found = _LOG_LINE.fullmatch(line.strip())
-        text = (found[1] or found[2] or "").replace('\\"', '"') if found else line.strip()
+        text = line.strip()
+        if logged := _LOG_LINE.fullmatch(text):
+            message = logged["quoted"] or logged["plain"] or ""
+            text = message.replace('\\"', '"')
         repeated = inspected and (is_repeated(text) or text.startswith(_HOST_ADDRESS))
         if not (repeated or _FAILED_LOOKUP.match(text)):
             code = "ignored-setting" if text.lower().startswith("ignoring") else "other"
@@ -104,12 +106,12 @@ def is_repeated(cli_warning: str) -> bool:
 
 def _harmless_keys(node: Node, *, ordered: bool) -> Iterator[str]:
     service = entries(node)
-    yield from service.keys() & SERVICE_KEYS - _SETTINGS.keys() - _CHECKED_ELSEWHERE
+    harmless = SERVICE_KEYS - _SETTINGS.keys() - _CHECKED_ELSEWHERE
+    yield from service.keys() & harmless
     if items(service.get("depends_on")) and not ordered:
         yield "depends_on without conditions"
-    if any(
-        scalar(entries(edge).get("restart")) == "true" for edge in entries(service.get("depends_on")).values()
-    ):
+    dependencies = entries(service.get("depends_on")).values()
+    if any(scalar(entries(dependency).get("restart")) == "true" for dependency in dependencies):
         yield "depends_on.*.restart"
 
 

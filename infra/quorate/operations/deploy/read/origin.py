@@ -29,9 +29,9 @@ def read_origin(table: RequestTable, files: Sequence[str]) -> Origin:
 
 
 def _commit(directory: Path) -> str:
-    found = [os.environ.get(name, "") for name in _CI_VARIABLES]
+    candidates = [os.environ.get(name, "") for name in _CI_VARIABLES]
     with suppress(OSError, ValueError, subprocess.SubprocessError):
         command = ["git", "-C", str(directory), *_DESCRIBE]
         git = subprocess.run(command, capture_output=True, text=True, timeout=_GIT_SECONDS, check=True)
-        found.insert(0, git.stdout.strip())
-    return next(filter(_COMMIT.fullmatch, found), "")
+        candidates.insert(0, git.stdout.strip())
+    return next(filter(_COMMIT.fullmatch, candidates), "")

@@ -19,15 +19,20 @@ def read_offers(table: RequestTable, now: Occupancy) -> list[Offer]:
         return []
     pools = {pool.name: pool for pool in plan.pools}
     offers = []
-    for pool in (pool for pool in plan.autoscaled if pool.name in pools):
+    for pool in plan.autoscaled:
+        if pool.name not in pools:
+            continue
         members = [node for node in now.nodes if node.labels.get(LABEL_POOL) == pool.name and node.ready]
         hold = table.hold(pool.name)
+        room = max(0, pool.maximum - len(members))
+        if hold and hold.until > time.time():
+            room = 0
         offers.append(
             Offer(
                 pool=pool.name,
                 price=pool.smallest.price,
                 templates={zone: node_template(pool, pools[pool.name], zone, members) for zone in pool.zones},
-                room=0 if hold and hold.until > time.time() else max(0, pool.maximum - len(members)),
+                room=room,
                 sizes=Counter(node.zone for node in members),
             )
         )

@@ -2,7 +2,7 @@
 
 
 class RegistryAccess:
-    """This default knows nothing, as `docker stack deploy` does."""
+    """A source of registry logins and built images. Like `docker stack deploy`, this default has none."""
 
     def login(self, _image: str, /) -> str:
         """Return the `X-Registry-Auth` header with which nodes pull an image, or an empty string."""

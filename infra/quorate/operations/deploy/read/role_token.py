@@ -41,7 +41,8 @@ def with_token_files(stack: str, specs: StackSpecs, current: Mapping[str, Raw]) 
 
 def _can_use_token_file(spec: Raw) -> bool:
     """SDKs prefer the file to the variable, so it would override a token of the service's own."""
-    variables = {name: value for name, _, value in (entry.partition("=") for entry in _environment(spec))}
+    assignments = (entry.partition("=") for entry in _environment(spec))
+    variables = {name: value for name, _, value in assignments}
     return (
         LABEL_AWS_ROLE in (spec.get("Labels") or {})
         and variables.get(AUTHORIZATION_VARIABLE) == AUTHORIZATION
@@ -55,8 +56,10 @@ def _is_new_release(spec: Raw, live: Raw | None, lookup_errors: Mapping[str, str
         return True
     image = container_of(spec).get("Image", "")
     running = container_of(live).get("Image", "")
+    running_tag, _, _ = running.partition("@")
     # A service keeps its digest if its tag cannot be looked up.
-    return image != running and not (image in lookup_errors and image == running.partition("@")[0])
+    keeps_digest = image in lookup_errors and image == running_tag
+    return image != running and not keeps_digest
 
 
 def _environment(spec: Raw) -> set[str]:
@@ -70,10 +73,10 @@ def _with_token_file(spec: Raw, config: str) -> Raw:
         "ConfigID": PLACEHOLDER_ID,
         "ConfigName": config,
     }
-    environment = sorted([*(container.get("Env") or ()), f"{TOKEN_FILE_VARIABLE}={TOKEN_FILE}"])
-    return with_container(
-        spec, {"Env": environment, "Configs": [*(container.get("Configs") or ()), reference]}
-    )
+    environment = list(container.get("Env") or ())
+    environment.append(f"{TOKEN_FILE_VARIABLE}={TOKEN_FILE}")
+    configs = container.get("Configs") or ()
+    return with_container(spec, {"Env": sorted(environment), "Configs": [*configs, reference]})
 
 
 def _config_name(stack: str) -> str:

@@ -50,8 +50,10 @@ class SecretSource:
     version: str = ""
 
     def __str__(self) -> str:
-        selected = self.stage or self.version
-        return f"{self.service}:{self.name:.200}" + (f" (version {selected:.80})" if selected else "")
+        text = f"{self.service}:{self.name:.200}"
+        if selected := self.stage or self.version:
+            text += f" (version {selected:.80})"
+        return text
 
 
 class AwsSecrets:
@@ -76,14 +78,15 @@ class AwsSecrets:
         client = self._session.client(source.service, region_name=region, config=CALLS)
         try:
             if source.service == "ssm":
-                return str(
-                    client.get_parameter(Name=source.name, WithDecryption=True)["Parameter"]["Value"]
-                ).encode()
+                response = client.get_parameter(Name=source.name, WithDecryption=True)
+                return str(response["Parameter"]["Value"]).encode()
             selector = {"VersionStage": source.stage, "VersionId": source.version}
             given = {parameter: value for parameter, value in selector.items() if value}
             response = client.get_secret_value(SecretId=source.name, **given)
         except ClientError as error:
-            code, message = (error.response.get("Error", {}).get(key) for key in ("Code", "Message"))
+            details = error.response.get("Error", {})
+            code = details.get("Code")
+            message = details.get("Message")
             if code in _MISSING:
                 raise Failed(f"{source} has no value in {region}. Create it, or correct the label") from error
             if code in _DENIED:
@@ -94,9 +97,9 @@ class AwsSecrets:
             if code in _REJECTED:
                 raise Failed(f"cannot read {source}: AWS returned {code}: {message}") from error
             raise
-        return bytes(
-            response["SecretBinary"] if "SecretBinary" in response else response["SecretString"].encode()
-        )
+        if "SecretBinary" in response:
+            return bytes(response["SecretBinary"])
+        return bytes(response["SecretString"].encode())
 
 
 def read_without_aws(source: SecretSource) -> bytes:
@@ -152,7 +155,8 @@ def _parse_source(label: str) -> SecretSource | None:
     if match := _SOURCE.fullmatch(label):
         service, name, key = match.groups()
         # A secret's name has no colon, and its ARN has six.
-        if service == "ssm" or name.count(":") == (6 if name.startswith("arn:") else 0):
+        expected_colons = 6 if name.startswith("arn:") else 0
+        if service == "ssm" or name.count(":") == expected_colons:
             return SecretSource(service, name, key)
     selector = _ECS_SELECTOR.fullmatch(label)
     if not selector or not _SOURCE.fullmatch(f"secretsmanager:{selector['name']}"):
@@ -180,7 +184,9 @@ def _field(source: SecretSource, key: str, value: bytes) -> bytes:
         )
     if key not in document:
         raise Failed(f"{source} has no key {key!r:.80}. Add it, or correct the label")
-    found = json.dumps(document[key]) if isinstance(document[key], bool) else document[key]
-    if not isinstance(found, str):
+    selected = document[key]
+    if isinstance(selected, bool):
+        selected = json.dumps(selected)
+    if not isinstance(selected, str):
         raise Failed(f"key {key!r:.80} of {source} is null, a list or an object: expected a single value")
-    return found.encode(errors="surrogatepass")
+    return selected.encode(errors="surrogatepass")

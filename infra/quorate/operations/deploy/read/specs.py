@@ -39,7 +39,9 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
     """Convert the files and fill their secrets, or take the specs of a revision without its migrations."""
     findings: list[Finding] = []
     if isinstance(source, Revision):
-        skipped = {*source.migrations, *(request.rules.untouched if request.rules else ())}
+        skipped = set(source.migrations)
+        if request.rules:
+            skipped.update(request.rules.untouched)
         specs = StackSpecs({name: spec for name, spec in source.specs.items() if name not in skipped})
         if not source.converged:
             cause = f"revision {source.number} was not seen to converge, and may be a mix of two releases"
@@ -85,7 +87,8 @@ def _with_role(spec: Raw) -> Raw:
     environment = environment_of(service)
     if not ROLE_NAME.fullmatch(role):
         return spec
-    defined = {entry.partition("=")[0] for entry in environment}
+    assignments = (entry.partition("=") for entry in environment)
+    defined = {name for name, _, _ in assignments}
     added = [f"{name}={value}" for name, value in role_variables(role).items() if name not in defined]
     # Sorted like the Docker CLI's, so that a plain deployment with the same variables restarts nothing.
     return with_container(spec, {"Env": sorted([*environment, *added])}) if added else spec
@@ -94,15 +97,22 @@ def _with_role(spec: Raw) -> Raw:
 def _running_with_role(request: DeployRequest, specs: StackSpecs) -> dict[str, Raw]:
     """Return the present specs of the services that ask for a role."""
     names = [name for name, spec in specs.services.items() if LABEL_AWS_ROLE in (spec.get("Labels") or {})]
-    found = {name: request.ask(partial(StackEngine.service, name=name)) for name in names}
-    return {name: service.spec for name, service in found.items() if service}
+    live = {name: request.ask(partial(StackEngine.service, name=name)) for name in names}
+    return {name: service.spec for name, service in live.items() if service}
 
 
 def _convert(request: DeployRequest, files: ComposeFiles) -> StackSpecs:
     options = ["--with-registry-auth"] if files.with_registry_auth else []
-    run = partial(convert, stack=request.stack, files=files.names, options=options, variables=files.variables)
-    return request.ask(
-        lambda engine: run(
-            engine, meanwhile=partial(request.meanwhile, engine), registry=request.readers.registry
+
+    def run(engine: StackEngine) -> StackSpecs:
+        return convert(
+            engine,
+            stack=request.stack,
+            files=files.names,
+            options=options,
+            variables=files.variables,
+            meanwhile=partial(request.meanwhile, engine),
+            registry=request.readers.registry,
         )
-    )
+
+    return request.ask(run)

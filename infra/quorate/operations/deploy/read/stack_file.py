@@ -50,7 +50,9 @@ def read_version(printed: str) -> str:
 
 def counts_file(stack: str, version: str, counts: Mapping[str, int]) -> str:
     """Return a Compose file that sets only replica counts. Deprecated: merging it can drop ports."""
-    services = {name.removeprefix(f"{stack}_"): {"deploy": {"replicas": n}} for name, n in counts.items()}
+    services = {
+        name.removeprefix(f"{stack}_"): {"deploy": {"replicas": count}} for name, count in counts.items()
+    }
     return json.dumps({"version": version, "services": services})
 
 
@@ -69,10 +71,14 @@ def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
         key: value for key, value in raw.items() if key != "env_file" and not key.startswith(HIDDEN_PREFIX)
     }
     for kind in ("configs", "secrets", "volumes", "networks"):
-        used = [entry if isinstance(entry, str) else entry.get("source") for entry in raw.get(kind) or ()]
-        defined = [(document.get(kind) or {}).get(name) or {} for name in used]
-        if used:
-            settings[kind] = [raw[kind], [{**name, "file": None} for name in defined]]
+        references = raw.get(kind)
+        if not references:
+            continue
+        names = [entry if isinstance(entry, str) else entry.get("source") for entry in references]
+        section = document.get(kind) or {}
+        definitions = [section.get(name) or {} for name in names]
+        without_paths = [{**definition, "file": None} for definition in definitions]
+        settings[kind] = [references, without_paths]
     return {
         path: hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
         for path, value in by_path(settings).items()

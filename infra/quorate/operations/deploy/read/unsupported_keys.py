@@ -87,8 +87,9 @@ def invalid_definitions(
     stack: str, documents: Sequence[ComposeDocument], *, rejected: bool
 ) -> Iterator[Finding]:
     """Find what no Docker CLI can deploy. Keys count only if it `rejected` the files: it may be newer."""
-    for document in documents if rejected else ():
-        yield from _unsupported_keys(stack, document, document.root, "", ())
+    if rejected:
+        for document in documents:
+            yield from _unsupported_keys(stack, document, document.root, pattern="", path=())
     if any(document.error for document in documents):
         return
     for name, nodes in _merged(documents, "services").items():
@@ -127,18 +128,26 @@ def _unsupported_keys(
     has_names = f"{pattern}.*" in SUPPORTED_KEYS
     if not (supported or has_names):
         return
-    for key, value in (pair for item in items(node) or [node] for pair in pairs(item)):
+    maps = items(node) or [node]  # A list of maps, or a single one.
+    settings = [pair for item in maps for pair in pairs(item)]
+    for key, value in settings:
         name = scalar(key)
-        inner = f"{pattern}.{'*' if has_names else name}".lstrip(".")
+        segment = "*" if has_names else name
+        inner = f"{pattern}.{segment}".lstrip(".")
         if has_names or name in supported:
             yield from _unsupported_keys(stack, document, value, inner, (*path, name))
         elif not name.startswith("x-"):
-            subject = f"{stack}_{path[1]}" if path else stack
-            cause = f"{subject:.80}: Swarm does not support `{'.'.join((*path[2:], name)):.80}`"
+            subject = stack
+            setting = name
+            if path:
+                _section, owner, *parents = path
+                subject = f"{stack}_{owner}"
+                setting = ".".join([*parents, name])
+            cause = f"{subject:.80}: Swarm does not support `{setting:.80}`"
             remedy = REPLACEMENTS.get(inner) or _guess(name, supported)
             yield Finding("unsupported-key", subject, cause, remedy, document.name, key.start_mark.line + 1)
 
 
 def _guess(key: str, supported: Sequence[str]) -> str:
-    similar = get_close_matches(key[:80], supported, 1, 0.8)
+    similar = get_close_matches(key[:80], supported, n=1, cutoff=0.8)
     return f"Correct it to `{similar[0]}`, or remove it" if similar else "Remove it. Swarm has no equivalent"

@@ -9,25 +9,28 @@ from quorate.contract.volume_options import DRIVER
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 from quorate.swarm.state.services import Raw
 
-_SIZE = re.compile(r"([0-9]{1,9}) ?([gt])i?b?", re.IGNORECASE | re.ASCII)
+_SIZE = re.compile(r"(?P<number>[0-9]{1,9}) ?(?P<unit>[gt])i?b?", re.IGNORECASE | re.ASCII)
 """Units are binary, as for every other size in a Compose file."""
+_GIB_PER_UNIT = {"g": 1, "t": 1024}
 
 
 def with_plain_sizes(specs: StackSpecs) -> StackSpecs:
     """Remove the unit from each size. Any other text is left for the checks to refuse."""
-    converted = {
-        name: with_container(spec, {"Mounts": [_with_plain_size(mount) for mount in mounts]})
-        for name, spec in specs.services.items()
-        if (mounts := container_of(spec).get("Mounts"))
-    }
+    converted = {}
+    for name, spec in specs.services.items():
+        if mounts := container_of(spec).get("Mounts"):
+            converted[name] = with_container(spec, {"Mounts": [_with_plain_size(mount) for mount in mounts]})
     return replace(specs, services={**specs.services, **converted})
 
 
 def _with_plain_size(mount: Raw) -> Raw:
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
     options = driver.get("Options") or {}
-    if driver.get("Name") != DRIVER or not (size := _SIZE.fullmatch(options.get("size", ""))):
+    if driver.get("Name") != DRIVER:
         return mount
-    gib = int(size[1]) * (1024 if size[2] in "tT" else 1)
+    size = _SIZE.fullmatch(options.get("size", ""))
+    if not size:
+        return mount
+    gib = int(size["number"]) * _GIB_PER_UNIT[size["unit"].lower()]
     driver = {**driver, "Options": {**options, "size": str(gib)}}
     return {**mount, "VolumeOptions": {**mount["VolumeOptions"], "DriverConfig": driver}}

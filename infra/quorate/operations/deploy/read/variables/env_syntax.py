@@ -53,24 +53,25 @@ class Statement:
         if not self.separator:
             return variables.get(self.key)
         if self.quote == "'":
-            return re.sub(r"(?s)\\.", lambda escape: "'" if escape[0] == r"\'" else escape[0], self.text)
+            return re.sub(r"(?s)\\.", _unescape_single_quote, self.text)
         if self.quote:
             return compose_value(_ESCAPE.sub(_unescape, self.text), variables, on_unset)
-        return compose_value(self.text.lstrip(_BLANKS).partition(" #")[0].rstrip(), variables, on_unset)
+        without_comment, _, _ = self.text.lstrip(_BLANKS).partition(" #")
+        return compose_value(without_comment.rstrip(), variables, on_unset)
 
 
 def statements(text: str) -> Iterator[Statement]:
     """Yield all but the blank lines and comments, in linear time."""
     line = 1
     position = 0
-    for found in _STATEMENT.finditer(text):
-        line += text.count("\n", position, found.start())
-        position = found.start()
-        if found["key"] or found["separator"] or found["unexpected"]:
-            is_valid = bool(found["key"]) and not found["unexpected"] and "\0" not in found[0]
-            value = found["quoted"] or found["plain"] or ""
+    for match in _STATEMENT.finditer(text):
+        line += text.count("\n", position, match.start())
+        position = match.start()
+        if match["key"] or match["separator"] or match["unexpected"]:
+            is_valid = bool(match["key"]) and not match["unexpected"] and "\0" not in match[0]
+            value = match["quoted"] or match["plain"] or ""
             yield Statement(
-                line, found["key"], found["separator"] or "", found["quote"] or "", value, is_valid
+                line, match["key"], match["separator"] or "", match["quote"] or "", value, is_valid
             )
 
 
@@ -81,16 +82,22 @@ def compose_assignments(text: str, variables: Mapping[str, str]) -> Iterator[tup
     """
     size = 0
     for statement in statements(text):
+        is_valid = statement.is_valid and bool(_COMPOSE_NAME.fullmatch(statement.key))
         try:
-            is_valid = statement.is_valid and _COMPOSE_NAME.fullmatch(statement.key)
             value = statement.compose_value(variables) if is_valid else None
         except InvalidValue:
-            is_valid = value = None
-        if (size := size + len(value or "")) > MAX_CHARACTERS:
+            is_valid = False
+            value = None
+        size += len(value or "")
+        if size > MAX_CHARACTERS:
             yield statement, None
             return
         if value is not None or not is_valid:
             yield statement, value
+
+
+def _unescape_single_quote(escape: re.Match[str]) -> str:
+    return "'" if escape[0] == r"\'" else escape[0]
 
 
 def _unescape(escape: re.Match[str]) -> str:
@@ -100,4 +107,6 @@ def _unescape(escape: re.Match[str]) -> str:
         return f"\\{escape['digits']}"
     if escape["character"] == "$":
         return "$$"
-    return codecs.decode(escape[0], "unicode-escape") if escape["character"] in 'abfnrtv"\\' else escape[0]
+    if escape["character"] in 'abfnrtv"\\':
+        return codecs.decode(escape[0], "unicode-escape")
+    return escape[0]

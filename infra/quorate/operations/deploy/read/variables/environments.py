@@ -56,41 +56,47 @@ def environment_findings(
     for document in documents:
         for name, node in document.section("services").items():
             definitions.setdefault(f"{stack}_{name}", []).append((document.name, node))
-    found: dict[tuple[str, str, int], Finding] = {}
+    findings: dict[tuple[str, str, int], Finding] = {}
     for service in sorted(definitions.keys() & specs.keys()):
         assignments = (entry.partition("=") for entry in container_of(specs[service]).get("Env") or ())
         deployed = {name: value for name, separator, value in assignments if separator}
         for finding in _compare(service, definitions[service], deployed, sources):
-            found.setdefault((finding.cause, finding.file, finding.line), finding)
-    return list(found.values())
+            findings.setdefault((finding.cause, finding.file, finding.line), finding)
+    return list(findings.values())
 
 
 def _compare(
     service: str, nodes: Sequence[tuple[str, Node]], deployed: Mapping[str, str], sources: VariableSources
 ) -> Iterator[Finding]:
-    own = {name: definition for file, node in nodes for name, definition in _environment(file, node, sources)}
-    values = {name: definition.value for name, definition in own.items() if definition.value is not None}
+    inline: dict[str, _Definition] = {}
+    for compose_file, node in nodes:
+        inline.update(_environment(compose_file, node, sources))
+    values = {name: definition.value for name, definition in inline.items() if definition.value is not None}
     in_files: dict[str, _Definition] = {}
     file_values: dict[str, str] = {}
     known = ChainMap(dict(sources.compose), values, file_values)
     paths = dict.fromkeys(entry for _, node in nodes for entry in env_file_entries(node))
-    for file in (sources.env_files[path] for path in paths if path in sources.env_files):
+    env_files = [sources.env_files[path] for path in paths if path in sources.env_files]
+    for file in env_files:
         for statement, value in compose_assignments(file.text, known):
             if value is None:
                 cause = "Docker Compose cannot read this line of an env_file, so its value may be wrong"
                 yield Finding("env-file", service, cause, _REWRITE, file.name, statement.line)
                 continue
             file_values[statement.key] = value
-            in_files[statement.key] = _Definition(value, file.name, statement.line, not statement.separator)
-    for name, definition in (in_files | own).items():
+            in_files[statement.key] = _Definition(
+                value, file.name, statement.line, is_inherited=not statement.separator
+            )
+    for name, definition in (in_files | inline).items():
         # The parsed Compose file has blanks instead of tabs, and not Docker's spelling of a number.
         actual = deployed.get(name)
-        if name in own and actual is not None and definition.value is not None:
+        if name in inline and actual is not None and definition.value is not None:
             is_same = actual.replace("\t", " ") == definition.value.replace("\t", " ")
-            if is_same or not (definition.is_text or name in in_files):
+            is_comparable = definition.is_text or name in in_files
+            if is_same or not is_comparable:
                 continue
         if actual != definition.value:
-            finding = _explain(service, name, definition, actual, sources, in_file=name not in own)
+            finding = _explain(service, name, definition, actual, sources, in_file=name not in inline)
             yield replace(finding, file=definition.file, line=definition.line)
 
 
@@ -120,10 +126,13 @@ def _environment(file: str, service: Node, sources: VariableSources) -> Iterator
     environment = entries(service).get("environment")
 
     def define(name: str, value: str | None, node: Node) -> tuple[str, _Definition]:
-        expected = sources.compose.get(name) if value is None else value
-        is_number = isinstance(node, ScalarNode) and not node.style and _NUMBER.fullmatch(node.value)
-        is_text = value is None or (node.tag.endswith(":str") and not is_number)
-        return name, _Definition(expected, file, node.start_mark.line + 1, value is None, is_text)
+        line = node.start_mark.line + 1
+        if value is None:
+            return name, _Definition(sources.compose.get(name), file, line, is_inherited=True)
+        is_unquoted = isinstance(node, ScalarNode) and not node.style
+        is_number = is_unquoted and bool(_NUMBER.fullmatch(node.value))
+        is_text = node.tag.endswith(":str") and not is_number
+        return name, _Definition(value, file, line, is_text=is_text)
 
     for name, node in entries(environment).items():
         try:

@@ -53,12 +53,13 @@ def expression_findings(
     stack: str, documents: Sequence[ComposeDocument], sources: VariableSources
 ) -> list[Finding]:
     """Return the findings of all files. An unset variable is reported at its first use."""
-    found: dict[object, Finding] = {}
+    findings: dict[object, Finding] = {}
     for document in documents:
         for expression in _expressions(stack, document):
             for finding in _compare(expression, sources):
-                found.setdefault(finding if finding.code == "variable-misread" else finding.cause, finding)
-    return list(found.values())
+                key = finding if finding.code == "variable-misread" else finding.cause
+                findings.setdefault(key, finding)
+    return list(findings.values())
 
 
 def unread_variable(name: str, subject: str, sources: VariableSources) -> Finding:
@@ -77,7 +78,7 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
     setting = expression.setting
     unset = list[tuple[str, bool]]()
     try:
-        expected = compose_value(text, sources.compose, lambda *variable: unset.append(variable))
+        expected = compose_value(text, sources.compose, lambda name, braced: unset.append((name, braced)))
     except MissingVariable as missing:
         # The Docker CLI overlooks this if the message has a hyphen, or if another variable follows.
         yield expression.finding("variable-unset", f"{setting} {missing}", _SET_IT)
@@ -86,11 +87,9 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
         expected = None
     for name, is_braced in dict.fromkeys(unset):
         # A name without braces may be the rest of a password, such as pa$sword.
-        cause = (
-            f"variable {name:.80} is not set, so it becomes an empty string"
-            if is_braced
-            else f"a $ in {setting} starts a variable that is not set, so the word after it is dropped"
-        )
+        cause = f"a $ in {setting} starts a variable that is not set, so the word after it is dropped"
+        if is_braced:
+            cause = f"variable {name:.80} is not set, so it becomes an empty string"
         yield expression.finding("variable-unset", cause, _SET_IT)
     deployed = _result(docker_value, text, sources.docker)
     if expected is not None and deployed == expected:
@@ -102,12 +101,12 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
                 finding = unread_variable(name, expression.subject, sources)
                 yield replace(finding, file=expression.file, line=expression.line)
     if expected is None or with_same_variables != deployed:
-        remedy = next(remedy for pattern, remedy in _REWRITES if re.search(pattern, text.replace("$$", "")))
-        cause = (
-            f"{setting} has a $ that the Docker CLI cannot interpolate"
-            if deployed is None
-            else f"the Docker CLI gives {setting} another value than Docker Compose would"
-        )
+        without_escapes = text.replace("$$", "")
+        remedy = next(remedy for pattern, remedy in _REWRITES if re.search(pattern, without_escapes))
+        if deployed is None:
+            cause = f"{setting} has a $ that the Docker CLI cannot interpolate"
+        else:
+            cause = f"the Docker CLI gives {setting} another value than Docker Compose would"
         yield expression.finding("variable-misread", cause, remedy)
 
 
@@ -122,12 +121,13 @@ def _result(
 
 def _expressions(stack: str, document: ComposeDocument) -> Iterator[_Expression]:
     """Yield each one that affects the stack, in the order of the file. An aliased one is yielded once."""
-    pending: list[tuple[Node, str, str, str]] = [
-        (node, key, f"{stack}_{name}", f"{stack}_{name}")
-        for name, service in document.section("services").items()
-        for key, node in entries(service).items()
-        if not key.startswith(_NOT_CONVERTED)
-    ]
+    # Each entry has a node, its path, the subject of its findings, and the service that owns it, if any.
+    pending: list[tuple[Node, str, str, str]] = []
+    for name, definition in document.section("services").items():
+        service = f"{stack}_{name}"
+        for key, node in entries(definition).items():
+            if not key.startswith(_NOT_CONVERTED):
+                pending.append((node, key, service, service))
     pending += [(node, key, stack, "") for key, node in entries(document.root).items() if key in _SECTIONS]
     pending.reverse()
     visited: set[Node] = set()
@@ -140,7 +140,8 @@ def _expressions(stack: str, document: ComposeDocument) -> Iterator[_Expression]
         children += [(child, path) for child in items(node)]
         pending += [(child, child_path, subject, owner) for child, child_path in reversed(children)]
         if isinstance(node, ScalarNode) and "$" in node.value:
-            if path == "environment" and (key := re.match(rf"({NAME.pattern})=", node.value)):
-                path = f"{path}.{key[1]}"
+            assignment = re.match(rf"(?P<name>{NAME.pattern})=", node.value)
+            if path == "environment" and assignment:
+                path = f"{path}.{assignment['name']}"
             setting = f"{path:.160} of {owner:.80}" if owner else f"{path:.160}"
             yield _Expression(node.value, setting, subject, document.name, node.start_mark.line + 1)

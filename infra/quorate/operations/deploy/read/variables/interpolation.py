@@ -52,7 +52,8 @@ def _joined(parts: Iterable[str]) -> str:
     size = 0
     for part in parts:
         kept.append(part)
-        if (size := size + len(part)) > MAX_CHARACTERS:
+        size += len(part)
+        if size > MAX_CHARACTERS:
             raise InvalidValue(f"exceeds {MAX_CHARACTERS:,} characters")
     return "".join(kept)
 
@@ -61,12 +62,12 @@ def _compose_parts(text: str, variables: Mapping[str, str], on_unset: OnUnset, d
     if depth > MAX_DEPTH:
         raise InvalidValue(f"nests more than {MAX_DEPTH} defaults")
     position = 0
-    while found := _COMPOSE.search(text, position):
-        yield text[position : found.start()]
-        position = found.end()
-        name = found["bare"] or found["name"]
-        operator = found["operator"]
-        if found[0] == "$$":
+    while match := _COMPOSE.search(text, position):
+        yield text[position : match.start()]
+        position = match.end()
+        name = match["bare"] or match["name"]
+        operator = match["operator"]
+        if match[0] == "$$":
             yield "$"
         elif not name:
             raise _invalid()
@@ -77,7 +78,9 @@ def _compose_parts(text: str, variables: Mapping[str, str], on_unset: OnUnset, d
         else:
             end = _closing_brace(text, position)
             is_set = _is_set(variables, name, operator)
-            if operator.endswith("+" if is_set else "-"):
+            uses_alternative = operator.endswith("+") and is_set
+            uses_default = operator.endswith("-") and not is_set
+            if uses_alternative or uses_default:
                 yield from _compose_parts(text[position:end], variables, on_unset, depth + 1)
             elif operator.endswith("?") and not is_set:
                 raise _required(name)
@@ -95,27 +98,35 @@ def _closing_brace(text: str, start: int) -> int:
         if brace[0] == "\n":
             end = brace.start()
             break
-        depth += -1 if brace[0] == "}" else 1
+        if brace[0] == "}":
+            depth -= 1
+        else:
+            depth += 1
         if depth == 0:
             return brace.start()
-    if (last := text.rfind("}", start, end)) < 0:
+    last = text.rfind("}", start, end)
+    if last < 0:
         raise _invalid()
     return last
 
 
 def _docker_parts(text: str, variables: Mapping[str, str]) -> Iterator[str]:
     position = 0
-    for found in _DOCKER.finditer(text):
-        yield text[position : found.start()]
-        position = found.end()
-        if found[0] == "$$":
+    for match in _DOCKER.finditer(text):
+        yield text[position : match.start()]
+        position = match.end()
+        if match[0] == "$$":
             yield "$"
             continue
-        if not (body := found["bare"] or found["braced"]):
+        body = match["bare"] or match["braced"]
+        if not body:
             raise _invalid()
         operator = next((other for other in _DOCKER_OPERATORS if other in body), "")
-        name, _, argument = body.partition(operator) if operator else (body, "", "")
-        if not operator or _is_set(variables, name, operator):
+        if not operator:
+            yield variables.get(body, "")
+            continue
+        name, _, argument = body.partition(operator)
+        if _is_set(variables, name, operator):
             yield variables.get(name, "")
         elif operator.endswith("-"):
             yield argument

@@ -70,14 +70,16 @@ def read_sources(
 def env_file_entries(service: Node | None) -> list[str]:
     """Return the entries of a service's `env_file`, as they were written."""
     node = entries(service).get("env_file")
-    return [text for entry in items(node) or [node] if (text := scalar(entry))]
+    paths = items(node) or [node]  # A list of paths, or a single one.
+    return [scalar(path) for path in paths if scalar(path)]
 
 
 def _env_files(
     documents: Sequence[ComposeDocument], directory: Path, variables: Mapping[str, str]
 ) -> Iterator[tuple[str, EnvFile]]:
     services = (service for document in documents for service in document.section("services").values())
-    for entry in dict.fromkeys(entry for service in services for entry in env_file_entries(service)):
+    written = [entry for service in services for entry in env_file_entries(service)]
+    for entry in dict.fromkeys(written):
         try:
             path = directory / docker_value(entry, variables)
         except InvalidValue:
