@@ -26,7 +26,8 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 LABEL_VERSION_OF = "quorate.version-of"
 SUFFIX_LENGTH = 12
-PREFIX_LENGTH = 64 - 1 - SUFFIX_LENGTH
+_MAX_NAME_LENGTH = 64
+PREFIX_LENGTH = _MAX_NAME_LENGTH - len("-") - SUFFIX_LENGTH
 
 
 def with_content_names(
@@ -41,7 +42,8 @@ def with_content_names(
             if spec.get("Driver") or (only_sourced and LABEL_SOURCE not in spec["Labels"]):
                 versions[name] = spec
                 continue
-            new = names[kind, name] = _name(engine, kind, spec, existing[kind].values())
+            new = _name(engine, kind, spec, existing[kind].values())
+            names[kind, name] = new
             versions[new] = {**spec, "Name": new, "Labels": {**spec["Labels"], LABEL_VERSION_OF: name}}
         objects[kind] = versions
     services = {
@@ -53,22 +55,23 @@ def with_content_names(
 
 def unused_versions(stack: str, existing: Objects, services: Iterable[Raw]) -> list[tuple[str, str]]:
     """Return the kind and name of the stack's versions that none of these service specs refers to."""
-    used = {(kind, name) for spec in services for kind in FILE_KINDS for name in referenced(spec, kind)}
-    return [
-        (kind, name)
-        for kind in FILE_KINDS
-        for name, raw in existing[kind].items()
-        if LABEL_VERSION_OF in _labels(raw)
-        and _labels(raw).get(LABEL_STACK) == stack
-        and (kind, name) not in used
-    ]
+    specs = list(services)
+    unused = []
+    for kind in FILE_KINDS:
+        used = {name for spec in specs for name in referenced(spec, kind)}
+        for name, raw in existing[kind].items():
+            labels = _labels(raw)
+            if LABEL_VERSION_OF in labels and labels.get(LABEL_STACK) == stack and name not in used:
+                unused.append((kind, name))
+    return unused
 
 
 def _name(engine: StackEngine, kind: str, spec: Raw, existing: Iterable[Raw]) -> str:
     prefix = spec["Name"][:PREFIX_LENGTH]
     if kind == "config":
         content = json.dumps([spec["Name"], spec.get("Data"), spec.get("Templating")])
-        return f"{prefix}-{hashlib.sha256(content.encode()).hexdigest()[:SUFFIX_LENGTH]}"
+        digest = hashlib.sha256(content.encode()).hexdigest()
+        return f"{prefix}-{digest[:SUFFIX_LENGTH]}"
     for raw in sorted(existing, key=lambda raw: str(raw["CreatedAt"]), reverse=True):
         if (
             _labels(raw).get(LABEL_VERSION_OF) == spec["Name"]

@@ -100,12 +100,14 @@ def sharing_problems(
     known: KnownData, arriving: Sequence[SwarmService], staying: Sequence[SwarmService]
 ) -> Iterator[Finding]:
     """Refuse two running services on one volume. `staying` are the services that are not deployed now."""
-    users = {
-        name: other.name for other in staying if other.replicas != 0 for name in known.durable_names(other)
-    }
-    for service in (service for service in arriving if service.replicas != 0):
+    running = [other for other in staying if other.replicas != 0]
+    users = {name: other.name for other in running for name in known.durable_names(other)}
+    for service in arriving:
+        if service.replicas == 0:
+            continue
         for name in known.durable_names(service):
-            if (other := users.setdefault(name, service.name)) != service.name:
+            other = users.setdefault(name, service.name)
+            if other != service.name:
                 cause = (
                     f"{service.name} and {other} both mount durable volume {name}, which serves "
                     f"one task at a time"
@@ -126,15 +128,16 @@ def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Itera
         existing = {volume.name for volume in known.registry.volumes if known.registry.active(volume.name)}
     existing |= {name for service in arriving for name in known.durable_names(service)}
     for service in arriving:
-        for name in sorted(existing & known.other_names(service).keys())[:1]:
+        if without_driver := existing & known.other_names(service).keys():
+            name = min(without_driver)
             volume = known.registry.active(name) if known.registry else None
+            size = volume.options.size if volume else "GIB"
             cause = (
                 f"{service.name} mounts durable volume {name} without its driver, and could start on an "
                 "empty local volume"
             )
             remedy = (
-                f"Deploy a file that defines it with `driver: {DRIVER}` and "
-                f"`driver_opts: {{size: {volume.options.size if volume else 'GIB'}}}`"
+                f"Deploy a file that defines it with `driver: {DRIVER}` and `driver_opts: {{size: {size}}}`"
             )
             yield Finding("volume-driver-missing", service.name, cause, remedy)
 
@@ -143,16 +146,20 @@ def data_problems(known: KnownData, service: SwarmService) -> Iterator[Finding]:
     """Refuse a volume that a command is changing, or whose blank replacement would hide existing data."""
     registry = known.registry or VolumeRegistry(0)
     operation = registry.operation
-    busy = operation and not operation.finished and operation.request.kind in {"restore", "move", "import"}
     durable = known.durable_names(service)
-    if busy and operation and operation.request.name in {*durable, *known.other_names(service)}:
-        command = f"quorate cluster volume {operation.request.kind} {operation.request.name}"
-        cause = f"{service.name} cannot be deployed during `{command}`"
-        yield Finding("volume-busy", service.name, cause, "Wait until it has finished")
-        return
+    if operation and not operation.finished:
+        request = operation.request
+        is_mounted = request.name in durable or request.name in known.other_names(service)
+        if is_mounted and request.kind in {"restore", "move", "import"}:
+            command = f"quorate cluster volume {request.kind} {request.name}"
+            cause = f"{service.name} cannot be deployed during `{command}`"
+            yield Finding("volume-busy", service.name, cause, "Wait until it has finished")
+            return
     # A node may not have reported a new local volume yet.
     local = {name: other.name for other in known.services for name in known.other_names(other)}
-    for name in (name for name in durable if registry.active(name) is None):
+    for name in durable:
+        if registry.active(name) is not None:
+            continue
         holders = known.local_holders(name) if known.registry else []
         if holders or name in local:
             place = f"on {', '.join(holders)}" if holders else f"of service {local[name]}"

@@ -66,20 +66,24 @@ def plan_volumes(
         advice = "Set `durableVolumes: true`, then run `pulumi up` and `quorate cluster upgrade`"
         cause = "{} has a durable volume, but the cluster does not enable them"
         return StackVolumes(
-            findings=[Finding("volumes-disabled", s.name, cause.format(s.name), advice) for s in durable]
+            findings=[
+                Finding("volumes-disabled", service.name, cause.format(service.name), advice)
+                for service in durable
+            ]
         )
     services = [service for service in engine.services() if not service.run_of]  # a job stands for its runs
     known = KnownData(facts.registry, facts.inventories, services, before.tasks)
-    gone = {*specs, *(ids if prune else ())}
+    removed = ids.keys() - specs.keys() if prune else set()
+    staying = [service for service in services if service.name not in specs and service.name not in removed]
     result = StackVolumes()
     result.findings += (problem for service in durable for problem in spec_problems(service))
-    result.findings += sharing_problems(known, durable, [s for s in known.services if s.name not in gone])
+    result.findings += sharing_problems(known, durable, staying)
     result.findings += driver_problems(known, arriving)
     result.findings += (problem for service in arriving for problem in data_problems(known, service))
     if durable and not result.findings:
         planner = _Planner(known, facts.plan, engine.occupancy(), result, rollback)
         unplaced = [service for service in durable if planner.use_known_zone(service)]
-        planner.choose_zones(unplaced, durable, gone - specs.keys())
+        planner.choose_zones(unplaced, durable, removed)
     return result
 
 
@@ -93,18 +97,19 @@ class _Planner:
 
     def use_known_zone(self, service: SwarmService) -> bool:
         """Record the zone that the volumes or the user require. Return whether any zone would do."""
-        zones = {
-            name: zone
-            for name, mount in self.known.durable_names(service).items()
-            if (zone := self._zone_of(service, name, parse_options(mount.options)))
-        }
+        zones = {}
+        for name, mount in self.known.durable_names(service).items():
+            if volume_zone := self._zone_of(service, name, parse_options(mount.options)):
+                zones[name] = volume_zone
         live = next((other for other in self.known.services if other.name == service.name), None)
         # Its volumes may not be registered yet.
         current = live.labels.get(LABEL_ZONE_PIN, "") if live else ""
-        zone = next(iter(zones.values()), "") or required_zone(service.spec) or current
+        first_volume_zone = next(iter(zones.values()), "")
+        zone = first_volume_zone or required_zone(service.spec) or current
         if self.known.registry is None:
             # Its volumes may exist in any zone, and the option `zone` is outdated after a move.
             zone = current
+        excluding = excluding_constraints(service.spec, zone) if zone else ()
         if len(set(zones.values())) > 1:
             places = ", ".join(f"{name} in {zone}" for name, zone in zones.items())
             advice = "Use `quorate cluster volume move`, or define one service for each zone"
@@ -114,7 +119,7 @@ class _Planner:
             self._refuse(
                 service, f"needs zone {zone}, but the cluster has {', '.join(self.plan.zones)}", advice
             )
-        elif zone and (excluding := excluding_constraints(service.spec, zone)):
+        elif excluding:
             advice = "Remove that, or run `quorate cluster volume move` first"
             self._refuse(service, f"has its volume in {zone}, but requires {' and '.join(excluding)}", advice)
         elif zone:
@@ -167,8 +172,9 @@ class _Planner:
         self, unplaced: Sequence[SwarmService], durable: Sequence[SwarmService], removed: Set[str]
     ) -> None:
         """Give each service a zone that fits it: where it runs, or else one with a second node to move to."""
+        if not unplaced:
+            return
         zones = self.result.zones
-        zone_of = {node.id: node.zone for node in self.now.nodes}
 
         def place(now: Occupancy, service: SwarmService, zone: str) -> tuple[Occupancy, bool]:
             arriving = read_service({"ID": service.name, "Spec": with_volume_zone(service.spec, zone)})
@@ -176,19 +182,37 @@ class _Planner:
             return after, all(outcome.fits for outcome in outcomes if outcome.service == service.name)
 
         now = self.now
-        for service in (service for service in durable if unplaced and service.name in zones):
-            now, _ = place(now, service, zones[service.name])
+        for service in durable:
+            if service.name in zones:
+                now, _ = place(now, service, zones[service.name])
         for service in unplaced:
-            demands = read_service({"ID": service.name, "Spec": service.spec})
-            nodes = Counter(node.zone for node in now.nodes if node.zone and suits(node, demands))
-            running = {zone_of.get(task.node) for task in now.tasks if task.service == service.id}
-            used = Counter(zones.values())
-            ranked = sorted((zone not in running, nodes[zone] < 2, used[zone], zone) for zone in nodes)
+            ranked = self._ranked_zones(service, now)
+            if not ranked:
+                continue
             # If none fits, the first zone makes the capacity check report it.
-            fitting = (zone for *_, zone in ranked if place(now, service, zone)[1])
-            if zone := next(fitting, ranked[0][-1] if ranked else ""):
-                zones[service.name] = zone
-                now, _ = place(now, service, zone)
+            chosen = ranked[0]
+            for zone in ranked:
+                _, fits = place(now, service, zone)
+                if fits:
+                    chosen = zone
+                    break
+            zones[service.name] = chosen
+            now, _ = place(now, service, chosen)
+
+    def _ranked_zones(self, service: SwarmService, now: Occupancy) -> list[str]:
+        """Return the zones that have a suitable node, the best first."""
+        zone_of = {node.id: node.zone for node in self.now.nodes}
+        demands = read_service({"ID": service.name, "Spec": service.spec})
+        nodes = Counter(node.zone for node in now.nodes if node.zone and suits(node, demands))
+        running = {zone_of.get(task.node) for task in now.tasks if task.service == service.id}
+        durable_services = Counter(self.result.zones.values())
+
+        def drawbacks(zone: str) -> tuple[bool, bool, int, str]:
+            has_to_move = zone not in running
+            lacks_second_node = nodes[zone] < 2
+            return has_to_move, lacks_second_node, durable_services[zone], zone
+
+        return sorted(nodes, key=drawbacks)
 
     def _refuse(self, service: SwarmService, reason: str, remedy: str) -> None:
         self.result.findings.append(Finding("volume-zone", service.name, f"{service.name} {reason}", remedy))

@@ -31,7 +31,11 @@ class FollowedPins:
     findings: list[Finding] = field(default_factory=list)
 
     def constrain(self, specs: Mapping[str, Raw]) -> dict[str, Raw]:
-        return {name: with_followed_pin(spec, *self.homes.get(name, ())) for name, spec in specs.items()}
+        constrained = {}
+        for name, spec in specs.items():
+            owner, instance = self.homes.get(name, ("", ""))
+            constrained[name] = with_followed_pin(spec, owner, instance)
+        return constrained
 
 
 def plan_followed_pins(
@@ -43,37 +47,42 @@ def plan_followed_pins(
     networks: Mapping[str, Raw],
     rollback: bool,
 ) -> FollowedPins:
-    """`specs` already have their own pins."""
+    """Choose the home that each job and migration follows. `specs` already have their own pins."""
     result = FollowedPins()
     services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.items())]
     work = [
-        s for s in services if runs_to_completion(s, migrations) and local_sources(s.spec) and not s.is_global
+        service
+        for service in services
+        if runs_to_completion(service, migrations) and local_sources(service.spec) and not service.is_global
     ]
-    others = [service for service in engine.services() if service.name not in specs] if work else []
+    if not work:
+        return result
+    others = [service for service in engine.services() if service.name not in specs]
     existing = {service.name: service for service in before.services}
     for service in work:
-        live = existing.get(service.name)
-        if live and not _will_run(service, live, before, networks, rollback=rollback):
-            # A change of its placement could run it again.
-            result.homes |= {service.name: home} if any(home := followed_pin(live.spec)) else {}
-            continue
-        may_serve = live and not (
-            service.is_job or service.name in migrations or any(followed_pin(live.spec))
-        )
-        if live and may_serve and _is_running(live, before):
-            continue  # It may be a server with its own data.
+        if live := existing.get(service.name):
+            owner, instance = followed_pin(live.spec)
+            follows_pin = bool(owner or instance)
+            if not _will_run(service, live, before, networks, rollback=rollback):
+                # A change of its placement could run it again.
+                if follows_pin:
+                    result.homes[service.name] = owner, instance
+                continue
+            may_serve = not (service.is_job or service.name in migrations or follows_pin)
+            if may_serve and _is_running(live, before):
+                continue  # It may be a server with its own data.
         # Services that keep running own the data, and those of this stack have the most recent pins.
         lasting = [other for other in services if other not in work]
         homes = _homes(service, lasting) or _homes(service, others) or _homes(service, work)
-        if own := pin_of(service.spec):
-            homes.setdefault(own.value, service.name)
+        if own_pin := pin_of(service.spec):
+            homes.setdefault(own_pin.value, service.name)
         if len(homes) > 1:
             places = " and ".join(f"{owner} on {instance}" for instance, owner in homes.items())
             cause = f"{service.name} needs the local data of {places}, but a task runs on one node"
             remedy = "Move them to one node with `quorate cluster pin`, after copying the data"
             result.findings.append(Finding("pin-split", service.name, cause, remedy))
-        elif homes and not own:
-            ((instance, owner),) = homes.items()
+        elif homes and not own_pin:
+            instance, owner = homes.popitem()
             result.homes[service.name] = owner, instance
     return result
 
@@ -99,11 +108,12 @@ def shareable_sources(spec: Raw) -> set[str]:
 def _homes(service: SwarmService, owners: Sequence[SwarmService]) -> dict[str, str]:
     """Return the name of a pinned service for each instance that has data which `service` mounts."""
     sources = shareable_sources(service.spec)
-    return {
-        pin.value: owner.name
-        for owner in owners
-        if (pin := pin_of(owner.spec)) and not sources.isdisjoint(named_mounts(owner))
-    }
+    homes = {}
+    for owner in owners:
+        pin = pin_of(owner.spec)
+        if pin and sources.intersection(named_mounts(owner)):
+            homes[pin.value] = owner.name
+    return homes
 
 
 def _is_running(live: SwarmService, before: StackState) -> bool:
@@ -120,6 +130,6 @@ def _will_run(
 ) -> bool:
     if schedule_of(service) or (service.is_job and not rollback):
         return True
-    return not finished_slots(live, before.tasks_of(live)) or replaces_tasks(
-        service.spec, live.spec, networks
-    )
+    if not finished_slots(live, before.tasks_of(live)):
+        return True
+    return replaces_tasks(service.spec, live.spec, networks)

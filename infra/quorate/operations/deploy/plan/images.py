@@ -15,6 +15,8 @@ _MISSING = re.compile(r"^404 |manifest unknown|name unknown", re.IGNORECASE)
 
 @dataclass(frozen=True)
 class ImagePlan:
+    """The specs to deploy, and the findings about images that could not be looked up."""
+
     specs: StackSpecs
     findings: Sequence[Finding]
 
@@ -29,12 +31,14 @@ def plan_images(specs: StackSpecs, current: Mapping[str, Raw]) -> ImagePlan:
         if (error := specs.lookup_errors.get(image)) is None:
             continue
         running = container_of(current[name]).get("Image", "") if name in current else ""
-        if kept := "@" in running and image in {running, running.partition("@")[0]}:
+        running_tag, _, _ = running.partition("@")
+        keeps_digest = "@" in running and image in {running, running_tag}
+        if keeps_digest:
             services[name] = _with_image_of(spec, current[name])
         if _MISSING.search(error):
             cause = f"the registry reports that {image}, the image of {name}, does not exist"
             findings.append(Finding("image-missing", name, cause, "Push the image, or correct its name"))
-        elif kept and image != running:
+        elif keeps_digest and image != running:
             cause = (
                 f"{name} keeps its present version of {image}, because the tag cannot be looked up: {error}"
             )
@@ -48,8 +52,9 @@ def plan_images(specs: StackSpecs, current: Mapping[str, Raw]) -> ImagePlan:
 
 
 def _with_image_of(spec: Raw, live: Raw) -> Raw:
-    """The lookup also provides the image's platforms."""
+    """Copy the live image and its platforms, which the lookup would also have provided."""
     template = with_container(spec, {"Image": container_of(live)["Image"]})["TaskTemplate"]
     if platforms := (live["TaskTemplate"].get("Placement") or {}).get("Platforms"):
-        template = {**template, "Placement": {**(template.get("Placement") or {}), "Platforms": platforms}}
+        placement = template.get("Placement") or {}
+        template = {**template, "Placement": {**placement, "Platforms": platforms}}
     return {**spec, "TaskTemplate": template}

@@ -50,13 +50,14 @@ class JobPlan:
 
 def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rollback: bool) -> JobPlan:
     """Drop the jobs' reservations, and recreate each job whose earlier runs still hold some."""
-    jobs = [
-        job for name, spec in sorted(specs.services.items()) if (job := SwarmService(name, 0, spec)).is_job
-    ]
+    arriving = (SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items()))
+    jobs = [service for service in arriving if service.is_job]
     # The runs of a scheduled job are not in job mode, so neither defect applies to them.
     unscheduled = [job.name for job in jobs if not schedule_of(job)]
-    duplicated = unscheduled and engine.count_job_orchestrators() > 1
-    findings = [Finding("job-duplicated", unscheduled[0], *_DUPLICATES)] if duplicated else []
+    findings = []
+    if unscheduled and engine.count_job_orchestrators() > 1:
+        cause, remedy = _DUPLICATES
+        findings.append(Finding("job-duplicated", unscheduled[0], cause, remedy))
     if not jobs or not counts_finished_jobs(engine.nodes()):
         return JobPlan(specs, findings=tuple(findings))
     services = dict(specs.services)
@@ -96,10 +97,11 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
 def protect_jobs(specs: StackSpecs, before: StackState, *, rollback: bool) -> StackSpecs:
     """Keep health checks from stopping jobs. A rollback leaves an unchanged job, which would run again."""
     current = before.specs
-    protected = {
-        name: {**spec, "TaskTemplate": run_to_completion(spec["TaskTemplate"])}
-        for name, spec in specs.services.items()
-        if SwarmService(name, 0, spec).is_job
-        and not (rollback and by_path(spec) == by_path(current.get(name, {})))
-    }
+    protected = {}
+    for name, spec in specs.services.items():
+        if not SwarmService(name, 0, spec).is_job:
+            continue
+        if rollback and by_path(spec) == by_path(current.get(name, {})):
+            continue
+        protected[name] = {**spec, "TaskTemplate": run_to_completion(spec["TaskTemplate"])}
     return replace(specs, services={**specs.services, **protected})

@@ -23,7 +23,7 @@ from quorate.swarm.state.volumes import local_mount
 
 @dataclass(frozen=True)
 class VolumeCopy:
-    """`id` is an EBS volume ID or a node ID, or empty if it is unknown.
+    """The storage behind a volume. `id` is an EBS volume ID or a node ID, or empty if it is unknown.
 
     A durable volume has been in use since the Unix time `active_since`, unless it is `deleted`.
     """
@@ -36,13 +36,14 @@ class VolumeCopy:
 
 def database_services(name: str, dependencies: Dependencies) -> set[str]:
     """Return a migration and the services that it depends on, directly or not."""
-    found = {name}
+    services = {name}
     unread = [name]
     while unread:
-        new = dependencies.get(unread.pop(), {}).keys() - found
-        found |= new
+        direct = dependencies.get(unread.pop(), {})
+        new = direct.keys() - services
+        services |= new
         unread += new
-    return found
+    return services
 
 
 def database_volumes(
@@ -53,20 +54,22 @@ def database_volumes(
     registry: VolumeRegistry | None,
 ) -> dict[str, VolumeCopy]:
     """Return the writable volumes and host paths of a migration's `database_services` by name."""
-    found = {}
+    volumes = {}
     for other in sorted(database_services(name, dependencies) & specs.keys()):
         service = SwarmService(other, 0, specs[other])
         durable = durable_mounts(service.template)
         for source in _writable(service.spec).keys() - {mount.source for mount in durable}:
-            found[source] = VolumeCopy(_node_of(source, state))
+            volumes[source] = VolumeCopy(_node_of(source, state))
         for source in volume_names(service, durable):
-            if registry and (volume := registry.active(source)):
-                found[source] = VolumeCopy(volume.volume_id, True, volume.serial / 1000)
+            volume = registry.active(source) if registry else None
+            if volume:
+                active_since = volume.serial / 1000  # The serial is a Unix time in milliseconds.
+                volumes[source] = VolumeCopy(volume.volume_id, durable=True, active_since=active_since)
             else:
                 # A service that is about to start gets a blank volume.
                 starts = service.replicas != 0 and not _times(other, "running", state)
-                found[source] = VolumeCopy(durable=True, deleted=registry is not None and starts)
-    return found
+                volumes[source] = VolumeCopy(durable=True, deleted=registry is not None and starts)
+    return volumes
 
 
 def with_volume_record(spec: Raw, volumes: Mapping[str, VolumeCopy]) -> Raw:
@@ -93,37 +96,45 @@ def volume_change(
             return f"it has not run on volume {name}"
         if copy.deleted:
             return f"volume {name} was deleted"
-        # The record has no ID if the same deployment created the volume, or could not read the registry.
-        if copy.id and (copy.id != record[name] if record[name] else copy.active_since > completed):
-            return f"volume {name} {'was replaced or restored' if copy.durable else 'is on another node'}"
+        if not copy.id:
+            continue
+        is_other_copy = copy.id != record[name]
+        if not record[name]:
+            # The same deployment created the volume, or could not read the registry.
+            is_other_copy = copy.active_since > completed
+        if is_other_copy:
+            change = "was replaced or restored" if copy.durable else "is on another node"
+            return f"volume {name} {change}"
     return ""
 
 
 def _times(name: str, task_state: str, state: StackState) -> list[float]:
     """Return when each task of a service that is in `task_state` has reached it."""
-    tasks = (task for service in state.services if service.name == name for task in state.tasks_of(service))
-    return [task.changed for task in tasks if task.state == task_state]
+    for service in state.services:
+        if service.name == name:
+            return [task.changed for task in state.tasks_of(service) if task.state == task_state]
+    return []
 
 
 def _writable(spec: Raw) -> dict[str, Raw]:
     mounts = container_of(spec).get("Mounts") or ()
+    writable = [mount for mount in mounts if mount.get("Source") and not mount.get("ReadOnly")]
     return {
         mount["Source"]: mount
-        for mount in mounts
-        if mount.get("Source") and not mount.get("ReadOnly")
+        for mount in writable
         if mount.get("Type") == "volume" or local_mount(mount, "")
     }
 
 
 def _node_of(volume: str, state: StackState) -> str:
     """Return the node on which running tasks use a local volume, unless there are several."""
-    nodes = {
-        task.node
-        for service in state.services
-        if not (service.is_job or is_migration(service))
-        for task in state.tasks_of(service)
-        if task.state == "running" and task.stays
-        if (mount := _writable({"TaskTemplate": task.template}).get(volume))
-        if local_mount(mount, service.name)
-    }
+    nodes = set()
+    for service in state.services:
+        if service.is_job or is_migration(service):
+            continue
+        for task in state.tasks_of(service):
+            if task.state == "running" and task.stays:
+                mount = _writable({"TaskTemplate": task.template}).get(volume)
+                if mount and local_mount(mount, service.name):
+                    nodes.add(task.node)
     return nodes.pop() if len(nodes) == 1 else ""

@@ -66,13 +66,15 @@ class MigrationPlan:
         if name not in self.reasons or change.action == "create":
             return change
         details = tuple(detail for detail in change.details if not _WITHDRAWAL.match(detail))
-        return ServiceChange(name, "update", (*details, _FAILED) if name in self.repeated else details)
+        if name in self.repeated:
+            details = (*details, _FAILED)
+        return ServiceChange(name, "update", details)
 
 
 def known_migrations(state: StackState, revisions: Sequence[Revision]) -> set[str]:
     """Return the services that earlier deployments have written as migrations."""
     recorded = revisions[-1].migrations if revisions else frozenset()
-    return {found.name for found in state.services if is_migration(found) or found.name in recorded}
+    return {service.name for service in state.services if is_migration(service) or service.name in recorded}
 
 
 def plan_stack_migrations(
@@ -96,16 +98,21 @@ def plan_stack_migrations(
         )
         for name in sorted(former)
     ]
-    released = next((found.specs for found in reversed(revisions) if found.converged), before.specs)
-    volumes = volume_reader(request, specs.services)
+    released = next((revision.specs for revision in reversed(revisions) if revision.converged), before.specs)
+    read_volumes = volume_reader(request, specs.services)
     due = {}
-    for live in (service for service in before.services if service.name in names):
+    for live in before.services:
+        if live.name not in names:
+            continue
         name = live.name
-        found = volumes(live.name, before)
+        volumes = read_volumes(live.name, before)
         if (record := volume_record(live)) is None:  # An earlier release has written it.
-            record = dict.fromkeys(database_volumes(name, released, request.dependencies, before, None), "")
-        due[name] = volume_change(name, record, found, before) or _image_change(request, name, specs, before)
-        if not due[name] and any(copy.durable and not copy.id for copy in found.values()):
+            released_volumes = database_volumes(name, released, request.dependencies, before, registry=None)
+            record = dict.fromkeys(released_volumes, "")
+        due[name] = volume_change(name, record, volumes, before)
+        if not due[name]:
+            due[name] = _image_change(request, name, specs, before)
+        if not due[name] and any(copy.durable and not copy.id for copy in volumes.values()):
             cause = f"cannot check whether a durable volume was restored since {name} last ran"
             findings.append(Finding("check-skipped", name, cause, "After a restore, pass --rerun"))
     for given in request.rerun:
@@ -136,8 +143,10 @@ def volume_reader(
 
     def read(name: str, state: StackState) -> dict[str, VolumeCopy]:
         find = partial(database_volumes, name, specs, request.dependencies, state)
-        has_durable = any(copy.durable for copy in find(None).values())
-        return find(request.readers.volume_facts().registry if has_durable else None)
+        volumes = find(registry=None)
+        if any(copy.durable for copy in volumes.values()):
+            return find(registry=request.readers.volume_facts().registry)
+        return volumes
 
     return read
 
@@ -165,10 +174,10 @@ def plan_migrations(
             reasons[name] = "it has changed"
         elif is_withdrawn(live) or not _has_succeeded(live, before):
             reasons[name] = _FAILED
-        elif reason := (due or {}).get(name) or (
-            "it is a job, which runs in every deployment" if wanted.is_job else ""
-        ):
-            reasons[name] = reason
+        elif due and due.get(name):
+            reasons[name] = due[name]
+        elif wanted.is_job:
+            reasons[name] = "it is a job, which runs in every deployment"
         if live and name in reasons and not wanted.is_job:
             # Swarm replaces only a task whose template differs, and the old one must not count as the result.
             services[name] = with_force_update(wanted.spec, live.template.get("ForceUpdate", 0) + 1)
@@ -220,11 +229,13 @@ def _may_run_once(service: SwarmService) -> bool:
 def _run_once(spec: Raw) -> Raw:
     """Apply Compose's default of no restart, instead of Swarm's, which repeats the task forever."""
     policy = spec["TaskTemplate"].get("RestartPolicy") or {}
-    condition = policy.get("Condition") or ("on-failure" if policy.get("MaxAttempts") else "none")
+    default_condition = "on-failure" if policy.get("MaxAttempts") else "none"
+    condition = policy.get("Condition") or default_condition
     policy = {**policy, "Condition": condition}
     if condition == "on-failure":
         # Within a window, or without a maximum, Swarm would retry it long after the deployment has failed.
-        policy = {**policy, "MaxAttempts": policy.get("MaxAttempts") or CRASH_LOOP_FAILURES - 1}
+        default_restarts = CRASH_LOOP_FAILURES - 1  # The first run is not a restart.
+        policy["MaxAttempts"] = policy.get("MaxAttempts") or default_restarts
         policy.pop("Window", None)
     spec = {**spec, "TaskTemplate": run_to_completion({**spec["TaskTemplate"], "RestartPolicy": policy})}
     if SwarmService("", 0, spec).is_job:
@@ -254,12 +265,18 @@ def _is_unchanged(wanted: SwarmService, live: SwarmService, networks: Mapping[st
     def settings(service: SwarmService) -> object:
         placement = by_path(service.template.get("Placement") or {})
         labels = {key: value for key, value in service.labels.items() if key not in _OWN_LABELS}
-        return service.is_job, is_withdrawn(live) or service.replicas, labels, placement
+        # A withdrawal sets the live count to 0, which is not a change of the file.
+        replicas = None if is_withdrawn(live) else service.replicas
+        return service.is_job, replicas, labels, placement
 
     return settings(wanted) == settings(live) and not replaces_tasks(wanted.spec, live.spec, networks)
 
 
 def _has_succeeded(service: SwarmService, stack: StackState) -> bool:
     state = service_state(service, stack.tasks)
-    finished = [s for s in state.slots if s.phase is Phase.FINISHED and s.task.id not in stack.outdated]
-    return len(finished) >= state.desired and (bool(finished) or service.replicas == 0)
+    finished = [
+        slot for slot in state.slots if slot.phase is Phase.FINISHED and slot.task.id not in stack.outdated
+    ]
+    if not finished and service.replicas != 0:
+        return False
+    return len(finished) >= state.desired

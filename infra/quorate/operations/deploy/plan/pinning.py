@@ -89,24 +89,33 @@ class _Planner:
         result = self.result
         home = self.homes.get(service.name)
         live = next((service for service in self.before.services if service.name == name), None)
-        tasks, pin = (self.before.tasks_of(live), pin_of(live.spec)) if live else ([], None)
-        reason = why_not_pinnable(service) or ("" if self.pinning.supported or home or pin else OLD_LEADER)
+        tasks = self.before.tasks_of(live) if live else []
+        pin = pin_of(live.spec) if live else None
+        reason = why_not_pinnable(service)
+        if not reason and not (self.pinning.supported or home or pin):
+            reason = OLD_LEADER
         if reason:
             # A global service's tasks never move.
-            if (service.replicas is not None or service.is_job) and (self.pinning.plan or self.homes):
-                result.findings.append(
-                    Finding("not-pinned", name, f"{name} cannot be pinned to its data: {reason}")
-                )
-        elif (
+            may_move = service.replicas is not None or service.is_job
+            cluster_uses_pins = bool(self.pinning.plan or self.homes)
+            if may_move and cluster_uses_pins:
+                cause = f"{name} cannot be pinned to its data: {reason}"
+                result.findings.append(Finding("not-pinned", name, cause))
+            return False
+        if (
             live
             and finished_slots(live, tasks)
             and not replaces_tasks(service.spec, live.spec, self.networks)
         ):
             # A change of its placement could run it again.
-            result.pins |= {name: pin} if pin else {}
-        elif home is None and pin is None:
+            if pin:
+                result.pins[name] = pin
+            return False
+        if home is None and pin is None:
             return self.pinning.plan is not None and self._pin_first_time(service, tasks)
-        elif pin := home.pin(LABEL_INSTANCE) if home else pin:
+        if home:
+            pin = home.pin(LABEL_INSTANCE)
+        if pin:
             self._pin(service, pin.value)
         return False
 
@@ -127,7 +136,9 @@ class _Planner:
                 f"such as {constraint}"
             )
             result.findings.append(Finding("pin-ambiguous", name, cause, remedy))
-        return not (instance or copies) and service.replicas == 1 and self.pinning.inventories is not None
+        if instance or copies:
+            return False
+        return service.replicas == 1 and self.pinning.inventories is not None
 
     def pin_to_free_nodes(
         self, homeless: Sequence[SwarmService], services: Sequence[SwarmService], now: Occupancy
@@ -139,20 +150,26 @@ class _Planner:
         def place(now: Occupancy, service: SwarmService, pin: Pin | None) -> tuple[Occupancy, str | None]:
             arriving = read_service({"ID": service.name, "Spec": with_pin(service.spec, pin)})
             after, _ = with_services(now, [arriving])
-            key = next(other.id for other in after.services if other.name == service.name)
-            return after, next(
-                (instances.get(task.node) for task in after.tasks if task.service == key), None
-            )
+            service_id = next(other.id for other in after.services if other.name == service.name)
+            for task in after.tasks:
+                if task.service == service_id:
+                    return after, instances.get(task.node)
+            return after, None
 
-        for service in (service for service in services if service.name in pins):
-            now, _ = place(now, service, pins[service.name])
-        partners = {s.name: [other.name for other in services if _share_a_volume(other, s)] for s in homeless}
+        for service in services:
+            if service.name in pins:
+                now, _ = place(now, service, pins[service.name])
+        partners = {}
+        for service in homeless:
+            partners[service.name] = [other.name for other in services if _share_a_volume(other, service)]
         # The most constrained service chooses a node, and those that share its volumes follow it at once.
         waiting = sorted(homeless, key=lambda service: -len(constraints_of(service.spec)))
         while waiting:
-            service = next((s for s in waiting if pins.keys() & partners[s.name]), waiting[0])
+            followers = (other for other in waiting if pins.keys() & partners[other.name])
+            service = next(followers, waiting[0])
             waiting.remove(service)
-            for pin in (*(pins[name] for name in partners[service.name] if name in pins), None):
+            partner_pins = [pins[name] for name in partners[service.name] if name in pins]
+            for pin in (*partner_pins, None):  # None lets the scheduler choose any node.
                 after, instance = place(now, service, pin)
                 if instance:
                     now = after
@@ -189,5 +206,8 @@ class _Planner:
 
 
 def _share_a_volume(service: SwarmService, other: SwarmService) -> bool:
-    first, second = ({m.name for m in data_mounts(s) if m.kind is MountKind.VOLUME} for s in (service, other))
-    return bool(first & second)
+    return bool(_volume_names(service) & _volume_names(other))
+
+
+def _volume_names(service: SwarmService) -> set[str]:
+    return {mount.name for mount in data_mounts(service) if mount.kind is MountKind.VOLUME}

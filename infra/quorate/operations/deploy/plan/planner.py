@@ -67,23 +67,25 @@ class StackPlan:
     @cached_property
     def resumed(self) -> frozenset[str]:
         """The services that still run tasks of an earlier spec. Any write resumes their paused update."""
-        return frozenset(
-            service.name
-            for service in self.before.services
-            if service.name in self.specs.services and self.migrations.get(service.name) != "skip"
-            for task in self.before.tasks_of(service)
-            if task.state == "running" and task.stays and task.id in self.before.outdated
-        )
+        resumed = set()
+        for service in self.before.services:
+            if service.name not in self.specs.services or self.migrations.get(service.name) == "skip":
+                continue
+            for task in self.before.tasks_of(service):
+                if task.state == "running" and task.stays and task.id in self.before.outdated:
+                    resumed.add(service.name)
+        return frozenset(resumed)
 
 
 def plan_stack(request: DeployRequest, given: StackInput, before: StackState) -> StackPlan:
     """Adapt the `given` specs to the stack in the state `before`, and compare them with it."""
-    ask = request.ask
     source = given.source
     networks = given.existing["network"]
     # A rollback neither writes nor prunes the revision's migrations.
     untouched = source.migrations if isinstance(source, Revision) else frozenset[str]()
-    skipped = {*untouched, *(request.rules.untouched if request.rules else ())}
+    skipped = set(untouched)
+    if request.rules:
+        skipped.update(request.rules.untouched)
     current = {name: spec for name, spec in before.specs.items() if name not in skipped}
 
     images = plan_images(_with_versioned_names(request, given), current)
@@ -91,23 +93,20 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     specs = _with_adjustments(request, images.specs, current) if is_release else images.specs
     specs = _with_autoscaled_counts(request, specs, current)
     specs, findings = _with_defaults(request, specs, current, networks)
-    # Read outside `ask`, which would retry an AWS error as a failover.
+    # Read outside `request.ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
-    schedules = ask(partial(plan_schedules, specs=specs, report=report))
+    schedules = request.ask(partial(plan_schedules, specs=specs, report=report))
     specs = protect_jobs(schedules.specs, before, rollback=request.rollback)
-    jobs = ask(partial(plan_jobs, specs=specs, before=before, rollback=request.rollback))
+    jobs = request.ask(partial(plan_jobs, specs=specs, before=before, rollback=request.rollback))
     migrations = plan_stack_migrations(request, jobs.specs, before, networks)
     specs = migrations.specs
 
     # Compare before adding the constraints for data, which `current` does not have either.
     changes = [migrations.describe(change) for change in _changes(request, source, specs, current)]
     changes = [jobs.describe(change, before, rollback=request.rollback) for change in changes]
-    changes = [
-        change
-        if change.service in migrations.completed
-        else _with_replacement(change, specs, current, networks)
-        for change in changes
-    ]
+    for index, change in enumerate(changes):
+        if change.service not in migrations.completed:
+            changes[index] = _with_replacement(change, specs, current, networks)
 
     probe = partial(plan_probe, request, before=before, networks=networks, now=time.time())
     specs = replace(specs, services={name: probe(spec) for name, spec in specs.services.items()})
@@ -116,20 +115,24 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     pins = None
     followed = FollowedPins()
     if pinning := request.readers.pinning:
-        pins = ask(
+        pins = request.ask(
             partial(plan_pins, pinning=pinning, specs=specs.services, before=before, networks=networks)
         )
         specs = replace(specs, services=pins.constrain(specs.services, before))
         follow = partial(plan_followed_pins, before=before, networks=networks, rollback=request.rollback)
-        followed = ask(
+        followed = request.ask(
             partial(follow, specs=specs.services, migrations={*migrations.reasons, *migrations.completed})
         )
         specs = replace(specs, services=followed.constrain(specs.services))
+        # A job that follows another service's pin needs none of its own.
         pins.findings = [
-            f for f in pins.findings if f.code != "not-pinned" or f.subject not in followed.homes
+            finding
+            for finding in pins.findings
+            if finding.code != "not-pinned" or finding.subject not in followed.homes
         ]
 
     steps = (given, images, schedules, jobs, migrations, volumes, pins or StackPins(), followed)
+    step_findings = [finding for step in steps for finding in step.findings]
     return StackPlan(
         specs=specs,
         existing=given.existing,
@@ -145,7 +148,7 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
         migration_reasons=migrations.reasons,
         next_runs=dict(schedules.next_runs),
         recreated=jobs.recreated,
-        findings=[*findings, *(finding for step in steps for finding in step.findings)],
+        findings=[*findings, *step_findings],
     )
 
 
@@ -171,7 +174,9 @@ def _with_adjustments(request: DeployRequest, specs: StackSpecs, current: Mappin
         if spec.get("Mode") != services[name].get("Mode"):
             request.say(name, f"keeping the scaled replica count of {spec['Mode']['Replicated']['Replicas']}")
         restarts = current[name]["TaskTemplate"].get("ForceUpdate", 0)
-        services[name] = with_force_update(spec, restarts) if request.rollback and restarts else spec
+        if request.rollback and restarts:
+            spec = with_force_update(spec, restarts)
+        services[name] = spec
     return replace(specs, services=services)
 
 
@@ -202,7 +207,8 @@ def _changes(
 ) -> list[ServiceChange]:
     if isinstance(source, Revision):
         return [change_by_spec(spec, current.get(name)) for name, spec in sorted(specs.services.items())]
-    last = next(reversed(request.ask(partial(read_revisions, stack=request.stack))), None)
+    revisions = request.ask(partial(read_revisions, stack=request.stack))
+    last = revisions[-1] if revisions else None
     return file_changes(specs.services, fingerprints_of(source), current, last)
 
 
@@ -219,11 +225,14 @@ def _with_replacement(
         specs.services[name], current[name], networks
     ):
         # Version 0.4.0 recorded the readiness probe as a setting of the file.
-        details = tuple(
-            path for path in change.details if path.partition(".")[0] not in {"healthcheck", "volumes"}
-        )
+        details = tuple(path for path in change.details if not _is_probe_setting(path))
         return ServiceChange(name, "update" if details else "unchanged", details)
     return change
+
+
+def _is_probe_setting(path: str) -> bool:
+    key, _, _ = path.partition(".")
+    return key in {"healthcheck", "volumes"}
 
 
 def _plan_volumes(request: DeployRequest, specs: StackSpecs, before: StackState) -> StackVolumes:

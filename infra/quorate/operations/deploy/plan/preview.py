@@ -105,11 +105,9 @@ def preview(
     for zone in sorted({node.zone for node in now.nodes if node.zone}):
         known = {outcome.service for outcome in without_zone(now, zone) if not outcome.fits} - names
         known |= {outcome.service for outcome in unplaced}
-        if short := tuple(
-            outcome
-            for outcome in without_zone(after, zone)
-            if not outcome.fits and outcome.service not in known
-        ):
+        outage = without_zone(after, zone)
+        short = tuple(outcome for outcome in outage if not outcome.fits and outcome.service not in known)
+        if short:
             zone_loss[zone] = short
     rest = (ServiceChange(name, "remove" if prune else "leave") for name in others)
     return DeployPreview((*changes, *rest), unplaced, zone_loss)
@@ -129,7 +127,7 @@ def change_by_file(
         return ServiceChange(name, "create", (f"image {service.image}",))
     live = by_path(spec)
     details = []
-    pinned = live.get(IMAGE, "").partition("@")[2]
+    _, _, pinned = live.get(IMAGE, "").partition("@")
     if live.get(NAMED_IMAGE) != service.image:
         details.append(f"image {live.get(NAMED_IMAGE)} -> {service.image}")
     elif digest and digest != pinned:
@@ -143,9 +141,11 @@ def change_by_file(
             "other settings cannot be compared, because the service was last updated by another tool"
         )
     else:
-        details += _differing(last.fingerprints[name], service.fingerprints, but=("image", "deploy.replicas"))
+        details += _differing(
+            last.fingerprints[name], service.fingerprints, ignoring=("image", "deploy.replicas")
+        )
         drift = _differing(
-            by_path(as_released(last.specs[name])), by_path(as_released(spec)), but=(REPLICAS,)
+            by_path(as_released(last.specs[name])), by_path(as_released(spec)), ignoring=(REPLICAS,)
         )
         details += [f"{path}, which was changed after revision {last.number}" for path in drift]
     return ServiceChange(name, "update" if details else "unchanged", tuple(details))
@@ -159,11 +159,11 @@ def change_by_spec(wanted: Raw, spec: Raw | None) -> ServiceChange:
         return ServiceChange(name, "create", (f"image {new.get(IMAGE)}",))
     live = by_path(spec)
     details = [
-        f"{name} {live.get(path)} -> {new.get(path)}"
-        for name, path in (("image", IMAGE), ("replicas", REPLICAS))
+        f"{setting} {live.get(path)} -> {new.get(path)}"
+        for setting, path in (("image", IMAGE), ("replicas", REPLICAS))
         if live.get(path) != new.get(path)
     ]
-    details += _differing(live, new, but=(IMAGE, REPLICAS, NAMED_IMAGE))
+    details += _differing(live, new, ignoring=(IMAGE, REPLICAS, NAMED_IMAGE))
     return ServiceChange(name, "update" if live != new else "unchanged", tuple(details))
 
 
@@ -179,7 +179,8 @@ def file_changes(
         demands = read_service({"ID": name, "Spec": spec})
         labels = spec["Labels"]
         service = FileService(demands, labels[LABEL_IMAGE], fingerprints.get(name, {}), labels)
-        change = change_by_file(service, current.get(name), last, by_path(spec)[IMAGE].partition("@")[2])
+        _, _, digest = by_path(spec)[IMAGE].partition("@")
+        change = change_by_file(service, current.get(name), last, digest)
         changes.append(_with_reference_changes(change, spec, current.get(name)))
     return changes
 
@@ -202,31 +203,33 @@ def replaces_tasks(wanted: Raw, live: Raw, networks: Mapping[str, Raw]) -> bool:
 
     def settings(spec: Raw) -> object:
         template = with_references(spec, "ID", lambda *_: "")["TaskTemplate"]
-        attached = [
-            {
-                **network,
-                "Target": None if network["Target"] in PREDEFINED_NETWORKS else names.get(network["Target"]),
-            }
-            for network in template.get("Networks") or ()
-        ]
-        found = ENGINE_DEFAULTS | _without_empty(container_settings({**template, "Networks": attached}))
-        return found, published(spec.get("EndpointSpec"))
+        attached = []
+        for network in template.get("Networks") or ():
+            target = network["Target"]
+            name = None if target in PREDEFINED_NETWORKS else names.get(target)
+            attached.append({**network, "Target": name})
+        explicit = _without_empty(container_settings({**template, "Networks": attached}))
+        return ENGINE_DEFAULTS | explicit, published(spec.get("EndpointSpec"))
 
     return settings(wanted) != settings(live)
 
 
 def _without_empty(document: Raw) -> dict[str, Any]:
     """Drop empty values, and make lists of objects comparable regardless of their order."""
-    return {
-        path: sorted(json.dumps(_without_empty(value), sort_keys=True) for value in value)
-        if isinstance(value, list) and isinstance(value[0], dict)
-        else value
-        for path, value in by_path(document).items()
-        if value and path != "Consistency"  # Swarm does not store this mount option.
-    }
+    kept: dict[str, Any] = {}
+    for path, value in by_path(document).items():
+        if not value or path == "Consistency":  # Swarm does not store this mount option.
+            continue
+        if isinstance(value, list) and isinstance(value[0], dict):
+            kept[path] = sorted(json.dumps(_without_empty(item), sort_keys=True) for item in value)
+        else:
+            kept[path] = value
+    return kept
 
 
-def _differing(reference: Mapping[str, Any], other: Mapping[str, Any], but: Sequence[str]) -> list[str]:
+def _differing(reference: Mapping[str, Any], other: Mapping[str, Any], ignoring: Sequence[str]) -> list[str]:
     return sorted(
-        path for path in {*reference, *other} if path not in but and reference.get(path) != other.get(path)
+        path
+        for path in {*reference, *other}
+        if path not in ignoring and reference.get(path) != other.get(path)
     )

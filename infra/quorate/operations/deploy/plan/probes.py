@@ -24,14 +24,18 @@ def plan_probe(
     """Renew the terms if the service gets new tasks. `spec` has the terms of the present one."""
     rules = request.rules or ReleaseRules()
     live = next((service for service in before.services if service.name == spec["Name"]), None)
-    if live and request.rules and request.rollback and (kept := _as_serving(spec, live, before, networks)):
-        return kept
+    if live and request.rules and request.rollback:
+        kept = _as_serving(spec, live, before, networks)
+        if kept:
+            return kept
     if (present := terms_of(spec)) is None:
         return spec
     if live and not replaces_tasks(spec, live.spec, networks):
         is_ready = any(task.id not in before.outdated for task in before.serving_tasks(live))
-        is_retry = live.update in HALTED or present.strict - rules.strict_addresses
-        if is_ready or live.replicas == 0 or not (request.rules and is_retry):
+        relaxes_terms = bool(present.strict - rules.strict_addresses)
+        is_retry = live.update in HALTED or relaxes_terms
+        retries_release = request.rules is not None and is_retry
+        if is_ready or live.replicas == 0 or not retries_release:
             return spec
     if not rules.requires_response:
         return with_terms(spec, None)
@@ -47,8 +51,11 @@ def _as_serving(spec: Raw, live: SwarmService, before: StackState, networks: Map
     if not tasks or len(tasks) < wanted:
         return None
     serving = [{**spec, "TaskTemplate": task.template} for task in tasks]
-    kept = with_force_update(with_terms(spec, terms_of(serving[0])), tasks[0].template.get("ForceUpdate", 0))
-    return None if any(replaces_tasks(kept, other, networks) for other in serving) else kept
+    kept = with_terms(spec, terms_of(serving[0]))
+    kept = with_force_update(kept, tasks[0].template.get("ForceUpdate", 0))
+    if any(replaces_tasks(kept, other, networks) for other in serving):
+        return None
+    return kept
 
 
 def _predecessors(spec: Raw, live: SwarmService | None, before: StackState) -> list[str]:
@@ -65,4 +72,5 @@ def _predecessors(spec: Raw, live: SwarmService | None, before: StackState) -> l
 
 
 def _hosts(spec: Raw) -> set[str]:
-    return set((spec.get("Labels") or {}).get(LABEL_HOST, "").split(",")) - {""}
+    hosts = (spec.get("Labels") or {}).get(LABEL_HOST, "")
+    return {host for host in hosts.split(",") if host}

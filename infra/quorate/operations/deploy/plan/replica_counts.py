@@ -21,12 +21,13 @@ def present_counts(
     that the labels set at the Unix time `utc`.
     """
     counts = {}
-    for name, own in labels.items():
-        present = (living.get(name, {}).get("Mode") or {}).get("Replicated")
-        if present is None or not scale_labels(own):
+    for name, service_labels in labels.items():
+        mode = living.get(name, {}).get("Mode") or {}
+        present = mode.get("Replicated")
+        if present is None or not scale_labels(service_labels):
             continue
         try:
-            rule = read_rule(scale_labels(own))
+            rule = read_rule(scale_labels(service_labels))
         except InvalidLabel:
             # The steward does not scale a service with an invalid label, so it would not restore the count.
             counts[name] = present.get("Replicas", 0)

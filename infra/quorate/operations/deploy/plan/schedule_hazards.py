@@ -66,7 +66,8 @@ def _unreadable_by_older_leader(service: SwarmService, times: CronTimes) -> Iter
 def _unused_timeout(service: SwarmService) -> Iterator[Finding]:
     name = service.name
     mode = (service.spec.get("Mode") or {}).get("ReplicatedJob") or {}
-    if timeout_of(service) and LABEL_JOB_SCHEDULE not in service.labels and mode.get("TotalCompletions") != 0:
+    runs_now = LABEL_JOB_SCHEDULE not in service.labels and mode.get("TotalCompletions") != 0
+    if timeout_of(service) and runs_now:
         cause = f"{name}: {LABEL_JOB_TIMEOUT} does not limit the run that this deployment starts"
         remedy = "Set `replicas: 0`, and start the job with `quorate cluster run`"
         yield Finding("ignored-setting", name, cause, remedy)

@@ -51,10 +51,14 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
     `report` is the leader's, and matters only if the stack has schedules.
     """
     services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items())]
-    scheduled = {job.name: (job, schedule) for job in services if (schedule := schedule_of(job))}
+    scheduled = {}
+    for service in services:
+        if schedule := schedule_of(service):
+            scheduled[service.name] = service, schedule
     findings = [problem for service in services for problem in _label_problems(service)]
     findings += _overlaps(engine, [job for job in services if job.is_job and job.name not in scheduled])
-    if scheduled and (reason := why_leader_runs_no_jobs(report)):
+    reason = why_leader_runs_no_jobs(report) if scheduled else ""
+    if reason:
         name = next(iter(scheduled))
         findings.append(Finding("schedule-unsupported", name, f"{name} has a schedule, but {reason}"))
     else:
@@ -79,8 +83,9 @@ def _label_problems(service: SwarmService) -> Iterator[Finding]:
     """Refuse, because such a job would run now and never again, or be removed as a leftover run."""
     name = service.name
     known = (LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT)
-    for error in filter(None, (schedule_error(service), timeout_error(service))):
-        yield Finding("invalid-schedule", name, f"{name} has an {error}")
+    for error in (schedule_error(service), timeout_error(service)):
+        if error:
+            yield Finding("invalid-schedule", name, f"{name} has an {error}")
     for key in sorted(service.labels):
         if key.startswith(JOB_LABEL_PREFIXES) and key not in known:
             message = f"{name} has an invalid label {key!r:.60}: expected {' or '.join(known)}"
@@ -93,11 +98,14 @@ def _label_problems(service: SwarmService) -> Iterator[Finding]:
 
 def _overlaps(engine: StackEngine, jobs: list[SwarmService]) -> Iterator[Finding]:
     """Refuse to start a job that has no schedule while one of its runs is active."""
+    if not jobs:
+        return
     names = {job.name for job in jobs}
-    runs = [run for run in engine.services(LABEL_JOB_NAME) if run.run_of in names] if jobs else []
+    runs = [run for run in engine.services(LABEL_JOB_NAME) if run.run_of in names]
     tasks = engine.tasks(services=[run.id for run in runs]) if runs else []
     for name in sorted(names):
-        for run in (run.service.name for run in runs_of(name, runs, tasks) if not run.ended):
+        active = [run.service.name for run in runs_of(name, runs, tasks) if not run.ended]
+        for run in active:
             remedy = f"Wait for it, or stop it with `quorate cluster docker -- service rm {run}`"
             yield Finding(
                 "job-running", name, f"a deployment starts {name}, which is still running as {run}", remedy
