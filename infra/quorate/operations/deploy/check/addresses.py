@@ -56,16 +56,21 @@ def address_findings(
         users = {name: spec for name, spec in specs.services.items() if is_attached(spec, network)}
         if not users or not network.size:
             continue
+        new_virtual_ips = {name for name, spec in users.items() if has_virtual_ip(spec)}
+        new_node_ids = [f"new {number}" for number in range(new_nodes)]
         others = replace(
             network,
-            tasks=tuple(task for task in network.tasks if task[0] not in leaving),
-            virtual_ips=(network.virtual_ips - leaving) | {n for n in users if has_virtual_ip(users[n])},
-            all_nodes=(*network.all_nodes, *(f"new {number}" for number in range(new_nodes))),
+            tasks=tuple((service, node) for service, node in network.tasks if service not in leaving),
+            virtual_ips=(network.virtual_ips - leaving) | new_virtual_ips,
+            all_nodes=(*network.all_nodes, *new_node_ids),
         )
         lasting = [name for name, spec in users.items() if not _may_exit(spec)]
         certain = [task for name in lasting for task in tasks[name]]
-        brief = [task for name in users if name not in lasting for task in tasks[name]]
-        best_case = replace(others, tasks=(*others.tasks, *(certain or brief[:1])))
+        exiting = [name for name in users if name not in lasting]
+        brief = [task for name in exiting for task in tasks[name]]
+        # Tasks that exit can take turns, but the network must have an address for at least one task.
+        required = certain or brief[:1]
+        best_case = replace(others, tasks=(*others.tasks, *required))
         worst_case = replace(others, tasks=(*others.tasks, *certain, *brief))
         overlapping = [
             name for name in lasting if name in replaced and tasks[name] and _starts_first(users[name])
@@ -95,15 +100,18 @@ def _planned_tasks(
     planned: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for task in after.tasks:
         if task.service in names:
-            planned[names[task.service]].append((names[task.service], task.node))
+            name = names[task.service]
+            planned[name].append((name, task.node))
     for name, spec in specs.items():
         service = SwarmService("", 0, spec)
         count = service.replicas or 0
         if service.is_job:
             count = (spec["Mode"].get("ReplicatedJob") or {}).get("MaxConcurrent", 1)
         # Tasks get their addresses before they are scheduled.
-        unplaced = range(count - len(planned[name]))
-        planned[name] += [(name, f"new {number % new_nodes}" if new_nodes else "") for number in unplaced]
+        unplaced = count - len(planned[name])
+        for number in range(unplaced):
+            node = f"new {number % new_nodes}" if new_nodes else ""
+            planned[name].append((name, node))
     return planned
 
 
@@ -116,7 +124,8 @@ def _new_networks(specs: StackSpecs, existing: Sequence[NetworkUse]) -> Iterator
 
 def _ingress_overlaps(created: Sequence[NetworkUse], existing: Sequence[NetworkUse]) -> Iterator[Finding]:
     """Swarm accepts a network inside the ingress subnet, but never allocates it."""
-    for ingress, network in product((network for network in existing if network.ingress), created):
+    ingress_networks = [network for network in existing if network.ingress]
+    for ingress, network in product(ingress_networks, created):
         if any(a.overlaps(b) for a, b in product(_subnets(ingress), _subnets(network))):
             cause = f"{network.title} overlaps {ingress.title}"
             remedy = (

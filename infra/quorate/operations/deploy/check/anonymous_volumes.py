@@ -54,10 +54,10 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
 def anonymous_volume(spec: Raw, path: str) -> Finding:
     """Describe a running task's anonymous volume."""
     name = spec["Name"]
-    bypassed = _bypassed_mount(spec, path)
-    subject = (
-        _describe_bypass(name, path, bypassed) if bypassed else f"{name} stores {path} in an anonymous volume"
-    )
+    if bypassed := _bypassed_mount(spec, path):
+        subject = _describe_bypass(name, path, bypassed)
+    else:
+        subject = f"{name} stores {path} in an anonymous volume"
     return Finding("anonymous-volume", name, f"{subject}. Every update or restart deletes it", _PREVENTION)
 
 
@@ -74,8 +74,9 @@ def data_paths(
     patterns = {pool.pool: pool.disposable for pool in plan.pool_volumes} if plan else {}
     for path in paths:
         mount = LocalMount(MountKind.ANONYMOUS, f"{service.name}:{path}")
-        in_pools = pools and all(matches(mount.name, patterns.get(pool, ())) for pool in pools)
-        if not in_pools and all(marked_class(mount, spec) is not MountClass.DISPOSABLE for spec in specs):
+        if pools and all(matches(mount.name, patterns.get(pool, ())) for pool in pools):
+            continue
+        if all(marked_class(mount, spec) is not MountClass.DISPOSABLE for spec in specs):
             yield path
 
 
@@ -90,7 +91,8 @@ def _bypassed_mount(spec: Raw, path: str) -> Raw | None:
         if mount.get("ReadOnly") or not mount.get("Source") or kind is MountClass.DISPOSABLE:
             continue
         target = PurePosixPath(mount["Target"])
-        hidden = anonymous.is_relative_to(target) and (place or kind is not MountClass.NOT_DATA)
+        stores_data = place is not None or kind is not MountClass.NOT_DATA
+        hidden = anonymous.is_relative_to(target) and stores_data
         # PostgreSQL 18 writes next to the usual mount point. Shared storage there holds uploads.
         missed = target.is_relative_to(anonymous) and place in {VolumePlace.NODE, VolumePlace.ATTACHED}
         if hidden or missed:
@@ -100,7 +102,8 @@ def _bypassed_mount(spec: Raw, path: str) -> Raw | None:
 
 def _pgdata_is_in(target: PurePosixPath, anonymous: PurePosixPath, spec: Raw) -> bool:
     """Return whether PostgreSQL is told to write to the mount at `target`, instead of to its `VOLUME`."""
-    variables = dict(entry.partition("=")[::2] for entry in container_of(spec).get("Env") or ())
+    assignments = (entry.partition("=") for entry in container_of(spec).get("Env") or ())
+    variables = {name: value for name, _, value in assignments}
     directory = PurePosixPath(variables.get("PGDATA", ""))
     innermost = next((path for path in (directory, *directory.parents) if path in {target, anonymous}), None)
     return innermost == target

@@ -42,25 +42,25 @@ def check_capacity(
     after, outcomes = with_services(now, arriving, removed)
     services = {service.name: service for service in after.services}
     short = {outcome.service: outcome for outcome in (*outcomes, *_jobs(after, specs)) if not outcome.fits}
-    overlapping = {
-        name: outcome
-        for name in sorted(replaced - short.keys())
-        if (specs[name].get("UpdateConfig") or {}).get("Order") == START_FIRST
-        and not (outcome := _overlap(now, arriving, removed, services[name])).fits
-    }
+    overlapping = {}
+    for name in sorted(replaced - short.keys()):
+        if (specs[name].get("UpdateConfig") or {}).get("Order") == START_FIRST:
+            outcome = _overlap(now, arriving, removed, services[name])
+            if not outcome.fits:
+                overlapping[name] = outcome
     short |= overlapping
     if not short:
         return Capacity((), findings=(), growth={})
     offers = pools(now)
     # Pools grow only for replicated services.
     pending = {
-        services[n].id: outcome.wanted - outcome.placed
-        for n, outcome in short.items()
-        if services[n].replicas
+        services[name].id: outcome.wanted - outcome.placed
+        for name, outcome in short.items()
+        if services[name].replicas
     }
     full = replace(after, nodes=tuple(replace(node, active=False) for node in after.nodes))
     purchase = plan_purchase(Simulation.of(full), Counter(pending), offers, cover_zones=False)
-    new = [
+    new_nodes = [
         load
         for offer in offers
         for load in islice(offer.coming(after.services), purchase.for_pending[offer.pool])
@@ -74,20 +74,21 @@ def check_capacity(
         elif service.replicas is None and any(suits(node, service) for node in now.nodes):
             missing = outcome.wanted - outcome.placed
         else:
-            fits = any(load.of_service[service.id] or takes(load, service) for load in new)
+            fits = any(load.of_service[service.id] or takes(load, service) for load in new_nodes)
             missing = 0 if fits else outcome.wanted
         if missing:
             unplaced.append(replace(outcome, placed=outcome.wanted - missing))
-            code, advice = _volume_advice(service, now.nodes, offers) or (
-                _START_FIRST if name in overlapping else _advice(service, now.nodes, offers)
-            )
+            fix = _volume_advice(service, now.nodes, offers)
+            if fix is None:
+                fix = _START_FIRST if name in overlapping else _advice(service, now.nodes, offers)
+            code, advice = fix
             problems.append(Finding(code, name, f"cannot schedule {describe(unplaced[-1])}", advice))
     return Capacity(tuple(unplaced), findings=tuple(problems), growth=dict(purchase.for_pending))
 
 
 def describe(outcome: PlacementOutcome) -> str:
     """Describe a service's unschedulable tasks, with the most common reason first."""
-    commonest = sorted(outcome.reasons, key=lambda reason: -reason[1])
+    commonest = Counter(dict(outcome.reasons)).most_common()
     reasons = ", ".join(f"{reason} on {counted(nodes, 'node')}" for reason, nodes in commonest)
     count = f"{outcome.wanted - outcome.placed} of {counted(outcome.wanted, 'task')} of {outcome.service}"
     return f"{count} ({reasons or 'no nodes available'})"
@@ -98,7 +99,8 @@ def _jobs(after: Occupancy, specs: Mapping[str, Raw]) -> Iterator[PlacementOutco
     loads = list(loads_of(after, set()).values())
     for service in after.services:
         spec = specs.get(service.name, {})
-        if (job := SwarmService("", 0, spec)).is_job:
+        job = SwarmService("", 0, spec)
+        if job.is_job:
             completions = spec["Mode"].get("ReplicatedJob", {}).get("TotalCompletions", 1)
             wanted = task_count(job) if schedule_of(job) else completions
             if not any(takes(load, service) for load in loads):
@@ -112,18 +114,20 @@ def _overlap(
     old = [replace(service, replicas=new.replicas) for service in now.services if service.name == new.name]
     if new.replicas == 0 or not any(task.service == new.id for task in now.tasks):
         return PlacementOutcome(new.name, 0, 0)
-    during, _ = with_services(
-        now, [*old, *(service for service in arriving if service.name != new.name)], removed
-    )
+    others = [service for service in arriving if service.name != new.name]
+    during, _ = with_services(now, [*old, *others], removed)
     loads = list(loads_of(during, set()).values())
     if new.replicas is None:
         loads = [load for load in loads if load.of_service[new.id] and suits(load.node, new)]
     wanted = len(loads) if new.replicas is None else 1
-    return PlacementOutcome(new.name, wanted, sum(takes(load, new) for load in loads), _reasons(loads, new))
+    placed = len([load for load in loads if takes(load, new)])
+    return PlacementOutcome(new.name, wanted, placed, _reasons(loads, new))
 
 
 def _reasons(loads: Sequence[NodeLoad], service: Service) -> tuple[tuple[str, int], ...]:
-    return tuple(sorted(Counter(reason for load in loads if (reason := refusal(load, service))).items()))
+    reasons = (refusal(load, service) for load in loads)
+    nodes_by_reason = Counter(reason for reason in reasons if reason)
+    return tuple(sorted(nodes_by_reason.items()))
 
 
 _START_FIRST = (
@@ -136,7 +140,11 @@ _START_FIRST = (
 def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]) -> tuple[str, str]:
     """Return the reason code and the fix for a service that cannot be scheduled."""
     future = [node for offer in offers for node in offer.templates.values()]
-    matching = [node for node in (*nodes, *future) if all(satisfies(node, c) for c in service.constraints)]
+    matching = [
+        node
+        for node in (*nodes, *future)
+        if all(satisfies(node, constraint) for constraint in service.constraints)
+    ]
     if not matching:
         return _constraint_advice(service, [*nodes, *future])
     eligible = [node for node in matching if suits(node, service)]
@@ -147,11 +155,11 @@ def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
     pinned = service.replicas is None and any(node in nodes for node in eligible)
     if pinned or all(node.role == "manager" for node in eligible):
         return "capacity", "Reduce its requirements, or those of other services on its nodes"
-    if pools := ", ".join(
-        offer.pool for offer in offers if any(n in eligible for n in offer.templates.values())
-    ):
+    growable = [offer for offer in offers if any(node in eligible for node in offer.templates.values())]
+    if pools := ", ".join(offer.pool for offer in growable):
+        limit = "max" if service.replicas else "min"
         return "pool-limit", (
-            f"Reduce its requirements, or raise the `{'max' if service.replicas else 'min'}` of autoscaled "
+            f"Reduce its requirements, or raise the `{limit}` of autoscaled "
             f"pool {pools} and run `pulumi up`. A pool does not grow during `scale --hold`"
         )
     return "capacity", "Reduce its requirements, or add nodes with `quorate cluster scale POOL=N`"
@@ -161,7 +169,8 @@ def _volume_advice(
     service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
 ) -> tuple[str, str] | None:
     """Return the reason code and the fix if only its durable volume keeps the service from every node."""
-    nodes = [*nodes, *(node for offer in offers for node in offer.templates.values())]
+    future = [node for offer in offers for node in offer.templates.values()]
+    nodes = [*nodes, *future]
     if not service.durable or any(suits(node, service) for node in nodes):
         return None
     if any(suits(node, replace(service, durable=False)) for node in nodes):
@@ -169,7 +178,8 @@ def _volume_advice(
             "Its nodes predate `durableVolumes`, or their image does. Publish a current image if necessary, "
             "and replace them with `quorate cluster upgrade`"
         )
-    anywhere = replace(service, constraints=tuple(c for c in service.constraints if LABEL_ZONE not in c))
+    without_zone = tuple(constraint for constraint in service.constraints if LABEL_ZONE not in constraint)
+    anywhere = replace(service, constraints=without_zone)
     if any(suits(node, anywhere) for node in nodes):
         return "volume-zone-empty", (
             "Its volume's zone has no active node for it. Undrain one, or add nodes with `quorate cluster "
@@ -197,12 +207,13 @@ def _constraint_advice(service: Service, nodes: Sequence[NodeInfo]) -> tuple[str
     unavailable = []
     for constraint in service.constraints:
         matching = [node for node in nodes if satisfies(node, constraint)]
-        if matching and not any(node.ready and node.active for node in matching):
-            _, advice = _availability_advice(service, matching)
-            unavailable.append(f"No active node satisfies {constraint}. {advice}")
-        elif not matching and (label := _required_label(constraint)):
+        if matching:
+            if not any(node.ready and node.active for node in matching):
+                _, advice = _availability_advice(service, matching)
+                unavailable.append(f"No active node satisfies {constraint}. {advice}")
+        elif label := _required_label(constraint):
             labels.append(label)
-        elif not matching:
+        else:
             unmatched.append(constraint)
     if not (labels or unmatched):
         unmatched = list(service.constraints)
@@ -215,7 +226,8 @@ def _constraint_advice(service: Service, nodes: Sequence[NodeInfo]) -> tuple[str
         fixes.append(
             f"No node satisfies {' and '.join(unmatched)}. Change the constraints, or add a matching node"
         )
-    return "missing-label" if labels else "constraint", ". ".join([*fixes, *unavailable])
+    code = "missing-label" if labels else "constraint"
+    return code, ". ".join([*fixes, *unavailable])
 
 
 def _required_label(constraint: str) -> str | None:
@@ -224,4 +236,6 @@ def _required_label(constraint: str) -> str | None:
     if match is None or match["sign"] != "==":
         return None
     key = match["key"].removeprefix("node.labels.")
-    return f"{key}={match['value']}" if key != match["key"] and not key.startswith("quorate.") else None
+    if not match["key"].startswith("node.labels.") or key.startswith("quorate."):
+        return None
+    return f"{key}={match['value']}"

@@ -65,9 +65,9 @@ CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
 
 def run_checks(context: Context) -> tuple[Finding, ...]:
     """Return the findings of all steps, each once. One without a line gets that of its service."""
-    found = [*context.plan.findings, *context.skipped]
-    found += (finding for check in CHECKS for finding in check(context))
-    return tuple(dict.fromkeys(_located(finding, context) for finding in found))
+    findings = [*context.plan.findings, *context.skipped]
+    findings += (finding for check in CHECKS for finding in check(context))
+    return tuple(dict.fromkeys(_located(finding, context) for finding in findings))
 
 
 def _located(finding: Finding, context: Context) -> Finding:

@@ -42,6 +42,7 @@ from quorate.swarm.rules.service_roles import requested_role
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 _BUILT_IN_DRIVERS = frozenset({"overlay", "default"})
+_LARGER_CONFIGS_API = (1, 42)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -104,22 +105,24 @@ class Context:
         """The services with a running task on a node that their new constraints exclude."""
         nodes = {node.id: node for node in self.now.nodes}
         before = self.plan.before
-        return {
-            service.name
-            for service in before.services
-            if service.name in self.specs.services
-            for task in before.tasks_of(service)
-            if task.state == "running" and task.stays and task.node in nodes
-            for constraint in set(constraints_of(self.specs.services[service.name]))
-            - set(constraints_of(service.spec))
-            if not satisfies(nodes[task.node], constraint)
-        }
+        displaced = set()
+        for service in before.services:
+            if service.name not in self.specs.services:
+                continue
+            added = set(constraints_of(self.specs.services[service.name])) - set(constraints_of(service.spec))
+            for task in before.tasks_of(service):
+                is_running = task.state == "running" and task.stays and task.node in nodes
+                if is_running and not all(satisfies(nodes[task.node], constraint) for constraint in added):
+                    displaced.add(service.name)
+        return displaced
 
     @property
     def stopped(self) -> set[str]:
         """The existing services of which the deployment stops at least one task."""
         counts = {name: SwarmService("", 0, spec).replicas or 0 for name, spec in self.plan.current.items()}
-        reduced = {s.name for s in self.services if (s.replicas or 0) < counts.get(s.name, 0)}
+        reduced = {
+            service.name for service in self.services if (service.replicas or 0) < counts.get(service.name, 0)
+        }
         stopped = {*self.plan.replaced, *self.plan.resumed, *self.removed, *self.displaced, *reduced}
         return stopped & self.plan.current.keys()
 
@@ -129,9 +132,8 @@ def gather_context(request: DeployRequest, plan: StackPlan) -> Context:
     context = request.ask(partial(_read_swarm, request=request, plan=plan))
     anonymous = read_anonymous_volumes(request, plan.before, context.stopped)
     needs_facts = has_named_volumes(plan.specs.services) or any(anonymous.paths.values())
-    return replace(
-        context, anonymous=anonymous, facts=request.readers.volume_facts() if needs_facts else VolumeFacts()
-    )
+    facts = request.readers.volume_facts() if needs_facts else VolumeFacts()
+    return replace(context, anonymous=anonymous, facts=facts)
 
 
 def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) -> Context:
@@ -139,7 +141,9 @@ def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) ->
     live = engine.objects("service")
     now = engine.occupancy()
     pruned = plan.current.keys() - wanted.keys() if request.prune else ()
-    removed = {name: live.pop(name)["ID"] for name in pruned if name in live}
+    removed = {name: live[name]["ID"] for name in pruned if name in live}
+    for name in removed:
+        del live[name]
     skipped = []
 
     def offers(occupancy: Occupancy) -> Sequence[Offer]:
@@ -188,28 +192,20 @@ def ask_engine(engine: StackEngine, specs: StackSpecs, existing: Objects) -> Eng
     """Let the engine judge the specs, through requests that cannot change anything."""
     attached = {name for spec in specs.services.values() for name in referenced(spec, "network")}
     unlisted = attached - {*specs.objects["network"], *existing["network"], *PREDEFINED_NETWORKS}
-    drivers = {
-        driver
-        for spec in specs.objects["network"].values()
-        for driver in (spec["Driver"], (spec.get("IPAM") or {}).get("Driver"))
-        if driver and driver not in _BUILT_IN_DRIVERS
-    }
+    drivers = set()
+    for network in specs.objects["network"].values():
+        ipam = network.get("IPAM") or {}
+        for driver in (network["Driver"], ipam.get("Driver")):
+            if driver and driver not in _BUILT_IN_DRIVERS:
+                drivers.add(driver)
     mounts = [mount for spec in specs.services.values() for mount in mounts_of(spec)]
     has_subpath = any((mount.get("VolumeOptions") or {}).get("Subpath") for mount in mounts)
-    unusual_drivers = {driver_of(mount)[0] for mount in mounts} - {"local", DRIVER}
+    unusual_drivers = {driver for driver, _ in map(driver_of, mounts)} - {"local", DRIVER}
     return EngineAnswers(
         api_version=engine.api_version() if specs.objects["config"] or has_subpath else "",
         rejections=dict(_rejections(engine, specs)),
-        changed_content={
-            (kind, name)
-            for kind in FILE_KINDS
-            for name, spec in specs.objects[kind].items()
-            if name in existing[kind]
-            and not spec.get("Driver")
-            and 0 < content_size(spec) < size_limit(kind, engine.api_version())
-            and not engine.has_content(kind, existing[kind][name], spec["Data"])
-        },
-        other_networks={name: raw for name in sorted(unlisted) if (raw := engine.swarm_network(name))},
+        changed_content=set(_changed_content(engine, specs, existing)),
+        other_networks=dict(_swarm_networks(engine, unlisted)),
         plugins={driver for driver in drivers if engine.has_plugin(driver)},
         volume_drivers=engine.volume_drivers() if unusual_drivers else (),
     )
@@ -221,15 +217,33 @@ def content_size(spec: Raw) -> int:
 
 def size_limit(kind: str, api_version: str) -> int:
     """Return the number of bytes that a config or secret must stay below."""
-    return 1024 * (1000 if kind == "config" and parse_api_version(api_version) >= (1, 42) else 500)
+    if kind == "config" and parse_api_version(api_version) >= _LARGER_CONFIGS_API:
+        return 1000 * 1024
+    return 500 * 1024
+
+
+def _changed_content(engine: StackEngine, specs: StackSpecs, existing: Objects) -> Iterator[tuple[str, str]]:
+    """Yield the kind and name of each config and secret that exists with other content."""
+    for kind in FILE_KINDS:
+        for name, spec in specs.objects[kind].items():
+            if name not in existing[kind] or spec.get("Driver"):
+                continue
+            has_valid_size = 0 < content_size(spec) < size_limit(kind, engine.api_version())
+            if has_valid_size and not engine.has_content(kind, existing[kind][name], spec["Data"]):
+                yield kind, name
+
+
+def _swarm_networks(engine: StackEngine, names: Collection[str]) -> Iterator[tuple[str, Raw]]:
+    for name in sorted(names):
+        if network := engine.swarm_network(name):
+            yield name, network
 
 
 def _rejections(engine: StackEngine, specs: StackSpecs) -> Iterator[tuple[str, str]]:
     for name, error in engine.invalid_services([spec for _, spec in sorted(specs.services.items())]):
         # The engine reports some invalid specs as internal errors.
-        if error.status > HTTPStatus.NOT_IMPLEMENTED or (
-            error.status == HTTPStatus.INTERNAL_SERVER_ERROR and PASSING.search(error.said)
-        ):
+        is_transient = error.status == HTTPStatus.INTERNAL_SERVER_ERROR and bool(PASSING.search(error.said))
+        if is_transient or error.status > HTTPStatus.NOT_IMPLEMENTED:
             raise error
         reason = re.sub(r"^rpc error: code = \w+ desc = ", "", error.said)
         # The engine quotes the variable's value, which may be secret.

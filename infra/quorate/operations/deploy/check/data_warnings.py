@@ -38,7 +38,8 @@ def local_data_findings(services: Iterable[SwarmService], *, recommend_pins: boo
         if recommend_pins and not why_not_pinnable(service):
             advice = {kind: f"{text}. {RECOMMEND_PINS}" for kind, text in advice.items()}
         for kind, next_step in advice.items():
-            if mounts := ", ".join(str(mount) for mount, found in classes.items() if found is kind):
+            mounts = ", ".join(str(mount) for mount in classes if classes[mount] is kind)
+            if mounts:
                 cause = (
                     f"{service.name} stores data on one disk only ({mounts}), "
                     f"which is lost if the instance fails"

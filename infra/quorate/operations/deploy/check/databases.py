@@ -16,7 +16,10 @@ from quorate.swarm.state.services import Raw
 def unchecked_switches(
     request: DeployRequest, current: Mapping[str, Raw], wanted: Mapping[str, Raw]
 ) -> Iterator[Finding]:
-    """`quorate rollback` may return to a container, because it needs consent and stops the relays first."""
+    """Refuse each service that would get another database without the checks of `quorate deploy`.
+
+    `quorate rollback` may return to a container, because it needs consent and stops the relays first.
+    """
     if request.rules and not request.rollback:
         return
     present = {name: _database(spec) for name, spec in current.items()}
@@ -24,9 +27,12 @@ def unchecked_switches(
     lacks_relay = request.rollback and any(present[name] for name in present.keys() - wanted.keys())
     for name, spec in sorted(wanted.items()):
         database = _database(spec)
-        is_new = database and database not in present.values()
-        differs = present[name] != database if name in present else lacks_relay
-        if is_new or (differs and not request.rules):
+        is_new = bool(database) and database not in present.values()
+        differs = lacks_relay
+        if name in present:
+            differs = present[name] != database
+        is_application = request.rules is not None
+        if is_new or (differs and not is_application):
             cause = f"{name} would get another database, which this command cannot check"
             remedy = "Set its `x-quorate.database`, and run `quorate deploy --allow database-change`"
             yield Finding("database-switch", name, cause, remedy)

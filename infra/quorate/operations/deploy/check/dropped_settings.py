@@ -18,29 +18,35 @@ from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import Raw, SwarmService
 
 _OWN_DIRECTORY = re.compile(r"\$\{?(PWD|HOME)\b")
-_HOST_ADDRESS = re.compile(r"(\[.*\]|[^\[]*):[\d-]*:[\d-]+(/\w+)?")
+_HOST_ADDRESS = re.compile(r"(?P<address>\[.*\]|[^\[]*):[\d-]*:[\d-]+(/\w+)?")
+"""A port in the short form ADDRESS:PUBLISHED:TARGET, with an optional protocol."""
 _ALL_ADDRESSES = frozenset({"", "0.0.0.0", "[::]", "::"})  # noqa: S104
 _SUBPATH_API = (1, 45)
 _Place = tuple[str, int]
+"""A file and a line."""
 
 
 def check_restart(context: Context) -> Iterator[Finding]:
     """The Docker CLI converts `restart: "no"` to no restart policy, and Swarm's default is to restart."""
     for service in context.services:
-        for node, place in _written(context, service, "restart")[-1:]:
-            overridden = any("restart_policy" in entries(n) for n, _ in _written(context, service, "deploy"))
-            restarts = service.restart_condition != "none" and not schedule_of(service)
-            if _expanded(context, node) == "no" and restarts and not overridden:
-                cause = f'Swarm ignores `restart: "no"`, and will run {service.name} again after it exits'
-                remedy = "Set `deploy.restart_policy.condition: none`"
-                yield Finding("restart-ignored", service.name, cause, remedy, *place)
+        settings = _written(context, service, "restart")
+        if not settings:
+            continue
+        node, place = settings[-1]  # The last file overrides the others.
+        deploy_sections = _written(context, service, "deploy")
+        overridden = any("restart_policy" in entries(section) for section, _ in deploy_sections)
+        restarts = service.restart_condition != "none" and not schedule_of(service)
+        if _expanded(context, node) == "no" and restarts and not overridden:
+            cause = f'Swarm ignores `restart: "no"`, and will run {service.name} again after it exits'
+            remedy = "Set `deploy.restart_policy.condition: none`"
+            yield Finding("restart-ignored", service.name, cause, remedy, *place)
 
 
 def check_port_addresses(context: Context) -> Iterator[Finding]:
     for service in context.services:
         for node, place in _written_items(context, service, "ports"):
-            found = _HOST_ADDRESS.fullmatch(_expanded(context, node))
-            if found and found[1] not in _ALL_ADDRESSES:
+            port = _HOST_ADDRESS.fullmatch(_expanded(context, node))
+            if port and port["address"] not in _ALL_ADDRESSES:
                 cause = (
                     f"Swarm ignores the address in {scalar(node):.80}, and publishes the port of "
                     f"{service.name} on all addresses"
@@ -65,10 +71,12 @@ def check_bind_sources(context: Context) -> Iterator[Finding]:
                 yield Finding("local-bind", service.name, cause, remedy, *place)
     for document in context.documents:
         for name, node in document.section("volumes").items():
-            device = entries(entries(node).get("driver_opts")).get("device")
-            if device is not None and (
-                _OWN_DIRECTORY.match(scalar(device)) or scalar(device).startswith((".", "~"))
-            ):
+            options = entries(node).get("driver_opts")
+            device = entries(options).get("device")
+            if device is None:
+                continue
+            path = scalar(device)
+            if _OWN_DIRECTORY.match(path) or path.startswith((".", "~")):
                 cause = (
                     f"volume {name} binds a path of this machine, but tasks look for that path on their nodes"
                 )
@@ -79,7 +87,8 @@ def check_subpaths(context: Context) -> Iterator[Finding]:
     """An older Docker CLI or engine drops `subpath` without a warning."""
     for service in context.services:
         for mount, node, place in _written_mounts(context, service):
-            if not _expanded(context, entries(entries(node).get("volume")).get("subpath")):
+            options = entries(node).get("volume")
+            if not _expanded(context, entries(options).get("subpath")):
                 continue
             if not (mount.get("VolumeOptions") or {}).get("Subpath"):
                 culprit = "this Docker CLI"
@@ -103,25 +112,36 @@ def _is_on_this_machine(context: Context, source: str) -> bool:
 def _written(context: Context, service: SwarmService, key: str) -> list[tuple[Node, _Place]]:
     """Return the value of a service's key in each file that sets it."""
     name = service.name.removeprefix(f"{context.stack}_")
-    values = ((d.name, entries(d.section("services").get(name)).get(key)) for d in context.documents)
-    return [(node, (file, node.start_mark.line + 1)) for file, node in values if node is not None]
+    values = []
+    for document in context.documents:
+        definition = document.section("services").get(name)
+        node = entries(definition).get(key)
+        if node is not None:
+            place = (document.name, node.start_mark.line + 1)
+            values.append((node, place))
+    return values
 
 
 def _written_items(context: Context, service: SwarmService, key: str) -> Iterator[tuple[Node, _Place]]:
     for node, (file, _) in _written(context, service, key):
-        yield from ((item, (file, item.start_mark.line + 1)) for item in items(node))
+        for item in items(node):
+            yield item, (file, item.start_mark.line + 1)
 
 
 def _written_mounts(context: Context, service: SwarmService) -> Iterator[tuple[Raw, Node, _Place]]:
     """Pair each mount of the spec with its entry. A later file replaces the entry for the same target."""
     by_target = {}
     for node, place in _written_items(context, service, "volumes"):
-        parts = _expanded(context, node).split(":")
-        target = _expanded(context, entries(node).get("target")) or parts[len(parts) > 1]
+        target = _expanded(context, entries(node).get("target"))
+        if not target:
+            # The short form is TARGET, SOURCE:TARGET or SOURCE:TARGET:MODE.
+            parts = _expanded(context, node).split(":")
+            target = parts[1] if len(parts) > 1 else parts[0]
         by_target[PurePosixPath(target)] = node, place
     for mount in mounts_of(service.spec):
         if entry := by_target.get(PurePosixPath(mount["Target"])):
-            yield mount, *entry
+            node, place = entry
+            yield mount, node, place
 
 
 def _expanded(context: Context, node: Node | None) -> str:

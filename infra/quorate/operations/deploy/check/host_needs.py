@@ -30,7 +30,8 @@ def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Finding]:
     """Report the sysctls that runc refuses to set for a container."""
     for name, spec in _with_tasks(specs):
         for key in sorted(container_of(spec).get("Sysctls") or {}):
-            if refusal := _sysctl_refusal(key, host_network="host" in referenced(spec, "network")):
+            host_network = "host" in referenced(spec, "network")
+            if refusal := _sysctl_refusal(key, host_network=host_network):
                 reason, remedy = refusal
                 yield Finding(
                     "invalid-sysctl", name, f"{name} cannot set the sysctl {key!r:.80}: {reason}", remedy
@@ -70,7 +71,11 @@ def _sysctl_refusal(key: str, *, host_network: bool) -> tuple[str, str] | None:
     if key in ALLOWED_SYSCTLS:
         remedy = "Move it to a pool's `sysctls` in the Pulumi configuration"
     if key.startswith("net."):
-        return ("on the host network it would change the node", remedy) if host_network else None
+        if host_network:
+            return "on the host network it would change the node", remedy
+        return None
     if key == "kernel.hostname":
         return "it conflicts with the container's hostname", "Set `hostname` instead"
-    return None if _NAMESPACED.fullmatch(key) else ("it applies to the whole node", remedy)
+    if _NAMESPACED.fullmatch(key):
+        return None
+    return "it applies to the whole node", remedy

@@ -18,12 +18,10 @@ from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
 
 MISSPELLED_PREFIX = re.compile(r"(?!quorate\.)(qu?o?rate|qourate|quorat|quorrate)[._-](scale|drain|volume)")
-_FAMILIES = {
-    re.split(r"\W", value)[1]
-    for name, value in vars(known_labels).items()
-    if name.startswith("LABEL_") and value.startswith(LABEL_PREFIX)
-}
+_KNOWN_KEYS = [value for name, value in vars(known_labels).items() if name.startswith("LABEL_")]
+_FAMILIES = {re.split(r"\W", key)[1] for key in _KNOWN_KEYS if key.startswith(LABEL_PREFIX)}
 """The first word after the prefix. Some of Quorate's own records, such as quorate-follows-pin, have none."""
+_PREFIXED_KEY = re.compile(r"(?:x-)?(?P<prefix>[a-z]{5,9})[._:/-](?P<rest>(?P<family>[a-z]+).*)")
 _LIKE_QUORATE = re.compile(r"\W*(qu?o?rate|qourate|quorat|quorrate)", re.IGNORECASE)
 
 
@@ -43,7 +41,8 @@ def check_secret_labels(context: Context) -> Iterator[Finding]:
             labels = spec.get("Labels") or {}
             written = labels.get(LABEL_VERSION_OF, name)
             keys = {key for key in labels if not key.startswith(LABEL_APP_PREFIX)}
-            for key in sorted(filter(_LIKE_QUORATE.match, keys - {LABEL_SOURCE, LABEL_VERSION_OF})):
+            keys -= {LABEL_SOURCE, LABEL_VERSION_OF}
+            for key in sorted(filter(_LIKE_QUORATE.match, keys)):
                 cause = (
                     f"{kind} {written} has the unknown label {key!r:.80}, which has no effect on its content"
                 )
@@ -56,7 +55,8 @@ def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:
     service = SwarmService("", 0, with_container(spec, {"Labels": {}}))
     yield from (Finding("invalid-label", name, f"{name}: {error}") for error in label_errors(service))
     for key in sorted(service.labels):
-        if MISSPELLED_PREFIX.match(key) or (_is_quorate(key) and not key.startswith(LABEL_PREFIX)):
+        has_wrong_case = _is_quorate(key) and not key.startswith(LABEL_PREFIX)
+        if MISSPELLED_PREFIX.match(key) or has_wrong_case:
             cause = f"{name}: invalid label {key!r:.60}: expected the prefix {LABEL_PREFIX!r}"
             yield Finding("invalid-label", name, cause)
         elif meant := _meant_label(key):
@@ -67,17 +67,20 @@ def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:
     for mount in container_of(spec).get("Mounts") or ():
         places[f"volume {mount.get('Source')}"] = mount.get("VolumeOptions") or {}
     for place, settings in places.items():
-        if keys := ", ".join(sorted(filter(_is_quorate, settings.get("Labels") or {}))):
+        misplaced = sorted(filter(_is_quorate, settings.get("Labels") or {}))
+        if keys := ", ".join(misplaced):
             cause = f"{name}: labels on {place} are ignored ({keys:.200})"
             yield Finding("invalid-label", name, cause, "Move them to `deploy: labels:`")
 
 
 def _meant_label(key: str) -> str:
-    """Return a key with the right prefix, if its own nearly is."""
-    found = re.fullmatch(r"(?:x-)?([a-z]{5,9})[._:/-](([a-z]+).*)", key.strip().lower())
-    if not found or key.startswith(LABEL_PREFIX) or found[3] not in _FAMILIES:
+    """Return the corrected key if its prefix is a misspelling of Quorate's, or else an empty string."""
+    match = _PREFIXED_KEY.fullmatch(key.strip().lower())
+    if not match or key.startswith(LABEL_PREFIX) or match["family"] not in _FAMILIES:
         return ""
-    return LABEL_PREFIX + found[2] if get_close_matches(found[1], ["quorate"], cutoff=0.85) else ""
+    if get_close_matches(match["prefix"], ["quorate"], cutoff=0.85):
+        return LABEL_PREFIX + match["rest"]
+    return ""
 
 
 def _is_quorate(key: str) -> bool:

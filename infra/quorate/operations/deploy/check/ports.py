@@ -50,14 +50,17 @@ def port_problems(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterato
         for port in sorted(final[name].keys() & RESERVED.keys()):
             cause = f"{name} publishes port {port}, which would capture the nodes' {RESERVED[port]} traffic"
             yield Finding("reserved-port", name, cause, "Publish another port")
-        for other in sorted(ports for ports in final if ports not in wanted or ports < name):
+        for other in sorted(final):
+            if other in wanted and other >= name:
+                continue  # Report each pair of wanted services once.
             if ports := _conflicts(final[name], final[other]):
                 cause = f"{name} publishes port {ports}, which service {other} uses"
                 yield Finding("port-in-use", name, cause, "Publish another port")
     try:
         write_order(wanted, live)
     except CycleError as error:
-        names = sorted(set(error.args[1]))
+        _, cycle = error.args
+        names = sorted(set(cycle))
         cause = f"{' and '.join(names)} exchange published ports"
         yield Finding("port-in-use", names[0], cause, "Release one port in a separate deployment")
 
@@ -68,7 +71,8 @@ def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw], first: Conta
     Where the ports allow it, the services named in `first` precede the others.
     """
     holders = port_holders(wanted, live)
-    names = sorted(wanted, key=lambda name: (name not in first, name))
+    names = sorted(name for name in wanted if name in first)
+    names += sorted(name for name in wanted if name not in first)
     return list(TopologicalSorter({name: holders[name] for name in names}).static_order())
 
 
@@ -90,4 +94,4 @@ def _held(raw: Raw) -> Ports:
 def _conflicts(ports: Ports, other: Ports) -> str:
     """List the conflicting ports. Services can share a host port, because they can run on different nodes."""
     shared = sorted(ports.keys() & other.keys())
-    return ", ".join(port for port in shared if {ports[port], other[port]} != {"host"})
+    return ", ".join(port for port in shared if ports[port] != "host" or other[port] != "host")

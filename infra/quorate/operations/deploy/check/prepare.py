@@ -52,19 +52,19 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
     """Run all checks. The result has no `order` if it has `blockers`."""
     context = gather_context(request, plan)
     findings = (*run_checks(context), *unchecked_switches(request, plan.current, plan.specs.services))
-    found = replace(_preview(context, prune=request.prune), findings=findings)
+    checked = replace(_preview(context, prune=request.prune), findings=findings)
     if not request.rollback:
-        found = _migrate_emptied_databases(found, context)
+        checked = _migrate_emptied_databases(checked, context)
     wanted = plan.specs.services
     removed = [*context.removed.values(), *plan.recreated]
-    prepared = Prepared(plan.specs, found, (), removed, plan.replaced, port_holders(wanted, context.live))
+    prepared = Prepared(plan.specs, checked, (), removed, plan.replaced, port_holders(wanted, context.live))
     if prepared.blockers:
         return prepared
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
     return replace(
         prepared,
         specs=_with_logins(request, plan),
-        order=write_order(wanted, context.live, first={*found.pins, *found.volume_zones}),
+        order=write_order(wanted, context.live, first={*checked.pins, *checked.volume_zones}),
     )
 
 
@@ -74,32 +74,35 @@ def _with_logins(request: DeployRequest, plan: StackPlan) -> StackSpecs:
     logins = dict(plan.specs.logins)
     for name, spec in plan.specs.services.items():
         if name in starting or name not in plan.current or SwarmService(name, 0, spec).is_job:
-            logins[name] = request.readers.registry.login(container_of(spec).get("Image", "")) or logins.get(
-                name, ""
-            )
+            image = container_of(spec).get("Image", "")
+            logins[name] = request.readers.registry.login(image) or logins.get(name, "")
     return replace(plan.specs, logins=logins)
 
 
-def _migrate_emptied_databases(found: DeployPreview, context: Context) -> DeployPreview:
+def _migrate_emptied_databases(checked: DeployPreview, context: Context) -> DeployPreview:
     """Run a completed migration if a dependency loses its data in a way that only the checks find out."""
     emptied = {
         finding.subject: _DATA_LOSSES[finding.code].format(finding.subject)
-        for finding in found.findings
+        for finding in checked.findings
         if finding.code in _DATA_LOSSES and finding.subject in context.plan.replaced
     }
-    reasons = {
-        name: emptied[min(databases)]
-        for name, action in found.migrations.items()
-        if action == "skip" and (databases := emptied.keys() & database_services(name, context.dependencies))
-    }
+    reasons = {}
+    for name, action in checked.migrations.items():
+        if action != "skip":
+            continue
+        databases = emptied.keys() & database_services(name, context.dependencies)
+        if databases:
+            reasons[name] = emptied[min(databases)]
     return replace(
-        found,
+        checked,
         changes=tuple(
             ServiceChange(change.service, "update") if change.service in reasons else change
-            for change in found.changes
+            for change in checked.changes
         ),
-        migrations={name: "run" if name in reasons else action for name, action in found.migrations.items()},
-        migration_reasons={**found.migration_reasons, **reasons},
+        migrations={
+            name: "run" if name in reasons else action for name, action in checked.migrations.items()
+        },
+        migration_reasons={**checked.migration_reasons, **reasons},
     )
 
 
@@ -108,12 +111,12 @@ def _preview(context: Context, *, prune: bool) -> DeployPreview:
     arriving = [read_service({"ID": service.name, "Spec": service.spec}) for service in context.services]
     reasons = dict.fromkeys(plan.resumed, "its last update has not finished")
     reasons |= dict.fromkeys(context.displaced, "its tasks move to their data")
-    changes = [
-        ServiceChange(change.service, "update", (reasons[change.service],))
-        if change.action == "unchanged" and change.service in reasons
-        else change
-        for change in plan.changes
-    ]
+    changes = []
+    for change in plan.changes:
+        if change.action == "unchanged" and change.service in reasons:
+            changes.append(ServiceChange(change.service, "update", (reasons[change.service],)))
+        else:
+            changes.append(change)
     simulated = preview(context.now, arriving, changes, prune=prune, stack=list(plan.current))
     # A migration has no task to lose once it has completed.
     zone_loss = {
@@ -129,7 +132,9 @@ def _preview(context: Context, *, prune: bool) -> DeployPreview:
         volume_zones=plan.volume_zones,
         migrations=plan.migrations,
         migration_reasons=plan.migration_reasons,
-        dependencies={name: sorted(own) for name, own in sorted(context.dependencies.items()) if own},
+        dependencies={
+            name: sorted(awaited) for name, awaited in sorted(context.dependencies.items()) if awaited
+        },
         next_runs=plan.next_runs,
         new_volumes=tuple(new_volumes(context)),
     )

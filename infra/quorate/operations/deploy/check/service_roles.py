@@ -32,9 +32,8 @@ def role_findings(
 ) -> Iterator[Finding]:
     """Check the services that ask for a role or publish its port. `roles` is None if it is unknown."""
     services = [SwarmService("", 0, spec) for _, spec in sorted(specs.items())]
-    requests = [
-        (service, role) for service in services if (role := rules.requested_role(service)) is not None
-    ]
+    requested = ((service, rules.requested_role(service)) for service in services)
+    requests = [(service, role) for service, role in requested if role is not None]
     port = f"{CREDENTIALS_PORT}/tcp"
     publishers = [service.name for service in services if port in published(service.spec.get("EndpointSpec"))]
     if roles or any(serves_credentials(node.engine_labels) for node in nodes):
@@ -43,23 +42,26 @@ def role_findings(
             yield Finding("reserved-port", name, cause, "Publish another port")
     if roles is None and requests:
         cause = "role names are not checked, because the cluster's table cannot be read"
-        yield Finding("check-skipped", requests[0][0].name, cause)
+        first_service, _ = requests[0]
+        yield Finding("check-skipped", first_service.name, cause)
     for service, role in requests:
         if problem := _spec_problem(service, role, roles):
             yield problem
             continue
         demands = read_service({"ID": service.name, "Spec": service.spec})
-        if names := rules.outdated_nodes(nodes, {node.id for node in nodes if suits(node, demands)}):
-            yield _shared(
+        eligible = {node.id for node in nodes if suits(node, demands)}
+        if names := rules.outdated_nodes(nodes, eligible):
+            yield _as_finding(
                 "role-nodes-outdated", service.name, rules.outdated_nodes_error(service.name, names)
             )
-        for name, _, value in (entry.partition("=") for entry in rules.environment_of(service)):
+        for entry in rules.environment_of(service):
+            name, _, value = entry.partition("=")
             if name in _PREFERRED_BY_SDKS and value:
                 cause = f"{service.name} sets {name}, which AWS SDKs prefer to the role {role}"
                 yield Finding("role-overridden", service.name, cause, "Remove it")
 
 
-def _shared(code: str, service: str, message: Explanation) -> Finding:
+def _as_finding(code: str, service: str, message: Explanation) -> Finding:
     """Convert a message that `status` also shows."""
     return Finding(code, service, message.cause, message.remedy)
 
@@ -67,7 +69,7 @@ def _shared(code: str, service: str, message: Explanation) -> Finding:
 def _spec_problem(service: SwarmService, role: str, roles: Collection[str] | None) -> Finding | None:
     name = service.name
     if roles is not None and role not in roles:
-        return _shared("role-unknown", name, rules.unknown_role_error(name, role, roles))
+        return _as_finding("role-unknown", name, rules.unknown_role_error(name, role, roles))
     if not ROLE_NAME.fullmatch(role):
         message = f"{name} has an invalid {LABEL_AWS_ROLE} {role!r:.60}: expected a name from serviceRoles"
         return Finding("role-unknown", name, message)
@@ -76,5 +78,5 @@ def _spec_problem(service: SwarmService, role: str, roles: Collection[str] | Non
         remedy = "Use an overlay network, and publish its ports with `mode: host`"
         return Finding("role-host-network", name, cause, remedy)
     if not rules.has_role_variables(service, role):
-        return _shared("role-variables", name, rules.missing_variables_error(name, role))
+        return _as_finding("role-variables", name, rules.missing_variables_error(name, role))
     return None

@@ -17,28 +17,30 @@ from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
 def check_only_tasks(context: Context) -> Iterator[Finding]:
     """Report an update that stops a service's only task first. A file that sets the order accepts that."""
+    if context.rollback:
+        return
     before = context.plan.before
     running = {
-        service.name: sum(task.state == "running" and task.stays for task in before.tasks_of(service))
+        service.name: [task for task in before.tasks_of(service) if task.state == "running" and task.stays]
         for service in before.services
     }
-    for service in () if context.rollback else context.services:
-        serves = not (runs_to_completion(service, context.plan.migrations) or is_periodic(service))
-        stops_first = service.name in context.plan.replaced and not (
-            service.spec.get("UpdateConfig") or {}
-        ).get("Order")
-        if serves and stops_first and running[service.name] == 1 and service.replicas in {1, None}:
-            exclusive = (
-                zonal_volumes(service.template)
-                or any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
-                or "host" in published(service.spec.get("EndpointSpec")).values()
-            )
-            remedy = (
-                "Its volume or host port allows only one task. To accept that, set "
-                "`update_config.order: stop-first`"
-                if exclusive
-                else "Set `update_config.order` to start-first, or to stop-first to accept the interruption"
-            )
+    for service in context.services:
+        if runs_to_completion(service, context.plan.migrations) or is_periodic(service):
+            continue
+        order = (service.spec.get("UpdateConfig") or {}).get("Order")
+        stops_first = service.name in context.plan.replaced and not order
+        if stops_first and len(running[service.name]) == 1 and service.replicas in {1, None}:
+            has_bind = any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
+            has_host_port = "host" in published(service.spec.get("EndpointSpec")).values()
+            if zonal_volumes(service.template) or has_bind or has_host_port:
+                remedy = (
+                    "Its volume or host port allows only one task. To accept that, set "
+                    "`update_config.order: stop-first`"
+                )
+            else:
+                remedy = (
+                    "Set `update_config.order` to start-first, or to stop-first to accept the interruption"
+                )
             cause = f"the update stops the only task of {service.name} before the new one starts"
             yield Finding("only-task-stopped", service.name, cause, remedy)
 
@@ -47,15 +49,17 @@ def check_aliases(context: Context) -> Iterator[Finding]:
     """Report a name that Docker's DNS would resolve to services of two stacks. Each service's key is one."""
     networks = context.plan.existing["network"]
     ids = {name: raw["Id"] for name, raw in {**networks, **context.answers.other_networks}.items()}
-    others = {
-        name: raw["Spec"]
-        for name, raw in sorted(context.live.items())
-        if (raw["Spec"].get("Labels") or {}).get(LABEL_STACK) != context.stack and not job_of_run(raw["Spec"])
-    }
+    others = {}
+    for name, raw in sorted(context.live.items()):
+        labels = raw["Spec"].get("Labels") or {}
+        if labels.get(LABEL_STACK) != context.stack and not job_of_run(raw["Spec"]):
+            others[name] = raw["Spec"]
     for service in context.services:
-        for network, own in _names_by_network(service.spec).items():
+        for network, names in _names_by_network(service.spec).items():
+            network_id = ids.get(network, "")
             for other, spec in others.items():
-                if shared := sorted(own & _names_by_network(spec).get(ids.get(network, ""), set())):
+                other_names = _names_by_network(spec).get(network_id, set())
+                if shared := sorted(names & other_names):
                     cause = (
                         f"{service.name} and {other} both answer to {shared[0]} on network {network}, so "
                         "clients of that name reach either one"
@@ -66,7 +70,8 @@ def check_aliases(context: Context) -> Iterator[Finding]:
 
 def _names_by_network(spec: Raw) -> dict[str, set[str]]:
     attachments = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
-    return {
-        entry["Target"]: {name.lower() for name in (spec["Name"], *(entry.get("Aliases") or ()))}
-        for entry in attachments
-    }
+    names = {}
+    for attachment in attachments:
+        aliases = attachment.get("Aliases") or ()
+        names[attachment["Target"]] = {name.lower() for name in (spec["Name"], *aliases)}
+    return names

@@ -26,6 +26,7 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 FILE_NAME = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9_.-]{0,62}[a-zA-Z0-9])?")
 LOCAL_DRIVERS = frozenset({"bridge", "host", "null", "macvlan", "ipvlan"})
+_MAX_NETWORK_NAME = 63
 
 
 def check_objects(context: Context) -> Iterator[Finding]:
@@ -49,10 +50,12 @@ def object_problems(
     for _, spec in sorted(specs.services.items()):
         yield from _service(answers, stack, spec, live.get(spec["Name"]))
     for kind, wanted in {"service": specs.services, **specs.objects}.items():
+        present = live if kind == "service" else existing[kind]
         # Swarm's name index ignores case.
-        taken = {name.lower(): name for name in (live if kind == "service" else existing[kind])}
+        taken = {name.lower(): name for name in present}
         for name in sorted(wanted):
-            if (other := taken.setdefault(name.lower(), name)) != name:
+            other = taken.setdefault(name.lower(), name)
+            if other != name:
                 yield Finding(
                     "name-in-use", name, f"{kind} {name} differs from {other} only in case", "Rename it"
                 )
@@ -62,14 +65,20 @@ def network_changes(specs: StackSpecs, existing: Objects) -> Iterator[Finding]:
     """Report changes to existing networks, which Docker ignores."""
     for name, spec in sorted(specs.objects["network"].items()):
         raw = existing["network"].get(name)
-        if raw and (
-            any((spec.get(key) or None) != (raw.get(key) or None) for key in ("Attachable", "Internal"))
-            or (spec.get("Options") or {}).items() - (raw.get("Options") or {}).items()
-            or _subnets(spec) - _subnets(raw)
-            or spec["Driver"] != (raw.get("Driver") or spec["Driver"])
-        ):
+        if raw and _network_differs(spec, raw):
             cause = f"network {name} is immutable and keeps its settings"
             yield Finding("network-immutable", name, cause, "Rename it to change them")
+
+
+def _network_differs(spec: Raw, raw: Raw) -> bool:
+    """Return whether `spec` asks for a setting that the existing network does not have."""
+    if any(bool(spec.get(flag)) != bool(raw.get(flag)) for flag in ("Attachable", "Internal")):
+        return True
+    new_options = (spec.get("Options") or {}).items() - (raw.get("Options") or {}).items()
+    new_subnets = _subnets(spec) - _subnets(raw)
+    if new_options or new_subnets:
+        return True
+    return bool(raw.get("Driver")) and spec["Driver"] != raw["Driver"]
 
 
 def _references(answers: EngineAnswers, specs: StackSpecs, existing: Objects) -> Iterator[Finding]:
@@ -102,9 +111,13 @@ def _network(answers: EngineAnswers, stack: str, spec: Raw, raw: Raw | None) -> 
     errors = [
         f"subnet {subnet!r:.60}: expected CIDR notation" for subnet in _subnets(spec) if not _is_cidr(subnet)
     ]
-    if len(name) > 63 or not STACK_NAME.fullmatch(name) or name in {*PREDEFINED_NETWORKS, "default"}:
-        errors.append("name: expected at most 63 letters, digits, - and _, and not a predefined name")
-    if driver in LOCAL_DRIVERS or (driver != "overlay" and driver not in answers.plugins):
+    is_predefined = name in {*PREDEFINED_NETWORKS, "default"}
+    if len(name) > _MAX_NETWORK_NAME or not STACK_NAME.fullmatch(name) or is_predefined:
+        errors.append(
+            f"name: expected at most {_MAX_NETWORK_NAME} letters, digits, - and _, and not a predefined name"
+        )
+    is_installed = driver == "overlay" or driver in answers.plugins
+    if driver in LOCAL_DRIVERS or not is_installed:
         errors.append(f"driver {driver!r:.60}: expected overlay or an installed swarm network plugin")
     ipam = (spec.get("IPAM") or {}).get("Driver") or "default"
     if ipam != "default" and ipam not in answers.plugins:
@@ -118,7 +131,8 @@ def _network(answers: EngineAnswers, stack: str, spec: Raw, raw: Raw | None) -> 
 
 
 def _subnets(network: Raw) -> set[str]:
-    return {entry.get("Subnet") or "" for entry in (network.get("IPAM") or {}).get("Config") or ()}
+    ipam = network.get("IPAM") or {}
+    return {entry.get("Subnet") or "" for entry in ipam.get("Config") or ()}
 
 
 def _is_cidr(subnet: str) -> bool:
@@ -126,7 +140,8 @@ def _is_cidr(subnet: str) -> bool:
         ipaddress.ip_network(subnet, strict=False)
     except ValueError:
         return False
-    return subnet.partition("/")[2].isdigit()
+    _, _, prefix_length = subnet.partition("/")
+    return prefix_length.isdigit()
 
 
 def _file(answers: EngineAnswers, kind: str, spec: Raw, raw: Raw | None) -> Iterator[Finding]:

@@ -33,14 +33,18 @@ def new_volumes(context: Context) -> Iterator[NewVolume]:
     facts = context.facts
     live = [*before.services, *map(swarm.read_service, context.live.values())]
     known = KnownData(facts.registry, facts.inventories, live, before.tasks)
-    seen = {name for service in live if service.replicas != 0 for name in known.other_names(service)}
+    running = [service for service in live if service.replicas != 0]
+    seen = {name for service in running for name in known.other_names(service)}
     if facts.registry is None:
         seen |= {name for service in live for name in known.durable_names(service)}
-    complete = bool(facts.inventories) and not any(
-        inventory.from_specs or inventory.truncated for inventory in (facts.inventories or {}).values()
-    )
+    inventories = facts.inventories or {}
+    any_partial = any(inventory.from_specs or inventory.truncated for inventory in inventories.values())
+    complete = bool(inventories) and not any_partial
     ids = {service.name: service.id for service in before.services}
-    for service in (replace(s, id=ids.get(s.name, s.name)) for s in context.services if s.replicas != 0):
+    for planned in context.services:
+        if planned.replicas == 0:
+            continue
+        service = replace(planned, id=ids.get(planned.name, planned.name))
         for name in known.durable_names(service):
             if name not in seen and not (facts.registry and facts.registry.active(name)):
                 seen.add(name)
@@ -52,13 +56,16 @@ def new_volumes(context: Context) -> Iterator[NewVolume]:
                 and not known.local_holders(name)
             ):
                 seen.add(name)
-                yield NewVolume(name, service.name, durable=False, certain=complete and "{{" not in name)
+                is_template = "{{" in name
+                yield NewVolume(name, service.name, durable=False, certain=complete and not is_template)
 
 
 def check_replaced_mounts(context: Context) -> Iterator[Finding]:
     """Report a service that stops using the mount that has its data."""
     in_use = {mount.get("Source") for service in context.services for mount in mounts_of(service.spec)}
-    for service in (service for service in context.services if service.name in context.plan.current):
+    for service in context.services:
+        if service.name not in context.plan.current:
+            continue
         if LABEL_DATABASE in service.labels:
             continue  # A switch to RDS needs its own consent.
         name = service.name
@@ -88,11 +95,17 @@ def check_split_volumes(context: Context) -> Iterator[Finding]:
             for source in sorted(shareable_sources(service.spec)):
                 users[source].append(service)
     for source, services in users.items():
-        matters = any(runs_to_completion(s, context.plan.migrations) or pin_of(s.spec) for s in services)
-        if len(services) < 2 or not matters or not any(source in named_mounts(s) for s in services):
+        has_job_or_pin = any(
+            runs_to_completion(service, context.plan.migrations) or pin_of(service.spec)
+            for service in services
+        )
+        if len(services) < 2 or not has_job_or_pin:
+            continue
+        if not any(source in named_mounts(service) for service in services):
             continue
         demands = [read_service({"ID": service.name, "Spec": service.spec}) for service in services]
-        if sum(any(suits(node, demand) for demand in demands) for node in context.now.nodes) > 1:
+        eligible = [node for node in context.now.nodes if any(suits(node, demand) for demand in demands)]
+        if len(eligible) > 1:
             names = " and ".join(service.name for service in services)
             cause = f"{names} mount {source}, but can run on different nodes, each of which has its own copy"
             remedy = (
@@ -103,11 +116,9 @@ def check_split_volumes(context: Context) -> Iterator[Finding]:
 
 def check_one_off_volumes(context: Context) -> Iterator[Finding]:
     """Refuse to start a service on data that a one-off task has open."""
-    held = {
-        source: other.name
-        for other in filter(one_off_of, map(swarm.read_service, context.live.values()))
-        for source in exclusive_volumes(other.spec)
-    }
+    live = map(swarm.read_service, context.live.values())
+    one_offs = [service for service in live if one_off_of(service)]
+    held = {source: one_off.name for one_off in one_offs for source in exclusive_volumes(one_off.spec)}
     for service in context.services:
         if service.replicas != 0 and context.plan.migrations.get(service.name) != "skip":
             for source in sorted(held.keys() & exclusive_volumes(service.spec)):
@@ -117,30 +128,30 @@ def check_one_off_volumes(context: Context) -> Iterator[Finding]:
 
 def exclusive_volumes(spec: Raw) -> set[str]:
     """Return a service's durable volumes, and the local data that it can write to."""
-    return {
-        mount["Source"]
-        for mount in mounts_of(spec)
-        if mount.get("Source")
-        if volume_place(mount) is VolumePlace.ATTACHED
-        or (local_mount(mount, "") and not mount.get("ReadOnly"))
-    }
+    return {mount["Source"] for mount in mounts_of(spec) if mount.get("Source") and _is_exclusive(mount)}
+
+
+def _is_exclusive(mount: Raw) -> bool:
+    if volume_place(mount) is VolumePlace.ATTACHED:
+        return True
+    return bool(local_mount(mount, "")) and not mount.get("ReadOnly")
 
 
 def check_unusable_mounts(context: Context) -> Iterator[Finding]:
     """Refuse a mount that every node would reject. One that a running task has is known to work."""
     tasks = [task for task in context.plan.before.tasks if task.state == "running"]
     working = {mount.get("Source") for task in tasks for mount in mounts_of({"TaskTemplate": task.template})}
-    for service in (service for service in context.services if service.replicas != 0):
+    for service in context.services:
+        if service.replicas == 0:
+            continue
         for mount in mounts_of(service.spec):
-            if refusal := _target_refusal(mount) or (
-                mount["Type"] == "volume"
-                and _driver_refusal(mount, context, exists=mount.get("Source") in working)
-            ):
+            refusal = _target_refusal(mount)
+            if refusal is None and mount["Type"] == "volume":
+                refusal = _driver_refusal(mount, context, exists=mount.get("Source") in working)
+            if refusal:
                 reason, remedy = refusal
-                cause = (
-                    f"no node can mount {mount.get('Source') or mount['Target']:.200} for "
-                    f"{service.name}: {reason}"
-                )
+                name = mount.get("Source") or mount["Target"]
+                cause = f"no node can mount {name:.200} for {service.name}: {reason}"
                 yield Finding("unusable-mount", service.name, cause, remedy)
 
 
@@ -167,14 +178,13 @@ def _driver_refusal(mount: Raw, context: Context, *, exists: bool) -> tuple[str,
     if driver == "local":
         # Docker ignores the options of a volume that exists.
         return None if exists else _local_refusal(options)
-    if driver == DRIVER or not {driver, f"{driver}:latest"}.isdisjoint(context.answers.volume_drivers):
+    installed = context.answers.volume_drivers
+    if driver == DRIVER or driver in installed or f"{driver}:latest" in installed:
         return None
-    similar = get_close_matches(driver[:80], [DRIVER, "local", *context.answers.volume_drivers], 1, 0.8)
-    remedy = (
-        f"Set `driver: {similar[0]}`"
-        if similar
-        else f"Install it, or use a durable volume (`driver: {DRIVER}`)"
-    )
+    if similar := get_close_matches(driver[:80], [DRIVER, "local", *installed], n=1, cutoff=0.8):
+        remedy = f"Set `driver: {similar[0]}`"
+    else:
+        remedy = f"Install it, or use a durable volume (`driver: {DRIVER}`)"
     return f"the volume driver {driver!r:.80} is not installed", remedy
 
 
@@ -183,7 +193,8 @@ def _local_refusal(options: Mapping[str, str]) -> tuple[str, str] | None:
     if unknown := sorted(options.keys() - {"type", "o", "device"}):
         remedy = f"For a durable volume, add `driver: {DRIVER}`. Otherwise, remove the option"
         return f"the local driver does not support the option {unknown[0]!r:.40}", remedy
-    if options and (missing := sorted({"type", "device"} - options.keys())):
+    missing = sorted({"type", "device"} - options.keys())
+    if options and missing:
         return (
             f"the local driver needs the option {missing[0]}",
             "Set both `type` and `device` in `driver_opts`",
