@@ -37,7 +37,9 @@ _LOG_WINDOW = 1000
 def withdraw_stalled(engine: StackEngine, stack: str, names: Collection[str]) -> list[str]:
     """Withdraw those of these migrations that Swarm could start later, and return their names."""
     state = engine.stack(stack) if names else StackState()
-    stalled = [found for found in state.services if found.name in names and is_stalled(found, state.tasks)]
+    stalled = [
+        service for service in state.services if service.name in names and is_stalled(service, state.tasks)
+    ]
     for service in stalled:
         engine.write_service(service, withdrawn_spec(service), "")
     return [service.name for service in stalled]
@@ -52,7 +54,7 @@ class MigrationRuns:
     stack: str
     prepared: Prepared
     volumes: Callable[[str, StackState], dict[str, VolumeCopy]] = lambda _name, _state: {}
-    docker_host: Callable[[], str] = str
+    docker_host: Callable[[], str] = lambda: ""
     _failed: dict[str, ServiceProgress] = field(default_factory=dict)
     _logs: dict[str, list[str] | None] = field(default_factory=dict)
     _retries: Counter[str] = field(default_factory=Counter)
@@ -66,7 +68,10 @@ class MigrationRuns:
         if self.prepared.preview.migrations[name] == "skip" and name not in self._started:
             # The preview cannot know where Swarm places a database that the deployment replaces.
             record = volume_record(live) if live else None
-            if not (reason := record is not None and volume_change(name, record, volumes, state)):
+            if record is None:
+                return None
+            reason = volume_change(name, record, volumes, state)
+            if not reason:
                 return None
             self.say(name, f"running it again, because {reason}")
         if live and (self._retries[name] or not live.is_job):
@@ -96,7 +101,8 @@ class MigrationRuns:
         self.ask(partial(withdraw_stalled, stack=self.stack, names=[name]))
         # New credentials may have started it just before the withdrawal.
         now = self.ask(partial(StackEngine.stack, name=self.stack))
-        if (live := _find(now, name)) and not is_withdrawn(live) and is_under_way(live, now.tasks):
+        live = _find(now, name)
+        if live and not is_withdrawn(live) and is_under_way(live, now.tasks):
             self._logs.pop(name, None)
             return replace(progress, state="converging", reason="")
         self._failed[name] = progress
@@ -107,27 +113,29 @@ class MigrationRuns:
         name = progress.service
         if name not in self._logs:
             self._logs[name] = None
-            tasks = state.tasks_of(live) if (live := _find(state, name)) else []
+            live = _find(state, name)
+            tasks = state.tasks_of(live) if live else []
             failed = [task for task in tasks if progress.task and task.id == progress.task.id]
+            running = [task for task in tasks if task.alive]
             try:
-                found = last_lines(docker_host, failed or [t for t in tasks if t.alive], _LOG_WINDOW)
+                log = last_lines(docker_host, failed or running, _LOG_WINDOW)
             except QuorateError as error:
                 self.say(name, f"cannot read its log: {error}")
                 return None
-            if found.unread and not found.lines:
+            if log.unread and not log.lines:
                 self.say(name, "cannot read its log from its node")
             else:
                 limit = _LOG_LINES if name in self.prepared.preview.migrations else _SERVER_LOG_LINES
-                self._logs[name] = mask_secrets(_last_of_each_stream(found.lines, limit), self.prepared.specs)
+                self._logs[name] = mask_secrets(_last_of_each_stream(log.lines, limit), self.prepared.specs)
         return self._logs[name]
 
     def _retries_start(self, progress: ServiceProgress, restart: Callable[[], None]) -> bool:
         """Start a migration again if a stale network stopped it. Swarm does that only for other services."""
-        stale = progress.task and STALE_NETWORK.search(progress.task.error)
-        alone = progress.service in self._started and progress.wanted == 1
-        return bool(
-            stale and alone and StartRetries(self._retries, self._retry_at).retry(progress.service, restart)
-        )
+        if not progress.task or not STALE_NETWORK.search(progress.task.error):
+            return False
+        if progress.service not in self._started or progress.wanted != 1:
+            return False
+        return StartRetries(self._retries, self._retry_at).retry(progress.service, restart)
 
 
 def _find(state: StackState, name: str) -> SwarmService | None:

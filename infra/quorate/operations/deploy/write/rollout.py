@@ -6,7 +6,6 @@ import math
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from itertools import count
 
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import (
@@ -67,16 +66,16 @@ class Rollout:
         self.state = before
         self.seen_tasks = {task.id: task for task in before.tasks}
         self.services: Sequence[ServiceProgress] = ()
-        self._ask = ask
-        self._say = say
+        self._call_leader = ask
+        self._report = say
         self._stack = stack
         self._mask = mask
         self._prepared = prepared
         self._rollback = rollback
         self._explain = explain
         self._migrations = migrations or MigrationRuns(ask, say, stack, prepared)
-        names = () if rollback else prepared.preview.migrations
-        self._order = RolloutOrder(prepared, dependencies, before, names, rules)
+        migration_names = () if rollback else prepared.preview.migrations
+        self._order = RolloutOrder(prepared, dependencies, before, migration_names, rules)
         self._rules = rules
         self._single_runs = SingleRuns(ask, rules or ReleaseRules(), explain)
         self._slow_stops = SlowStops(say)
@@ -84,7 +83,7 @@ class Rollout:
         # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
         fitting = set(prepared.order) - {outcome.service for outcome in prepared.preview.unplaced}
         awaiting_nodes = fitting if prepared.preview.growth else ()
-        self._convergence = Convergence((), before, before, awaiting_nodes, names)
+        self._convergence = Convergence((), before, before, awaiting_nodes, migration_names)
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
         self._polled = -math.inf
@@ -107,7 +106,7 @@ class Rollout:
         batch = self._take_batch()
         specs = self._prepared.specs
         self._ids = {
-            kind: self._ask(partial(write_objects, kind=kind, specs=objects))
+            kind: self._call_leader(partial(write_objects, kind=kind, specs=objects))
             for kind, objects in specs.objects.items()
             if specs.uses(kind)
         }
@@ -121,10 +120,13 @@ class Rollout:
             return bool(self.waiting)
         progress = {service.service: service for service in self.services}
         blockers = {name: self._order.blockers(name, self.state, progress) for name in self.waiting}
-        moving = [name for name in moving_services(self.state) if blockers.get(name) == []]
+        unblocked = {name for name, others in blockers.items() if not others}
+        moving = [name for name in moving_services(self.state) if name in unblocked]
         for name, others in blockers.items():
-            if cause := "the steward to finish moving its tasks" if name in moving else ", ".join(others):
-                self._show(name, f"waiting for {cause}")
+            if name in moving:
+                self._show(name, "waiting for the steward to finish moving its tasks")
+            elif others:
+                self._show(name, f"waiting for {', '.join(others)}")
         for name in self._stopping:
             self._show(name, "waiting for the tasks of removed services to stop")
         return converging or bool(moving or self._stopping)
@@ -133,9 +135,10 @@ class Rollout:
         """Report changes in progress. Return whether a service may still converge."""
         if self._can_skip_poll():
             return True
-        self._look()
+        self._read_stack()
         self._polled = time.monotonic()
-        self.services = [*map(self._review, self._convergence.look(self.state, self._polled))]
+        observed = self._convergence.look(self.state, self._polled)
+        self.services = [self._review(progress) for progress in observed]
         if self._rules:
             self._slow_stops.look(self.state, self._polled)
         scheduled = {service.name for service in self.state.services if schedule_of(service)}
@@ -154,18 +157,18 @@ class Rollout:
 
         With `servers`, include the other services that have not converged.
         """
+        unconverged = [progress for progress in self.services if progress.state != "converged"]
         logs = {
             progress.service: self._migrations.read_log(docker_host, progress, self.state)
-            for progress in self.services
-            if progress.state != "converged"
-            and (servers or progress.service in self._prepared.preview.migrations)
+            for progress in unconverged
+            if servers or progress.service in self._prepared.preview.migrations
         }
         return {name: lines for name, lines in logs.items() if lines is not None}
 
     def _can_skip_poll(self) -> bool:
         """In a large stack, watch only the changing services. Every result comes from a full poll."""
         now = time.monotonic()
-        converging = {p.service for p in self.services if p.state == "converging"}
+        converging = {progress.service for progress in self.services if progress.state == "converging"}
         if (
             len(self.state.services) <= _FEW_SERVICES
             or not converging
@@ -174,44 +177,51 @@ class Rollout:
         ):
             return False
         has_its_tasks = is_ready if self._rules else is_settled
-        ids = [s.id for s in self.state.services if s.name in converging and not has_its_tasks(self.state, s)]
-        if not 0 < len(ids) <= _FEW_SERVICES:
-            return not ids
-        part = self._ask(partial(StackEngine.part_of_stack, service_ids=ids))
+        ids = [
+            service.id
+            for service in self.state.services
+            if service.name in converging and not has_its_tasks(self.state, service)
+        ]
+        if not ids:
+            return True
+        if len(ids) > _FEW_SERVICES:
+            return False
+        part = self._call_leader(partial(StackEngine.part_of_stack, service_ids=ids))
         self.seen_tasks |= {task.id: task for task in part.tasks}
         return bool(part.services) and not any(has_its_tasks(part, service) for service in part.services)
 
-    def _look(self) -> None:
-        self.state = self._ask(partial(StackEngine.stack, name=self._stack))
+    def _read_stack(self) -> None:
+        self.state = self._call_leader(partial(StackEngine.stack, name=self._stack))
         self.seen_tasks |= {task.id: task for task in self.state.tasks}
 
     def _show(self, name: str, text: str) -> None:
         if self._shown.get(name) != text:
             self._shown[name] = text
-            self._say(name, text)
+            self._report(name, text)
 
     def _take_batch(self) -> list[str]:
         """Return the services to write next, after removing those that may hold their ports."""
         batch = self._order.next_services(self.state, self.services)
         for service_id in self._order.take_removals(batch, self.services):
-            self._ask(partial(StackEngine.remove_service, service_id=service_id))
+            self._call_leader(partial(StackEngine.remove_service, service_id=service_id))
         successors = list(filter(self._order.is_successor, batch))
-        is_early = bool(successors) and self._ask(partial(has_stopping_tasks, stack=self._stack))
+        is_early = bool(successors) and self._call_leader(partial(has_stopping_tasks, stack=self._stack))
         self._stopping = successors if is_early else []
         return [name for name in batch if name not in self._stopping]
 
     def _review(self, progress: ServiceProgress) -> ServiceProgress:
         progress = self._explain(progress)
+        live = next((service for service in self.state.services if service.name == progress.service), None)
         if progress.service in self._prepared.preview.migrations:
             progress = self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
-        elif live := next((s for s in self.state.services if s.name == progress.service), None):
+        elif live:
             progress = self._single_runs.review(progress, live, self.state, partial(self._track, [live.name]))
         return with_masked_error(progress, self._mask)
 
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
         if self.state.services:
-            self._look()
+            self._read_stack()
         present = {service.name: service for service in self.state.services}
         # The autoscaler may have changed a count while a migration was running.
         labels = {name: prepared.specs.services[name].get("Labels") or {} for name in batch}
@@ -225,7 +235,7 @@ class Rollout:
         self._track(batch)
 
     def _track(self, written: Sequence[str]) -> None:
-        self._look()
+        self._read_stack()
         self._convergence.add(written, self.state)
         self._polled = -math.inf
 
@@ -238,8 +248,8 @@ class Rollout:
         if spec is not None:
             login = self._prepared.specs.logins.get(name, "")
             write = partial(write_service, spec=spec, login=login, skip_unchanged=self._rollback)
-            for warning in self._ask(_without_restart(write, spec)):
-                self._say(name, warning)
+            for warning in self._call_leader(_without_restart(write, spec)):
+                self._report(name, warning)
 
     def _update(self, spec: Raw, live: SwarmService | None) -> None:
         """Write a service, unless it already has this spec and a write would not help."""
@@ -253,16 +263,19 @@ class Rollout:
         is_same = live is not None and keeps_tasks and has_settings(live, spec, ids)
         if rules:
             is_verified = keeps_tasks and name in rules.verified
-            if live and is_verified and is_same and not login and is_steady(live, self.state, time.time()):
+            may_skip = is_verified and is_same and not login
+            if live and may_skip and is_steady(live, self.state, time.time()):
                 self._convergence.watch(name, 0)
                 return
             self._single_runs.inspected.add(name)
             longer = 0 if is_verified else rules.watch_seconds.get(name, 0)
-            self._convergence.watch(name, max(STABLE_SECONDS, monitor_seconds(spec) or longer))
+            watch_seconds = monitor_seconds(spec) or longer
+            self._convergence.watch(name, max(STABLE_SECONDS, watch_seconds))
             if (seconds := rules.first_runs.get(name)) is not None:
                 if live and keeps_tasks and (is_done(live) or clean_exit(live, self.state.tasks)):
                     return
-                spec = undecided_spec(spec, seconds and time.time() + seconds)
+                until = time.time() + seconds if seconds else 0
+                spec = undecided_spec(spec, until)
         if live and risks_adoption(spec, live, self.state, networks):
             if is_same and live.update == "updating":
                 return  # Swarm is still running the update of an interrupted deployment.
@@ -280,17 +293,22 @@ class Rollout:
         )
         if live is None or replaces_tasks(spec, live.spec, networks):
             write = _without_repeat(write, spec, networks)
-        for warning in self._ask(write):
-            self._say(name, warning)
+        for warning in self._call_leader(write):
+            self._report(name, warning)
 
 
 def _without_repeat(write: _Write, spec: Raw, networks: Mapping[str, Raw]) -> _Write:
     """Keep a retry after a lost response from disturbing the update that the first attempt has started."""
-    attempts = count()
+    is_retry = False
 
     def write_once(engine: StackEngine) -> list[str]:
-        live = engine.service(spec["Name"]) if next(attempts) else None
-        return [] if live and not replaces_tasks(spec, live.spec, networks) else write(engine)
+        nonlocal is_retry
+        if is_retry:
+            live = engine.service(spec["Name"])
+            if live and not replaces_tasks(spec, live.spec, networks):
+                return []
+        is_retry = True
+        return write(engine)
 
     return write_once
 
@@ -302,7 +320,8 @@ def _without_restart(write: _Write, spec: Raw) -> _Write:
     def write_once(engine: StackEngine) -> list[str]:
         live = engine.service(spec["Name"])
         runs.append((live.id, live.iteration) if live else None)
-        if live and runs[-1] != runs[0] and not replaces_tasks(spec, live.spec, engine.objects("network")):
+        has_new_run = runs[-1] != runs[0]
+        if live and has_new_run and not replaces_tasks(spec, live.spec, engine.objects("network")):
             return []
         return write(engine)
 

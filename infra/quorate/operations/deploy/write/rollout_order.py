@@ -34,9 +34,12 @@ class RolloutOrder:
         self._dependencies = dependencies
         self._migrations = {*migrations_of(dependencies), *migrations}
         self._removable = [service for service in before.services if service.id in prepared.removed]
-        self._removed_last = set(rules.removed_last if rules else ()) - set(prepared.order)
         self._before = before.specs
-        self._successors = set(prepared.order) - self._before.keys() - self._migrations if rules else set()
+        self._removed_last: set[str] = set()
+        self._successors: set[str] = set()
+        if rules:
+            self._removed_last = set(rules.removed_last) - set(prepared.order)
+            self._successors = set(prepared.order) - self._before.keys() - self._migrations
 
     @property
     def retained(self) -> list[SwarmService]:
@@ -73,15 +76,17 @@ class RolloutOrder:
         """
         converged = {service.service for service in services if service.state == "converged"}
         later = set(self.waiting) - set(batch)
-        migrated = not later or self._migrations <= converged or any(map(self.is_successor, batch))
-        needed = {resource for name in batch for resource in _resources(self._prepared.specs.services[name])}
-        removed = [
-            service
-            for service in self._removable
-            if service.name not in {*later, *self._removed_last}
-            and (migrated or service.name in batch or not needed.isdisjoint(_resources(service.spec)))
-        ]
+        has_migrated = self._migrations <= converged
+        has_successor = any(map(self.is_successor, batch))
+        may_remove_all = not later or has_migrated or has_successor
         specs = [self._prepared.specs.services[name] for name in batch]
+        needed = {resource for spec in specs for resource in _resources(spec)}
+        removed = []
+        for service in self._removable:
+            if service.name in later or service.name in self._removed_last:
+                continue
+            if may_remove_all or service.name in batch or needed.intersection(_resources(service.spec)):
+                removed.append(service)
         removed += [service for service in self.retained if taken_over(service.spec, specs, self._before)]
         self._removable = [service for service in self._removable if service not in removed]
         return [service.id for service in removed]
@@ -91,35 +96,42 @@ class RolloutOrder:
 
         A migration also waits for any other one that is running.
         """
-        running = (other for other, own in progress.items() if own.state == "converging")
-        found = sorted(self._migrations.intersection(running)) if name in self._migrations else []
+        running = (other for other in progress if progress[other].state == "converging")
+        blockers = sorted(self._migrations.intersection(running)) if name in self._migrations else []
         for other, dependency in sorted(self._dependencies.get(name, {}).items()):
             state = progress[other].state if other in progress else "waiting"
             # A migration gets one attempt, so a database that has only started is not enough for it.
             may_start = dependency.condition is Condition.STARTED and name not in self._migrations
-            if not (
-                state == "converged"
-                or (state == "failed" and not dependency.required)
-                or (state == "converging" and may_start and _has_started(other, stack))
-            ):
-                found.append(other)
-        return list(dict.fromkeys(found))
+            if state == "failed":
+                is_met = not dependency.required
+            elif state == "converging":
+                is_met = may_start and _has_started(other, stack)
+            else:
+                is_met = state == "converged"
+            if not is_met:
+                blockers.append(other)
+        return list(dict.fromkeys(blockers))
 
     def awaited(self, services: Sequence[ServiceProgress]) -> list[str]:
         """Name the converging services, except unready servers that require a failed one, directly or not."""
         broken = {progress.service for progress in services if progress.state == "failed"}
-        while dependents := {
-            name
-            for name, own in self._dependencies.items()
-            if name not in broken and any(own[other].required for other in broken & own.keys())
-        }:
+        while dependents := self._requiring(broken) - broken:
             broken |= dependents
+        broken_servers = broken - self._migrations
+        converging = [progress for progress in services if progress.state == "converging"]
         return [
             progress.service
-            for progress in services
-            if progress.state == "converging"
-            and (progress.ready >= progress.wanted or progress.service not in broken - self._migrations)
+            for progress in converging
+            if progress.ready >= progress.wanted or progress.service not in broken_servers
         ]
+
+    def _requiring(self, names: set[str]) -> set[str]:
+        """Return the services that directly require any of these."""
+        return {
+            name
+            for name, dependencies in self._dependencies.items()
+            if any(dependencies[other].required for other in names & dependencies.keys())
+        }
 
 
 def moving_services(stack: StackState) -> list[str]:
@@ -133,12 +145,15 @@ def taken_over(dropped: Raw, specs: Iterable[Raw], before: Mapping[str, Raw]) ->
 
     def held(spec: Raw) -> set[str]:
         networks = spec["TaskTemplate"].get("Networks") or ()
-        return _resources(spec).union(*(network.get("Aliases") or () for network in networks))
+        aliases = {alias for network in networks for alias in network.get("Aliases") or ()}
+        return _resources(spec) | aliases
 
     needed: set[str] = set()
     for spec in specs:
-        acquired = held(spec) - (held(before[spec["Name"]]) if spec["Name"] in before else set())
-        if all(LABEL_PORT in own["Labels"] and starts_first(own) for own in (dropped, spec)):
+        acquired = held(spec)
+        if spec["Name"] in before:
+            acquired -= held(before[spec["Name"]])
+        if all(LABEL_PORT in service["Labels"] and starts_first(service) for service in (dropped, spec)):
             # Their tasks share aliases and volumes during every update.
             acquired &= published(spec.get("EndpointSpec")).keys()
         needed |= acquired
@@ -146,12 +161,11 @@ def taken_over(dropped: Raw, specs: Iterable[Raw], before: Mapping[str, Raw]) ->
 
 
 def _has_started(name: str, stack: StackState) -> bool:
-    return any(
-        task.state in _STARTED and task.id not in stack.outdated
-        for service in stack.services
-        if service.name == name
-        for task in stack.tasks_of(service)
-    )
+    for service in stack.services:
+        if service.name == name:
+            tasks = stack.tasks_of(service)
+            return any(task.state in _STARTED and task.id not in stack.outdated for task in tasks)
+    return False
 
 
 def _resources(spec: Raw) -> set[str]:

@@ -30,12 +30,13 @@ _START_RETRIES = 3
 
 def finished_services(state: StackState) -> frozenset[str]:
     """Name the services, other than migrations, that have run to completion and stay stopped."""
-    return frozenset(
-        service.name
-        for service in state.services
-        if not (is_migration(service) or is_periodic(service) or LABEL_PORT in service.labels)
-        if is_done(service) or service_state(service, state.tasks).phase is Phase.FINISHED
-    )
+    finished = set()
+    for service in state.services:
+        if is_migration(service) or is_periodic(service) or LABEL_PORT in service.labels:
+            continue
+        if is_done(service) or service_state(service, state.tasks).phase is Phase.FINISHED:
+            finished.add(service.name)
+    return frozenset(finished)
 
 
 @dataclass
@@ -49,7 +50,9 @@ class StartRetries:
         """Call `restart` once its delay has passed. Return False if no attempt is left."""
         if self.counts[name] >= _START_RETRIES:
             return False
-        if time.monotonic() >= self._due.setdefault(name, time.monotonic() + DEFAULT_RESTART_DELAY_SECONDS):
+        now = time.monotonic()
+        due = self._due.setdefault(name, now + DEFAULT_RESTART_DELAY_SECONDS)
+        if now >= due:
             del self._due[name]
             self.counts[name] += 1
             restart()
@@ -58,7 +61,10 @@ class StartRetries:
 
 @dataclass
 class SingleRuns:
-    """`explain` corrects the error of a task that exited with 0 because its health check stopped it."""
+    """Follows the services of one deployment that may run once without being migrations.
+
+    `explain` corrects the error of a task that exited with 0 because its health check stopped it.
+    """
 
     ask: Ask
     rules: ReleaseRules
@@ -85,11 +91,13 @@ class SingleRuns:
             return ServiceProgress(name, "converging", 1, 1)
         if name in self.inspected and live.restart_condition != "any" and not live.is_job:
             task = clean_exit(live, [slot.task for slot in service_state(live, tasks).slots])
-            if task and (stopped := self._health_stop(live, task, state)):
+            stopped = self._health_stop(live, task, state) if task else None
+            if stopped:
                 return replace(progress, state="failed", task=stopped)
 
         def restart() -> None:
-            self.ask(partial(_rewrite, live=live, change=partial(with_new_tasks, live=live, state=state)))
+            change = partial(with_new_tasks, live=live, state=state)
+            self.ask(partial(_rewrite, live=live, change=change))
             restarted()
 
         if progress.state == "failed" and _is_stale(live, tasks) and self._retries.retry(name, restart):
@@ -98,7 +106,9 @@ class SingleRuns:
 
     def conclude(self, stack: str) -> None:
         """Decide each first run. A service that has not exited by now restarts whenever it does."""
-        state = self.ask(partial(StackEngine.stack, name=stack)) if self.rules.first_runs else StackState()
+        if not self.rules.first_runs:
+            return
+        state = self.ask(partial(StackEngine.stack, name=stack))
         for live in filter(is_undecided, state.services):
             change = done_spec if self._has_exited(live, state) else without_first_run
             self.ask(partial(_rewrite, live=live, change=change))

@@ -18,6 +18,7 @@ from quorate.swarm.state.stacks import by_path
 
 PORT_RELEASE_SECONDS = 10.0
 """Swarm releases a port shortly after the update that removes it."""
+_PORT_POLL_SECONDS = 0.25
 
 
 def write_objects(engine: StackEngine, kind: str, specs: Mapping[str, Raw]) -> dict[str, str]:
@@ -78,17 +79,16 @@ def _apply(
         if skip_unchanged and not stopped and by_path(service.spec) == by_path(spec):
             return []
         # Swarm itself replaces pending tasks if their placement changes.
-        old, new = (
-            by_path(version["TaskTemplate"].get("Placement") or {}) for version in (service.spec, spec)
-        )
-        if keeps_tasks and old == new:
+        old_placement = service.spec["TaskTemplate"].get("Placement") or {}
+        new_placement = spec["TaskTemplate"].get("Placement") or {}
+        if keeps_tasks and by_path(old_placement) == by_path(new_placement):
             with restoring_count(engine, service):
                 return _write(engine, remove_pending_tasks(engine, service), spec, login)
     return _write(engine, service, spec, login)
 
 
 def _write(engine: StackEngine, service: SwarmService | None, spec: Raw, login: str) -> list[str]:
-    for _ in polls(0.25, PORT_RELEASE_SECONDS):
+    for _ in polls(_PORT_POLL_SECONDS, PORT_RELEASE_SECONDS):
         try:
             return engine.write_service(service, spec, login)
         except EngineRefused as error:
@@ -104,7 +104,8 @@ def in_live_order(spec: Raw, live: Raw) -> Raw:
     The CLI lists the targets of a config or secret in random order if it is mounted more than once.
     """
     for key in ("Configs", "Secrets"):
-        new, old = (container_of(version).get(key) or [] for version in (spec, live))
+        new = container_of(spec).get(key) or []
+        old = container_of(live).get(key) or []
         if new and len(new) == len(old) and all(reference in old for reference in new):
             spec = with_container(spec, {key: old})
     return spec
