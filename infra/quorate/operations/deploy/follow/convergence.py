@@ -68,15 +68,19 @@ def progress_text(progress: ServiceProgress) -> str:
     if progress.state == "converged":
         parts.append("converged")
     if task := progress.task:
-        parts.append(f"task {task.name} ({task.id:.12}){task.node and f' on {task.node}'}: {task.error}")
-    return "; ".join([*parts, progress.reason] if progress.reason else parts)
+        place = f" on {task.node}" if task.node else ""
+        parts.append(f"task {task.name} ({task.id:.12}){place}: {task.error}")
+    if progress.reason:
+        parts.append(progress.reason)
+    return "; ".join(parts)
 
 
 def with_masked_error(progress: ServiceProgress, mask: Callable[[str], str]) -> ServiceProgress:
     """Hide values in a task's error, which can quote its command. Keep what `with_probe_output` looks for."""
     if progress.task is None:
         return progress
-    error = UNHEALTHY.join(map(mask, progress.task.error.split(UNHEALTHY)))
+    parts = progress.task.error.split(UNHEALTHY)
+    error = UNHEALTHY.join(mask(part) for part in parts)
     return replace(progress, task=replace(progress.task, error=error))
 
 
@@ -85,12 +89,12 @@ def with_probe_output(
 ) -> list[ServiceProgress]:
     """Append `describe(task ID, hostname)` to the errors of the first tasks that failed a health check."""
     result = list(services)
-    found = [
+    unhealthy = [
         (index, progress.task)
         for index, progress in enumerate(result)
         if progress.task and UNHEALTHY in progress.task.error
     ]
-    for index, task in found[:MAX_PROBES]:
+    for index, task in unhealthy[:MAX_PROBES]:
         error = f"{task.error}; {describe(task.id, task.node)}"
         result[index] = replace(result[index], task=replace(task, error=error))
     return result
@@ -122,7 +126,8 @@ def _latest(stack: StackState, service: SwarmService) -> list[ServiceTask]:
 
 def monitor_seconds(spec: Raw) -> float:
     """Return a service's `update_config.monitor`, or 0."""
-    return float((spec.get("UpdateConfig") or {}).get("Monitor") or 0) / 1e9
+    nanoseconds = (spec.get("UpdateConfig") or {}).get("Monitor") or 0
+    return float(nanoseconds) / 1e9
 
 
 def has_converged(stack: StackState) -> bool:
@@ -161,7 +166,8 @@ class Convergence:
         self._failed: dict[str, ServiceTask] = {}  # Swarm keeps only the last few tasks of a slot.
         self._excused: set[str] = set()
         self._converged: set[str] = set()
-        self._stable: dict[str, tuple[frozenset[str], float]] = {}
+        self._stable_tasks: dict[str, frozenset[str]] = {}
+        self._stable_since: dict[str, float] = {}
         self._stable_at: dict[str, float] = {}
         self._pending: dict[str, float] = {}
         self._first_rejection: dict[str, float] = {}
@@ -206,12 +212,15 @@ class Convergence:
             # Swarm does not order services, so earlier failures may have been waiting for this one.
             self._excused = set(self._failed)
             self._converged |= converged
-        return [
-            self._progress(stack, live[name], name in converged, now)
-            if name in live
-            else ServiceProgress(name, "failed", 0, 0, reason="another client removed the service")
-            for name in self._names
-        ]
+        progress = []
+        for name in self._names:
+            if name in live:
+                progress.append(self._progress(stack, live[name], name in converged, now))
+            else:
+                progress.append(
+                    ServiceProgress(name, "failed", 0, 0, reason="another client removed the service")
+                )
+        return progress
 
     def becomes_stable(self, after: float, until: float) -> bool:
         """Return whether a service completes its period of stability in this interval, if nothing changes."""
@@ -227,24 +236,28 @@ class Convergence:
         slots, wanted = self._count(stack, service)
         has_its_tasks = is_ready if service.name in self._watched else is_settled
         if not has_its_tasks(stack, service) or len(slots) != wanted:
-            self._stable.pop(service.id, None)
+            self._stable_tasks.pop(service.id, None)
             return False
         if slots and service.name in self._migrations:
             return True  # A completed task cannot fail later.
         # A periodic service gets a new task after every run.
         ready = frozenset(slots if is_periodic(service) else slots.values())
-        if service.id not in self._stable or self._stable[service.id][0] != ready:
-            self._stable[service.id] = ready, now
-        self._stable_at[service.id] = self._stable[service.id][1] + self._stable_seconds(stack, service)
+        if self._stable_tasks.get(service.id) != ready:
+            self._stable_tasks[service.id] = ready
+            self._stable_since[service.id] = now
+        self._stable_at[service.id] = self._stable_since[service.id] + self._stable_seconds(stack, service)
         return now >= self._stable_at[service.id]
 
     def _stable_seconds(self, stack: StackState, service: SwarmService) -> float:
         if (seconds := self._watched.get(service.name)) is None:
-            # Swarm has already monitored an update for this long when it marks it completed.
-            return max(STABLE_SECONDS, 0 if service.update == "completed" else monitor_seconds(service.spec))
+            if service.update == "completed":
+                return STABLE_SECONDS  # Swarm has already monitored the update.
+            return max(STABLE_SECONDS, monitor_seconds(service.spec))
         states = {task.state for task in stack.tasks_of(service) if task.id not in stack.outdated}
         # A longer period only serves to notice a late crash.
-        return seconds if "running" in states and "complete" not in states else min(seconds, STABLE_SECONDS)
+        if "running" in states and "complete" not in states:
+            return seconds
+        return min(seconds, STABLE_SECONDS)
 
     def _progress(
         self, stack: StackState, service: SwarmService, stable: bool, now: float
@@ -252,9 +265,11 @@ class Convergence:
         ready, wanted = self._count(stack, service)
         failed = [task for task in self._failed.values() if task.service == service.id]
         pending = [task for task in stack.tasks_of(service) if task.id in self._pending]
-        last = next(iter(pending or failed[::-1]), None)
+        last = failed[-1] if failed else None
+        if pending:
+            last = pending[0]
         progress = ServiceProgress(
-            service.name, "converging", len(ready), wanted, _named(stack, service, last)
+            service.name, "converging", len(ready), wanted, _failed_task(stack, service, last)
         )
         if reason := self._update_ended(stack, service, now):
             return replace(progress, state="failed", reason=reason)
@@ -270,14 +285,21 @@ class Convergence:
         stopped = [task for task in latest if runs_once and _was_stopped(stack, task)]
         if stopped and service.name in self._migrations:
             reason = "its task was stopped before it completed, by a drain or the loss of its node"
-            return replace(progress, state="failed", task=_named(stack, service, stopped[0]), reason=reason)
+            return replace(
+                progress, state="failed", task=_failed_task(stack, service, stopped[0]), reason=reason
+            )
+        has_one_attempt = runs_once or service.name in self._migrations
         for task in reversed(failed):
             # The steward's credentials make Swarm replace a rejected task, whatever the restart policy.
             retried = self._may_lack_login(service.id, now) or all(task.id != other.id for other in latest)
-            if (runs_once or service.name in self._migrations) and was_rejected(task) and retried:
+            if has_one_attempt and was_rejected(task) and retried:
                 continue
-            if slot_name(service, task) not in ready and (reason := self._given_up(service, task, failed)):
-                return replace(progress, state="failed", task=_named(stack, service, task), reason=reason)
+            if slot_name(service, task) in ready:
+                continue
+            if reason := self._given_up(service, task, failed):
+                return replace(
+                    progress, state="failed", task=_failed_task(stack, service, task), reason=reason
+                )
         return progress
 
     def _update_ended(self, stack: StackState, service: SwarmService, now: float) -> str:
@@ -296,15 +318,15 @@ class Convergence:
 
     def _given_up(self, service: SwarmService, task: ServiceTask, failed: Sequence[ServiceTask]) -> str:
         """Return the reason to stop waiting for this task's slot, or an empty string."""
-        count = sum(slot_name(service, other) == slot_name(service, task) for other in failed)
+        slot = slot_name(service, task)
+        count = len([other for other in failed if slot_name(service, other) == slot])
         policy = (service.spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
-        if service.restart_condition == "none" or 0 < policy.get("MaxAttempts", 0) < count:
+        max_attempts = policy.get("MaxAttempts", 0)  # 0 means no limit.
+        if service.restart_condition == "none" or 0 < max_attempts < count:
             return "the restart policy allows no further attempts"
-        return (
-            f"{count} consecutive tasks have failed"
-            if count >= ATTEMPTS and task.id not in self._excused
-            else ""
-        )
+        if count >= ATTEMPTS and task.id not in self._excused:
+            return f"{count} consecutive tasks have failed"
+        return ""
 
 
 def _was_stopped(stack: StackState, task: ServiceTask) -> bool:
@@ -318,18 +340,20 @@ def _count(
 ) -> tuple[dict[str, str], int]:
     """Return the task IDs of the ready slots by slot name, and the desired number of slots."""
     state = service_state(service, stack.tasks)
-    ready = {
-        slot.name: slot.task.id
-        for slot in state.slots
-        if slot.task.id not in stack.outdated
-        and (slot.phase is Phase.FINISHED if service.is_job or must_finish else slot.phase.healthy)
-    }
+    current = [slot for slot in state.slots if slot.task.id not in stack.outdated]
+    if service.is_job or must_finish:
+        ready = {slot.name: slot.task.id for slot in current if slot.phase is Phase.FINISHED}
+    else:
+        ready = {slot.name: slot.task.id for slot in current if slot.phase.healthy}
+    if not service.is_global:
+        return ready, state.desired
     # Swarm never updates an ended task on a node that a global service has left.
-    left = sum(
-        slot.ended and slot.task.wanted == "shutdown" and slot.task.id in stack.outdated
+    abandoned = [
+        slot
         for slot in state.slots
-    )
-    return ready, state.desired - (left if service.is_global else 0)
+        if slot.ended and slot.task.wanted == "shutdown" and slot.task.id in stack.outdated
+    ]
+    return ready, state.desired - len(abandoned)
 
 
 def _has_failed(stack: StackState, service: SwarmService, task: ServiceTask) -> bool:
@@ -339,7 +363,7 @@ def _has_failed(stack: StackState, service: SwarmService, task: ServiceTask) -> 
     return has_failed(service, task)
 
 
-def _named(stack: StackState, service: SwarmService, task: ServiceTask | None) -> FailedTask | None:
+def _failed_task(stack: StackState, service: SwarmService, task: ServiceTask | None) -> FailedTask | None:
     if task is None:
         return None
     name = f"{service.name}.{slot_name(service, task)}"

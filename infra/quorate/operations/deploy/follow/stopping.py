@@ -20,12 +20,12 @@ def has_stopping_tasks(engine: StackEngine, stack: str) -> bool:
     # Swarm marks the tasks of a removed service only a moment later, so their desired state does not tell.
     tasks = engine.tasks(wanted="running remove")
     ids = {service.id for service in engine.services(f"{LABEL_STACK}={stack}")}
-    nodes = {
-        task.node
-        for task in tasks
-        if task.alive and task.service not in ids
-        if (container_of({"TaskTemplate": task.template}).get("Labels") or {}).get(LABEL_STACK) == stack
-    }
+    nodes = set()
+    for task in tasks:
+        if task.alive and task.service not in ids:
+            labels = container_of({"TaskTemplate": task.template}).get("Labels") or {}
+            if labels.get(LABEL_STACK) == stack:
+                nodes.add(task.node)
     return bool(nodes) and any(node.ready and node.id in nodes for node in engine.nodes())
 
 
@@ -34,28 +34,29 @@ def shrinking_services(engine: StackEngine, stack: str) -> set[str]:
     state = engine.stack(stack)
     # A task that an earlier update replaced may still be stopping, and is not marked for removal.
     stopped = {service.id for service in state.services if service.replicas == 0}
-    surplus = [t for t in state.tasks if t.alive and (t.wanted == "remove" or t.service in stopped)]
-    nodes = {node.id for node in engine.nodes() if not node.down} if surplus else set()
+    alive = [task for task in state.tasks if task.alive]
+    surplus = [task for task in alive if task.wanted == "remove" or task.service in stopped]
+    if not surplus:
+        return set()
+    nodes = {node.id for node in engine.nodes() if not node.down}
     ids = {task.service for task in surplus if task.node in nodes}
     return {service.name for service in state.services if service.id in ids}
 
 
 def awaited_stops(state: StackState) -> dict[str, ServiceTask]:
     """Return, by service, an old task whose successor waits for it. Another update would not wait."""
-    found = {}
+    awaited = {}
     for service in state.services:
+        order = (service.spec.get("UpdateConfig") or {}).get("Order")
+        if order == START_FIRST or service.update not in UPDATING:
+            continue
         tasks = state.tasks_of(service)
         waiting = {slot_name(service, task) for task in tasks if task.wanted == "ready"}
-        for task in () if (service.spec.get("UpdateConfig") or {}).get("Order") == START_FIRST else tasks:
+        for task in tasks:
             is_stopping = task.state in {"starting", "running"} and task.wanted == "shutdown"
-            if (
-                is_stopping
-                and task.id in state.outdated
-                and slot_name(service, task) in waiting
-                and service.update in UPDATING
-            ):
-                found[service.name] = task
-    return found
+            if is_stopping and task.id in state.outdated and slot_name(service, task) in waiting:
+                awaited[service.name] = task
+    return awaited
 
 
 @dataclass
@@ -68,11 +69,14 @@ class SlowStops:
 
     def look(self, state: StackState, now: float) -> None:
         for name, task in awaited_stops(state).items():
-            if name not in self._reported and now - self._since.setdefault(task.id, now) >= _SLOW_SECONDS:
+            if name in self._reported:
+                continue
+            since = self._since.setdefault(task.id, now)
+            if now - since >= _SLOW_SECONDS:
                 self._reported.add(name)
-                grace = task.template["ContainerSpec"].get("StopGracePeriod") or _DEFAULT_GRACE_NS
+                grace_ns = task.template["ContainerSpec"].get("StopGracePeriod") or _DEFAULT_GRACE_NS
                 self.report(
                     name,
                     "the release is slow, because the old task has not exited after its stop signal. "
-                    f"It is killed after {grace / 1e9:g} s. If it ignores the signal, set `init: true`",
+                    f"It is killed after {grace_ns / 1e9:g} s. If it ignores the signal, set `init: true`",
                 )

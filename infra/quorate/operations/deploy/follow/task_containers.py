@@ -31,23 +31,23 @@ def new_anonymous_volumes(request: DeployRequest, before: StackState, state: Sta
     Each node costs an SSH session, so this skips a task with the same image and mounts as its predecessor.
     """
     earlier = {task.id: task for task in before.tasks if task.state == "running" and task.stays}
-    known = [origin for task in earlier.values() if (origin := _volume_origin(task))]
+    known = [origin for origin in map(_volume_origin, earlier.values()) if origin]
     new = tuple(
         task
         for task in state.tasks
         if task.id not in earlier and task.id not in state.outdated and _volume_origin(task) not in known
     )
     wanted = state.specs
-    found = read_anonymous_volumes(request, replace(state, tasks=new), wanted)
-    if any(found.paths.values()):
+    volumes = read_anonymous_volumes(request, replace(state, tasks=new), wanted)
+    if any(volumes.paths.values()):
         nodes = request.ask(StackEngine.occupancy).nodes
         plan = request.readers.volume_facts().plan
-        for name, paths in found.paths.items():
+        for name, paths in volumes.paths.items():
             yield from (
                 anonymous_volume(wanted[name], path)
                 for path in data_paths([wanted[name]], paths, nodes, plan)
             )
-    for name, error in found.errors.items():
+    for name, error in volumes.errors.items():
         yield Finding("check-skipped", name, f"the anonymous volumes of {name} are not checked: {error:.200}")
 
 
@@ -86,8 +86,11 @@ class HealthStops:
 
 def _failed_health_check(container: Raw) -> bool:
     """Docker calls every stopped container unhealthy, so only the number of failed probes tells."""
-    retries = ((container.get("Config") or {}).get("Healthcheck") or {}).get("Retries") or _DEFAULT_RETRIES
-    return bool(((container.get("State") or {}).get("Health") or {}).get("FailingStreak", 0) >= retries)
+    check = (container.get("Config") or {}).get("Healthcheck") or {}
+    health = (container.get("State") or {}).get("Health") or {}
+    retries: int = check.get("Retries") or _DEFAULT_RETRIES
+    failures: int = health.get("FailingStreak", 0)
+    return failures >= retries
 
 
 def _volume_origin(task: ServiceTask) -> tuple[object, ...] | None:
