@@ -24,6 +24,7 @@ LABEL_HOLDER = "quorate.holder"
 LABEL_HEARTBEAT = "quorate.heartbeat"
 RENEWAL_SECONDS = 10.0
 EXPIRY_SECONDS = LOCK_SECONDS
+_TIMESTAMP_LENGTH = len("YYYY-MM-DDThh:mm:ss")
 
 
 class DeployLock:
@@ -35,24 +36,27 @@ class DeployLock:
         self._nonce = secrets.token_hex(16).encode()
         self._renewed = 0.0
         self._has_tried = False
-        self._watched: tuple[tuple[object, ...], float] = (), 0.0
+        self._last_seen: tuple[object, ...] = ()
+        self._unchanged_since = 0.0
 
     def take(self, engine: StackEngine) -> str | None:
         """Acquire the lock and return None, or return its current holder."""
         # The lock is usually free, so the first attempt does not look for it.
         is_first = not self._has_tried
         self._has_tried = True
-        found = None if is_first else self._find(engine)
-        if found and found.data != self._nonce:
+        config = None if is_first else self._find(engine)
+        if config and config.data != self._nonce:
             # Restart the timer on a new connection: the holder could not renew without a leader either.
-            seen = (found.id, found.version, engine)
-            if seen != self._watched[0]:
-                self._watched = seen, self._clock()
-            if self._clock() - self._watched[1] < EXPIRY_SECONDS:
-                return f"{found.labels.get(LABEL_HOLDER, 'an unknown user')} since {found.created[:19]}Z"
-            engine.remove_config(found)
-            found = None
-        if found is None:
+            seen = (config.id, config.version, engine)
+            if seen != self._last_seen:
+                self._last_seen = seen
+                self._unchanged_since = self._clock()
+            if self._clock() - self._unchanged_since < EXPIRY_SECONDS:
+                holder = config.labels.get(LABEL_HOLDER, "an unknown user")
+                return f"{holder} since {config.created[:_TIMESTAMP_LENGTH]}Z"
+            engine.remove_config(config)
+            config = None
+        if config is None:
             labels = {LABEL_LOCK_OF: self._stack, LABEL_HOLDER: this_user()}
             try:
                 engine.create_config(f"quorate-lock.{self._stack}", labels, self._nonce)
@@ -67,21 +71,21 @@ class DeployLock:
         """Renew the lock if a renewal is due. Raises Failed if the lock was lost."""
         if self._clock() - self._renewed < RENEWAL_SECONDS:
             return
-        found = self._find(engine)
-        if found is None or found.data != self._nonce:
+        config = self._find(engine)
+        if config is None or config.data != self._nonce:
             raise Failed(
                 f"this deployment of {self._stack} has lost its lock: it was removed, or expired after "
                 f"{EXPIRY_SECONDS:g} s without renewal. Another deployment may be running. Use --check to "
                 "compare the services with the file"
             )
-        engine.label_config(found, {LABEL_HEARTBEAT: str(found.version)})
+        engine.label_config(config, {LABEL_HEARTBEAT: str(config.version)})
         self._renewed = self._clock()
 
     def release(self, engine: StackEngine) -> None:
         """Release the lock if this client holds it."""
-        found = self._find(engine)
-        if found and found.data == self._nonce:
-            engine.remove_config(found)
+        config = self._find(engine)
+        if config and config.data == self._nonce:
+            engine.remove_config(config)
 
     def _find(self, engine: StackEngine) -> SwarmConfig | None:
         return next(iter(engine.configs(LABEL_LOCK_OF, self._stack)), None)

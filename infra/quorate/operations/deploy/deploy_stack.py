@@ -99,9 +99,8 @@ class StackDeploy:
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
-        with self._snapshot(
-            *stack_listings(self.stack), listing("configs", label=[f"{LABEL_REVISION_OF}={self.stack}"])
-        ):
+        revisions = listing("configs", label=[f"{LABEL_REVISION_OF}={self.stack}"])
+        with self._snapshot(*stack_listings(self.stack), revisions):
             self._prepare(self._source, self._look())
 
     def run(self, approve: Callable[[DeployPreview], None]) -> None:
@@ -153,7 +152,9 @@ class StackDeploy:
         given = read_specs(self._request, source)
         plan = plan_stack(self._request, given, before)
         prepared = check_plan(self._request, plan)
-        self.outcome.preview, self.outcome.mask = prepared.preview, secret_mask(prepared.specs)
+        mask = secret_mask(prepared.specs)
+        self.outcome.preview = prepared.preview
+        self.outcome.mask = mask
         return prepared
 
     @cached_property
@@ -182,12 +183,12 @@ class StackDeploy:
         """Wait until nothing blocks the deployment, reporting each blocker. Raises Failed on timeout."""
         last = None
         for _ in POLLS.rounds(self.deadline):
-            found = obstacle()
-            if not found:
+            blocker = obstacle()
+            if not blocker:
                 return
-            if found != last:
-                self.say(self.stack, f"waiting for {found}")
-            last = found
+            if blocker != last:
+                self.say(self.stack, f"waiting for {blocker}")
+            last = blocker
         raise Failed(
             f"{self.stack}: timed out after {self.deadline.seconds:g} s waiting for {last}; nothing was "
             "changed. Run the command again, or increase --timeout"
@@ -200,8 +201,13 @@ class StackDeploy:
             yield
             return
         lock = DeployLock(self.stack)
+
+        def obstacle() -> str | None:
+            holder = self._ask(lock.take)
+            return f"another deployment by {holder}" if holder else None
+
         try:
-            self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
+            self._wait(obstacle)
             self._lock = lock
             self.leader.renewals.append(lock.renew)
             with (
@@ -222,35 +228,41 @@ class StackDeploy:
 
         A migration that could start at any moment is withdrawn instead.
         """
-        snapshots: list[StackState] = []
+        state = StackState()
         revisions = self._ask(partial(read_revisions, stack=self.stack))
         # Limit this wait: a task may be unschedulable, or deleted with its node.
         tasks_due = time.monotonic() + _TASK_CREATION_SECONDS
 
         def obstacle() -> str | None:
-            snapshots[:] = [self._look()]
-            if names := moving_services(snapshots[0]):
+            nonlocal state
+            state = self._look()
+            if names := moving_services(state):
                 return f"the steward to finish moving tasks of {', '.join(names)}"
-            if stopping := awaited_stops(snapshots[0]):
+            if stopping := awaited_stops(state):
                 return f"the old tasks of {', '.join(stopping)} to stop"
-            migrations = {
-                *migrations_of(self._request.dependencies),
-                *known_migrations(snapshots[0], revisions),
-            }
-            if any(is_stalled(s, snapshots[0].tasks) for s in snapshots[0].services if s.name in migrations):
+            migrations = {*migrations_of(self._request.dependencies), *known_migrations(state, revisions)}
+            deployed = [service for service in state.services if service.name in migrations]
+            if any(is_stalled(service, state.tasks) for service in deployed):
                 self._ask(partial(withdraw_stalled, stack=self.stack, names=migrations))
-                snapshots[:] = [self._look()]
-            if names := running_migrations(migrations, snapshots[0]):
-                abort = f"quorate cluster docker -- service rm {' '.join(names)}"
-                if any(key.startswith(LABEL_APP_PREFIX) for key in snapshots[0].specs[names[0]]["Labels"]):
-                    abort = f"quorate scale {names[0].removeprefix(f'{self.stack}_')}=0"
+                state = self._look()
+            if names := running_migrations(migrations, state):
+                abort = self._abort_command(names, state)
                 return f"an earlier run of {', '.join(names)} to finish (to abort it: `{abort}`)"
-            if time.monotonic() < tasks_due and (names := unstarted_migrations(migrations, snapshots[0])):
+            names = unstarted_migrations(migrations, state)
+            if names and time.monotonic() < tasks_due:
                 return f"an earlier run of {', '.join(names)} to start"
             return None
 
         self._wait(obstacle)
-        return snapshots[0]
+        return state
+
+    def _abort_command(self, migrations: Sequence[str], state: StackState) -> str:
+        first = migrations[0]
+        is_application = any(key.startswith(LABEL_APP_PREFIX) for key in state.specs[first]["Labels"])
+        if is_application:
+            service = first.removeprefix(f"{self.stack}_")
+            return f"quorate scale {service}=0"
+        return f"quorate cluster docker -- service rm {' '.join(migrations)}"
 
     @cached_property
     def _source(self) -> ComposeFiles | Revision:

@@ -38,7 +38,9 @@ from quorate.swarm.state.stacks import LABEL_STACK, StackState
 
 
 class Deployment:
-    """Enter it, and call `write`, `follow` and `finish` in that order.
+    """One attempt to apply a checked plan to a stack.
+
+    Enter it, and call `write`, `follow` and `finish` in that order.
 
     `polls` paces a wait until the timeout. If the caller verifies the deployment before it calls `finish`, it
     sets `is_verified`.
@@ -69,12 +71,10 @@ class Deployment:
         self._is_verified = is_verified
         self._stage = Stage.FAILED
         self._inspected: set[str] | None = None
-        ask = request.ask
-        say = request.say
         volumes = volume_reader(request, prepared.specs.services)
         self._rollout = Rollout(
-            ask,
-            say,
+            request.ask,
+            request.say,
             stack=request.stack,
             prepared=prepared,
             dependencies=request.dependencies,
@@ -82,14 +82,17 @@ class Deployment:
             rollback=request.rollback,
             explain=HealthStops(request).review,
             mask=mask,
-            migrations=MigrationRuns(ask, say, request.stack, prepared, volumes, lambda: leader.docker_host),
+            migrations=MigrationRuns(
+                request.ask, request.say, request.stack, prepared, volumes, lambda: leader.docker_host
+            ),
             rules=request.rules,
         )
 
     def __enter__(self) -> Self:
         migrations = self._prepared.preview.migrations
         self._history.begin(self._before, [name for name in migrations if migrations[name] == "run"])
-        self._outcome.written, self._outcome.new_stack = True, not self._before.services
+        self._outcome.written = True
+        self._outcome.new_stack = not self._before.services
         return self
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
@@ -106,7 +109,9 @@ class Deployment:
 
     @property
     def has_converged(self) -> bool:
-        return not self._rollout.waiting and all(p.state == "converged" for p in self._rollout.services)
+        if self._rollout.waiting:
+            return False
+        return all(progress.state == "converged" for progress in self._rollout.services)
 
     def write(self) -> None:
         """Write each service once its dependencies are ready, and store the result as a revision."""
@@ -124,7 +129,8 @@ class Deployment:
         for _ in self._polls():
             if not rollout.poll():
                 return
-            if not was_inspected and all(is_ready(rollout.state, s) for s in rollout.state.services):
+            state = rollout.state
+            if not was_inspected and all(is_ready(state, service) for service in state.services):
                 was_inspected = True
                 self._inspect_tasks()
                 if meanwhile:
@@ -171,14 +177,16 @@ class Deployment:
             service.name for service in rollout.state.services if service.update.startswith("rollback")
         }
         fingerprints = {
-            name: known
-            for name, known in fingerprints_of(self._source).items()
+            name: digests
+            for name, digests in fingerprints_of(self._source).items()
             if name in written - rolled_back
         }
-        migrations = {**dict.fromkeys(written, False), **dict.fromkeys(prepared.preview.migrations, True)}
+        is_migration = dict.fromkeys(written, False) | dict.fromkeys(prepared.preview.migrations, True)
         dropped = {service.name for service in rollout.retained}
         specs = {name: spec for name, spec in rollout.state.specs.items() if name not in dropped}
-        return partial(self._history.record, specs, fingerprints, migrations, all_written=not rollout.waiting)
+        return partial(
+            self._history.record, specs, fingerprints, is_migration, all_written=not rollout.waiting
+        )
 
     def _conclude(self) -> None:
         """Complete the outcome, withdraw the migrations that have not started, and log the end."""
@@ -186,11 +194,15 @@ class Deployment:
         history = self._history
         rollout = self._rollout
         stage = self._stage
-        outcome.services, outcome.not_updated = rollout.services, rollout.waiting
+        outcome.services = rollout.services
+        outcome.not_updated = rollout.waiting
         outcome.seen_tasks = rollout.seen_tasks
-        outcome.revision, outcome.former = history.revision or None, history.former
-        # Only a recorded deployment knows which of its new services exist.
-        present = rollout.state.specs.keys() | (() if history.revision else self._prepared.order)
+        outcome.revision = history.revision or None
+        outcome.former = history.former
+        present = set(rollout.state.specs)
+        if not history.revision:
+            # Only a recorded deployment knows which of its new services exist.
+            present.update(self._prepared.order)
         outcome.added = history.former is not None and bool(present - history.former.specs.keys())
 
         def finish(engine: StackEngine) -> None:
@@ -198,21 +210,20 @@ class Deployment:
                 renew(engine)  # It raises if the stack belongs to another deployment by now.
             unfinished = () if stage is Stage.CONVERGED else self._prepared.preview.migrations
             withdrawn = withdraw_stalled(engine, self._request.stack, unfinished)
-            outcome.services = [
-                replace(progress, state="failed", reason=WITHDRAWN)
-                if progress.service in withdrawn
-                else progress
-                for progress in outcome.services
-            ]
+            outcome.services = list(outcome.services)
+            for index, progress in enumerate(outcome.services):
+                if progress.service in withdrawn:
+                    outcome.services[index] = replace(progress, state="failed", reason=WITHDRAWN)
             # Specs that have not been verified must not become a rollback target later.
             trusted = stage is Stage.CONVERGED or not (rollout.waiting or self._is_verified)
             history.log(engine, stage, all_written=bool(history.revision) and trusted)
 
         # Without this entry, the next deployment only trusts the stack less. The steward withdraws too.
         with suppress(QuorateError):
-            (self._leader.ask if stage in {Stage.CONVERGED, Stage.TIMED_OUT} else self._leader.ask_once)(
-                finish
-            )
+            if stage in {Stage.CONVERGED, Stage.TIMED_OUT}:
+                self._leader.ask(finish)
+            else:
+                self._leader.ask_once(finish)
 
     def _inspect_tasks(self) -> None:
         """Add what only the nodes know. The deployment's result stands even if the leader is lost now."""
@@ -221,16 +232,16 @@ class Deployment:
         if running == self._inspected:
             return
         with suppress(QuorateError):
-            found = new_anonymous_volumes(self._request, self._before, state)
+            findings = new_anonymous_volumes(self._request, self._before, state)
             known = {finding.cause for finding in self._prepared.preview.findings}
-            self._outcome.findings = [finding for finding in found if finding.cause not in known]
+            self._outcome.findings = [finding for finding in findings if finding.cause not in known]
             self._inspected = running
 
     def _prune_versions(self, engine: StackEngine, specs: StackSpecs) -> None:
         """Remove the config and secret versions that no service or stored revision needs."""
-        own = [LABEL_VERSION_OF, f"{LABEL_STACK}={self._request.stack}"]
-        with engine.snapshot(*(listing(f"{kind}s", label=own) for kind in FILE_KINDS)):
-            existing = {kind: engine.objects(kind, label=own) for kind in FILE_KINDS}
+        labels = [LABEL_VERSION_OF, f"{LABEL_STACK}={self._request.stack}"]
+        with engine.snapshot(*(listing(f"{kind}s", label=labels) for kind in FILE_KINDS)):
+            existing = {kind: engine.objects(kind, label=labels) for kind in FILE_KINDS}
         if all(existing[kind].keys() <= specs.objects[kind].keys() for kind in FILE_KINDS):
             return
         users = [

@@ -20,4 +20,6 @@ def _without_aliases(spec: Raw) -> Raw:
         {"Target": EDGE_NETWORK} if network["Target"] == EDGE_NETWORK else network
         for network in spec["TaskTemplate"].get("Networks") or ()
     ]
-    return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Networks": networks}} if networks else spec
+    if not networks:
+        return spec
+    return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Networks": networks}}

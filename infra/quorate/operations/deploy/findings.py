@@ -95,6 +95,8 @@ class InvalidFiles(UsageError):
 def in_groups(findings: Iterable[Finding]) -> list[list[Finding]]:
     """Group the findings that share a code and a remedy, and drop repetitions. The most serious are last."""
     groups: dict[tuple[str, str], dict[str, Finding]] = {}
-    for finding in sorted(findings, key=lambda finding: list(Level).index(finding.level)):
-        groups.setdefault((finding.code, finding.remedy), {}).setdefault(finding.cause, finding)
+    levels = list(Level)
+    for finding in sorted(findings, key=lambda finding: levels.index(finding.level)):
+        by_cause = groups.setdefault((finding.code, finding.remedy), {})
+        by_cause.setdefault(finding.cause, finding)
     return [list(group.values()) for group in groups.values()]

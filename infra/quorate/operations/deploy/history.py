@@ -59,13 +59,22 @@ class DeploymentHistory:
         """Store the current specs and log the start. Call it before changing anything."""
         if before.services:
             revisions = self.ask(partial(read_revisions, stack=self.stack))
-            last = next(reversed(self.ask(partial(read_log, stack=self.stack))), None)
+            entries = self.ask(partial(read_log, stack=self.stack))
+            last = entries[-1] if entries else None
             # The release of an application has already recorded what is serving.
             converged = not self.content and _is_release(before, revisions, last, migrations)
             # If the deployment is interrupted, no other revision tells a rollback of a new migration.
-            record = partial(record_revision, stack=self.stack, specs=before.specs, fingerprints={})
-            self.ask(partial(record, converged=converged, migrations=dict.fromkeys(migrations, True)))
-            self.former = former_revision(self.ask(partial(read_revisions, stack=self.stack)), {})
+            record = partial(
+                record_revision,
+                stack=self.stack,
+                specs=before.specs,
+                fingerprints={},
+                converged=converged,
+                migrations=dict.fromkeys(migrations, True),
+            )
+            self.ask(record)
+            revisions = self.ask(partial(read_revisions, stack=self.stack))
+            self.former = former_revision(revisions, {})
         self.ask(partial(self.log, stage=Stage.STARTED))
 
     def record(
@@ -79,9 +88,17 @@ class DeploymentHistory:
         finished: Collection[str] = (),
     ) -> None:
         """Store the specs that the deployment has written."""
-        record = partial(record_revision, stack=self.stack, specs=specs, fingerprints=fingerprints)
-        record = partial(record, migrations=migrations, origin=self.origin, finished=finished)
-        revision = self.ask(partial(record, converged=converged))
+        record = partial(
+            record_revision,
+            stack=self.stack,
+            specs=specs,
+            fingerprints=fingerprints,
+            converged=converged,
+            migrations=migrations,
+            origin=self.origin,
+            finished=finished,
+        )
+        revision = self.ask(record)
         if self.revision == revision.number:
             return  # It has only been marked as converged.
         self.revision = revision.number
@@ -89,7 +106,9 @@ class DeploymentHistory:
         revisions = self.ask(partial(read_revisions, stack=self.stack))
         former = former_revision(revisions, specs if all_written else {})
         # A rollback skips migrations, so it would change nothing if only they differ.
-        self.former = None if former and former.has(specs, ignoring=revision.migrations) else former
+        if former and former.has(specs, ignoring=revision.migrations):
+            former = None
+        self.former = former
 
     def log(self, engine: StackEngine, stage: Stage, *, all_written: bool = False) -> None:
         """Append an entry to the stack's log. Idempotent."""
@@ -133,7 +152,8 @@ def _is_release(
     if not latest.converged:
         # It has converged since its deployment ended, unless Swarm has rolled back a part of it.
         rolled_back = any(service.update.startswith("rollback") for service in state.services)
-        return bool(last and last.revision == latest.number and latest.has(specs) and not rolled_back)
+        was_deployed_last = last is not None and last.revision == latest.number
+        return was_deployed_last and latest.has(specs) and not rolled_back
     # Changes by hand are part of the release. A changed migration shows that an older client was interrupted.
     return all(
         by_path(specs[name]) == by_path(latest.specs.get(name, {}))

@@ -37,13 +37,13 @@ class _Connection(Protocol):
 
 
 class LeaderCalls:
-    """Reuses a connection until it fails. `connect` opens one to the current leader."""
+    """A client of the current leader. It reuses a connection until it fails, and then calls `connect`."""
 
     def __init__(
         self, connect: Callable[[], AbstractContextManager[_Connection]], say: Callable[[str], None]
     ) -> None:
         self._connect = connect
-        self._say = say
+        self._report = say
         self._open = ExitStack()
         self._engine: StackEngine | None = None
         self.docker_host = ""
@@ -77,11 +77,11 @@ class LeaderCalls:
                     renew(self._connected())
                 return call(self._connected())
             except (Unknown, EngineRefused) as error:
-                if isinstance(error, EngineRefused) and not _passes(error):
+                if isinstance(error, EngineRefused) and not _is_transient(error):
                     raise
                 if deadline is None:
                     deadline = Deadline(SUCCESSOR_SECONDS)
-                    self._say(f"{error}; trying again")
+                    self._report(f"{error}; trying again")
                 if deadline.passed:
                     last_error = error
                     break
@@ -120,7 +120,8 @@ class LeaderCalls:
     def _connected(self) -> StackEngine:
         if self._engine is None:
             try:
-                self.connection, self._open = self._early.result() if self._early else self._log_in()
+                login = self._early.result() if self._early else self._log_in()
+                self.connection, self._open = login
             except BaseException:
                 self.close()
                 raise
@@ -133,9 +134,10 @@ class LeaderCalls:
 
 def _log_out(login: Future[tuple[_Connection, ExitStack]]) -> None:
     if login.exception() is None:
-        login.result()[1].close()
+        _, opened = login.result()
+        opened.close()
 
 
-def _passes(refusal: EngineRefused) -> bool:
+def _is_transient(refusal: EngineRefused) -> bool:
     """Return whether the error may be transient: an election, a demotion or a concurrent write."""
     return refusal.status >= HTTPStatus.INTERNAL_SERVER_ERROR and refusal.status != HTTPStatus.NOT_IMPLEMENTED

@@ -18,13 +18,13 @@ from quorate.swarm.state.services import ServiceTask
 
 @dataclass
 class DeployOutcome:
-    """The result so far. It is updated at each step, so that a failed deployment can report its progress.
+    """A deployment's result so far. Each step updates it, so that a failure can report its progress.
 
-    `written` means that a service may have changed. `former` is the rollback revision, and `added` the
-    services that a rollback must remove. `new_stack` means that the stack had no services. `not_updated`
-    names the services that still wait for others, and `logs` has the last output of unfinished migrations.
-    `findings` are those about the new tasks, in addition to the preview's.
-    `mask` hides the stack's secrets in other output of its tasks.
+    `written` means that a service may have changed. `former` is the rollback revision. `added` is True if the
+    stack may have services that `former` lacks, which a rollback must remove. `new_stack` means that the
+    stack had no services. `not_updated` names the services that still wait for others, and `logs` has the
+    last output of unfinished migrations. `findings` are those about the new tasks, in addition to the
+    preview's. `mask` hides the stack's secrets in other output of its tasks.
     """
 
     preview: DeployPreview | None = None
@@ -44,31 +44,35 @@ class DeployOutcome:
     @property
     def is_migrating(self) -> bool:
         """Whether a migration may still be running."""
+        if self.preview is None:
+            return False
         ended = {progress.service for progress in self.services if progress.state != "converging"}
-        return bool(self.preview and self.preview.migrations.keys() - ended - set(self.not_updated))
+        started = self.preview.migrations.keys() - set(self.not_updated)
+        return bool(started - ended)
 
 
 def require_converged(
     outcome: DeployOutcome, timeout: float, where_to_look: Callable[[str, bool], str]
 ) -> None:
     """Raise Failed unless all have converged. `where_to_look` takes a service and whether it migrates."""
-    short = [progress for progress in outcome.services if progress.state != "converged"]
+    unconverged = [progress for progress in outcome.services if progress.state != "converged"]
     held = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
-    if not short and held:
+    if not unconverged and held:
         raise Failed(f"timed out after {timeout:g} s. {held}Run the command again, or increase --timeout")
-    if not short:
+    if not unconverged:
         return
     migrations = outcome.preview.migrations if outcome.preview else {}
-    first = min(short, key=lambda progress: (progress.state != "failed", progress.service not in migrations))
+    # Describe a failure rather than a timeout, and among those a migration rather than a server.
+    failed = [progress for progress in unconverged if progress.state == "failed"]
+    candidates = failed or unconverged
+    first = next((progress for progress in candidates if progress.service in migrations), candidates[0])
     result = "has failed" if first.state == "failed" else f"did not converge in {timeout:g} s"
-    others = ", ".join(progress.service for progress in short if progress is not first)
+    others = ", ".join(progress.service for progress in unconverged if progress is not first)
     subject = first.service
     advice = where_to_look(first.service, first.service in migrations)
     if first.service in migrations:
         fix = "Fix it and deploy again" if first.state == "failed" else "It continues; deploy again to finish"
         subject = f"migration {subject}"
         advice = f"{fix}. {advice}"
-    raise Failed(
-        f"{subject} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
-        f"{held}{advice}"
-    )
+    also = f"Also not converged: {others}. " if others else ""
+    raise Failed(f"{subject} {result}: {progress_text(first)}. {also}{held}{advice}")

@@ -10,11 +10,14 @@ from quorate.swarm.state.services import Raw
 _INDEX = 6
 """The argument follows `CMD BUSYBOX sh -c SCRIPT BUSYBOX`."""
 _PREFIX = "quorate-terms"
+_MAX_TIME_DIGITS = 12
 
 
 @dataclass(frozen=True)
 class ProbeTerms:
-    """A new task must answer on its routes until the Unix time `expires`, and while a predecessor runs.
+    """The requirements that one release gives its readiness probe.
+
+    A new task must answer on its routes until the Unix time `expires`, and while a predecessor runs.
 
     `predecessors` are names in Docker's DNS. They keep the task of an abandoned release from getting requests
     after the expiry. `strict` has the addresses that must answer below 400 instead of below 500.
@@ -26,17 +29,19 @@ class ProbeTerms:
 
     @property
     def argument(self) -> str:
-        return " ".join(
-            [_PREFIX, str(self.expires), f",{','.join(sorted(self.strict))},", *self.predecessors]
-        )
+        addresses = ",".join(sorted(self.strict))
+        return " ".join([_PREFIX, str(self.expires), f",{addresses},", *self.predecessors])
 
 
 def terms_of(spec: Raw) -> ProbeTerms | None:
     """Return None for a service without the probe."""
     test = (container_of(spec).get("Healthcheck") or {}).get("Test") or ()
-    match test[_INDEX].split() if len(test) > _INDEX else ():
+    if len(test) <= _INDEX:
+        return None
+    match test[_INDEX].split():
         case [prefix, expires, strict, *predecessors] if prefix == _PREFIX and expires.isdecimal():
-            return ProbeTerms(int(expires[:12]), frozenset(strict.split(",")) - {""}, tuple(predecessors))
+            addresses = frozenset(address for address in strict.split(",") if address)
+            return ProbeTerms(int(expires[:_MAX_TIME_DIGITS]), addresses, tuple(predecessors))
     return None
 
 

@@ -15,7 +15,7 @@ AddDefaults = Callable[[_ByName, _ByName, _ByName], tuple[_ByName, Sequence[Find
 
 @dataclass(frozen=True, kw_only=True)
 class ReleaseRules:
-    """Services are given by their names in the swarm."""
+    """The rules that an application's release adds to a deployment. Services have their Swarm names."""
 
     add_defaults: AddDefaults | None = None
     untouched: Set[str] = frozenset()

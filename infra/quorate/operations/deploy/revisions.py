@@ -26,6 +26,7 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
 _LABEL_FINISHED = "quorate.finished"
+_TIMESTAMP_LENGTH = len("YYYY-MM-DDThh:mm:ss")
 MAX_REVISIONS = 10
 UNSTORED = 0
 """The number of the specs that restart or scale services, which are no release."""
@@ -62,15 +63,15 @@ class Revision:
 
         A release stays the same when its services are restarted or scaled.
         """
-        own, other = (
-            {
-                name: spec if name in self.migrations else as_released(spec)
-                for name, spec in found.items()
-                if name not in ignoring
-            }
-            for found in (self.specs, specs)
-        )
-        return by_path(own) == by_path(other)
+
+        def comparable(services: Mapping[str, Raw]) -> object:
+            compared = {}
+            for name, spec in services.items():
+                if name not in ignoring:
+                    compared[name] = spec if name in self.migrations else as_released(spec)
+            return by_path(compared)
+
+        return comparable(self.specs) == comparable(specs)
 
 
 def read_revisions(engine: StackEngine, stack: str) -> list[Revision]:
@@ -94,25 +95,28 @@ def record_revision(
     `migrations` says which of the deployed services are migrations. Others remain what they were.
     """
     stored = _stored(engine, stack)
-    last = stored[-1][0] if stored else Revision(0, {}, {})
+    last = Revision(0, {}, {})
+    last_config = None
+    if stored:
+        last, last_config = stored[-1]
     unchanged = {
-        name: known
-        for name, known in last.fingerprints.items()
+        name: digests
+        for name, digests in last.fingerprints.items()
         if name in specs and by_path(as_released(specs[name])) == by_path(as_released(last.specs[name]))
     }
     marked = {**dict.fromkeys(last.migrations, True), **(migrations or {})}
     names = frozenset(name for name in specs if marked.get(name))
-    new = Revision(last.number + 1, specs, {**unchanged, **fingerprints}, converged, "", names, origin)
+    new = Revision(
+        last.number + 1, specs, {**unchanged, **fingerprints}, converged, migrations=names, origin=origin
+    )
     mark = {LABEL_CONVERGED: "true"} if converged else {}
     if finished:
         mark[_LABEL_FINISHED] = " ".join(sorted(finished))
-    if (
-        stored
-        and by_path(last.specs) == by_path(specs)
-        and (last.fingerprints, last.migrations) == (new.fingerprints, names)
-    ):
-        if mark.items() - stored[-1][1].labels.items():
-            engine.label_config(stored[-1][1], mark)
+    has_same_records = last.fingerprints == new.fingerprints and last.migrations == names
+    if last_config is not None and has_same_records and by_path(last.specs) == by_path(specs):
+        missing_labels = mark.items() - last_config.labels.items()
+        if missing_labels:
+            engine.label_config(last_config, mark)
         return replace(last, converged=converged or last.converged)
     content = {"specs": specs, "fingerprints": new.fingerprints, "migrations": sorted(names)}
     content |= asdict(origin)
@@ -120,9 +124,10 @@ def record_revision(
     labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
     # Keep the last good revision, however many deployments fail.
-    good = [revision for revision, _ in stored if revision.converged][-1:]
-    for revision, config in stored[: 1 - MAX_REVISIONS]:
-        if revision not in good:
+    last_good = next((revision for revision, _ in reversed(stored) if revision.converged), None)
+    kept = MAX_REVISIONS - 1  # The new revision counts too.
+    for revision, config in stored[:-kept]:
+        if revision != last_good:
             engine.remove_config(config)
     return new
 
@@ -142,7 +147,8 @@ def former_revision(revisions: Sequence[Revision], specs: Mapping[str, Raw]) -> 
 
 def with_later_migrations(revision: Revision, revisions: Sequence[Revision]) -> Revision:
     """Add the services that were declared to be migrations only after this revision."""
-    later = {name for other in revisions if other.number >= revision.number for name in other.migrations}
+    newer = [other for other in revisions if other.number >= revision.number]
+    later = {name for other in newer for name in other.migrations}
     return replace(revision, migrations=revision.migrations | (later & revision.specs.keys()))
 
 
@@ -152,10 +158,12 @@ def _decode(data: bytes) -> Any:
 
 
 def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig]]:
-    found = []
+    """Return each revision with the config that stores it, sorted by revision number."""
+    stored = []
     for config in engine.configs(LABEL_REVISION_OF, stack):
         try:
-            number = int(config.name.rpartition(".")[2])
+            _, _, suffix = config.name.rpartition(".")
+            number = int(suffix)
             content = _decode(config.data)
             specs = content["specs"]
             fingerprints = content["fingerprints"]
@@ -164,8 +172,8 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
             continue  # an unrelated config with the same label
         converged = LABEL_CONVERGED in config.labels
-        created = f"{config.created[:19]}Z"
+        created = f"{config.created[:_TIMESTAMP_LENGTH]}Z"
         finished = frozenset(config.labels.get(_LABEL_FINISHED, "").split())
         revision = Revision(number, specs, fingerprints, converged, created, migrations, origin, finished)
-        found.append((revision, config))
-    return sorted(found, key=lambda pair: pair[0].number)
+        stored.append((revision, config))
+    return sorted(stored, key=lambda pair: pair[0].number)

@@ -16,9 +16,9 @@ def file_count(spec: Raw) -> int | None:
     """Return the count that a service was deployed with, or None if it is not replicated."""
     service = SwarmService("", 0, spec)
     text = service.labels.get(LABEL_FILE_COUNT, "")
-    return (
-        int(text) if service.replicas is not None and re.fullmatch("[0-9]{1,9}", text) else service.replicas
-    )
+    if service.replicas is not None and re.fullmatch("[0-9]{1,9}", text):
+        return int(text)
+    return service.replicas
 
 
 def with_scaled_count(spec: Raw, count: int | None) -> Raw:

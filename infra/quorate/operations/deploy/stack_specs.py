@@ -73,22 +73,24 @@ def with_force_update(spec: Raw, counter: int) -> Raw:
 
 
 def published(endpoint: Raw | None) -> Ports:
-    return {
-        f"{port['PublishedPort']}/{(port.get('Protocol') or 'tcp').lower()}": (
-            port.get("PublishMode") or "ingress"
-        ).lower()
-        for port in (endpoint or {}).get("Ports") or ()
-        if port.get("PublishedPort")
-    }
+    """Return the publish mode of each port that an endpoint publishes."""
+    modes = {}
+    for port in (endpoint or {}).get("Ports") or ():
+        if number := port.get("PublishedPort"):
+            protocol = port.get("Protocol") or "tcp"
+            mode = port.get("PublishMode") or "ingress"
+            modes[f"{number}/{protocol.lower()}"] = mode.lower()
+    return modes
 
 
 def referenced(spec: Raw, kind: str) -> list[str]:
     """Return the names of a service's networks, configs or secrets. A stored spec has network IDs."""
     if kind == "network":
-        return [
-            entry["Target"] for entry in spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
-        ]
-    return [entry[f"{kind.title()}Name"] for entry in container_of(spec).get(f"{kind.title()}s") or ()]
+        attachments = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
+        return [attachment["Target"] for attachment in attachments]
+    key = kind.title()  # For example, each entry of `Configs` has a `ConfigName`.
+    references = container_of(spec).get(f"{key}s") or ()
+    return [entry[f"{key}Name"] for entry in references]
 
 
 def with_references(spec: Raw, attribute: str, value: Callable[[str, str], str]) -> Raw:
