@@ -283,7 +283,7 @@ def _state_in_aws(instance: ClusterInstance) -> str:
         return instance.state
     if instance.lifecycle == "Terminating:Retained":
         return "retained"
-    if instance.lifecycle.startswith("Terminat"):
+    if instance.lifecycle.startswith("Terminat"):  # Terminating or Terminated
         return "terminating"
     if instance.lifecycle.startswith("Pending"):
         return "joining"

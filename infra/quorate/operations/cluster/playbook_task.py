@@ -169,7 +169,8 @@ def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], 
     steps = [replace(operation, request=replace(request, kind=ROLL_MANAGERS))]
     steps += [replace(operation, request=replace(request, kind=ROLL), pool=pool) for pool in pools]
     # Pools cannot be forecast during another operation, nor fully by an older leader.
-    managers_only = record or find_open(table) or not current_report(table).agent
+    other_operation = record or find_open(table)
+    managers_only = other_operation is not None or not current_report(table).agent
     checked_steps = steps[:1] if managers_only else steps
     checks = [run_operation(table, replace(step, check=True), report) for step in checked_steps]
     if operation.check or any(result["failed"] for result in checks):

@@ -38,6 +38,7 @@ class ScalingRecorder:
             self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
             self._add(last)
+        # Equal limits and `draw=max` give a fixed interval without jitter.
         rounds = Backoff(POLL_SECONDS, POLL_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
         for number in rounds:
             if number == 0:
@@ -61,6 +62,7 @@ class ScalingRecorder:
                 if file.tell() == 0:
                     return
                 file.seek(0)
+                # Raises Unknown unless the first line is a report.
                 ScalingReport.from_json(file.readline(2 * MAX_BYTES).decode(errors="replace"))
                 file.seek(-1, os.SEEK_END)
                 if file.read(1) != b"\n":

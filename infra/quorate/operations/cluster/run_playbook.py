@@ -69,6 +69,7 @@ class PlaybookRun:
             data = event["event_data"]
             output = event["stdout"]
         except (KeyError, TypeError, ValueError):
+            # Matches "ERROR! message" and "[ERROR]: message".
             error = re.search(r"ERROR\S* *(?P<message>.+)", line)
             if error and not self.complaint:
                 self.complaint = error["message"]

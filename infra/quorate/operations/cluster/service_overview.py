@@ -70,9 +70,9 @@ def service_overview(engine: StackEngine, selectors: Sequence[str], now: float) 
     Raises UsageError for a selector that matches nothing, and otherwise as `Engine` does.
     """
     if selectors:
-        return read_rows(engine, selectors, now, None)
+        return read_rows(engine, selectors, now, among=None)
     with engine.snapshot(listing("services"), listing("tasks")):
-        return read_rows(engine, selectors, now, {})
+        return read_rows(engine, selectors, now, among={})
 
 
 def read_rows(
@@ -126,7 +126,7 @@ def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[S
         cause = "the migration did not complete, and runs again in the next deployment"
         state = replace(state, phase=Phase.FAILED, cause=cause)
     # The last exit of any other service was a crash.
-    completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED)
+    completes = service.is_job or is_periodic(service) or state.count(Phase.FINISHED) > 0
     causes = (state.cause, _update_note(service))
     return ServiceRow(
         name=service.name,

@@ -97,6 +97,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
         report = table.report()
     leader = report.leader if report else ""
     reachable = {node.name for node in report.managers if node.reachable} if report else set()
+    # False sorts before True.
     return sorted(managers, key=lambda node: (node.name != leader, node.name not in reachable))
 
 

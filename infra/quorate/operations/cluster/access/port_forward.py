@@ -89,7 +89,10 @@ def _watch(login: TaskLogin) -> Iterator[socket.socket]:
     def wait() -> None:
         api = EngineApi(login.tunnel.docker_host)
         path = f"/containers/{login.container}/wait"
-        with signal, suppress(Unknown), closing(api), api.stream(path, {}, None, "POST") as response:
+        no_timeout = None
+        request = api.stream(path, {}, no_timeout, method="POST")
+        # Leaving the block closes `signal`, which makes `stopped` readable.
+        with signal, suppress(Unknown), closing(api), request as response:
             response.read()
 
     threading.Thread(target=wait, daemon=True).start()

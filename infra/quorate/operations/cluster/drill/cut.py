@@ -55,6 +55,7 @@ def arm_script(
 delay=$(({int(start * 1000)} - $(date +%s%3N)))
 [ "$delay" -ge 1000 ] && [ "$delay" -le {max_delay_ms} ] ||
   {{ echo "the command arrived late, or the node's clock is wrong" >&2; exit 1; }}"""
+    # `set --` splits ip's output, such as "2: ens5 inet 10.0.0.5/24", so "$2" is the interface's name.
     return f"""\
 set -- $(ip -o -4 address show to {IPv4Address(address)})
 [ -n "$2" ] || {{ echo "no interface has the address {address}" >&2; exit 1; }}

@@ -121,6 +121,7 @@ class Measurement:
         limits = {service.id: service.replicas for service in sample.services}
         for effect in self.prediction.services:
             required = wanted(effect)
+            # A removed service needs no tasks. One without a replica count has the limit None.
             limit = limits.get(effect.id, 0)
             if limit is not None:
                 required = min(required, limit)

@@ -128,7 +128,7 @@ def _node_problems(survey: Survey) -> Iterator[str]:
         yield "the managers do not match the planned layout"
     elif len(members) != len(survey.plan.slots):
         yield f"it has {len(members)} managers, expected {len(survey.plan.slots)}"
-    if report.writable is False:
+    if report.writable is False:  # None means unknown.
         yield "the swarm cannot commit a write"
     yield from (f"the leader reports an error: {problem}" for problem in report.troubles)
     joined = {node.instance for node in survey.nodes}

@@ -99,7 +99,7 @@ class Traffic:
             return self
         script = f"{Path(request_sender.__file__).read_text()}\nsend_all({self._urls!r}, {self._rounds})\n"
         try:
-            self._sender = sender = subprocess.Popen(
+            sender = subprocess.Popen(
                 self._argv,
                 bufsize=0,
                 stdin=subprocess.PIPE,
@@ -110,6 +110,7 @@ class Traffic:
         except OSError as error:
             self.last_error = str(error.strerror)
             return self
+        self._sender = sender
         assert sender.stdin is not None
         self._reader = Thread(target=self._read, args=(sender.stdout,), daemon=True)
         self._reader.start()

@@ -18,7 +18,11 @@ from quorate.operations.cluster.request_table import RequestTable
 MILLISECOND_NS = 10**6
 _EARLIEST_MS = 1_704_067_200_000
 """2024-01-01. AWS rejects a backward search that starts earlier."""
-_STREAM = re.compile(r"(?P<service>[^.]+)\.(?:(?P<slot>\d{1,9})|\w+)\.(?P<task>\w+)")
+_STREAM = re.compile(
+    r"(?P<service>[^.]+)\."
+    r"(?:(?P<slot>\d{1,9})|\w+)\."  # a slot number or a node ID
+    r"(?P<task>\w+)"
+)
 """SERVICE.SLOT.TASK, where a global service has a node ID instead of a slot."""
 
 

@@ -30,7 +30,7 @@ class LineStore:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._database = sqlite3.connect("", check_same_thread=False)
+        self._database = sqlite3.connect("", check_same_thread=False)  # "" opens a temporary file.
         self._database.executescript(_SCHEMA)
 
     def close(self) -> None:
@@ -59,6 +59,7 @@ class LineStore:
 
     def trim(self, task: str, keep: int) -> None:
         """Remove all but the newest `keep` lines of a task."""
+        # SQLite accepts OFFSET only after a LIMIT, and -1 means no limit.
         older = "SELECT rowid FROM lines WHERE task = ? ORDER BY at_ns DESC, position DESC LIMIT -1 OFFSET ?"
         self._query(f"DELETE FROM lines WHERE rowid IN ({older})", task, keep)  # noqa: S608 - constant text
 

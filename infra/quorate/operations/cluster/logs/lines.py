@@ -13,7 +13,9 @@ from quorate.errors import Unknown
 
 NANOSECONDS = 10**9
 _PREFIX = re.compile(
+    # The timestamp, such as 2025-01-31T12:00:00.123456789Z.
     rb"(?P<second>[-0-9]{10}T[:0-9]{8})\.(?P<fraction>\d{9})Z "
+    # The details: KEY=VALUE pairs, one of which has the task's ID.
     rb"\S*?com\.docker\.swarm\.task\.id=(?P<task>\w+)\S* "
 )
 _HEADER_BYTES = 8

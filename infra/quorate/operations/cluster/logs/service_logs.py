@@ -177,7 +177,7 @@ class ServiceLogs:
     def source(self, task_id: str) -> LineSource:
         """Return the name and node of the task that wrote a line."""
         if task_id not in self._sources:
-            self._sources[task_id] = LineSource(task_name(self.service, 0, task_id))
+            self._sources[task_id] = LineSource(task_name(self.service, slot=0, task_id=task_id))
             with suppress(Unknown):
                 task = self._api.get(f"/tasks/{task_id}")
                 node = self._api.get(f"/nodes/{task['NodeID']}")
@@ -284,6 +284,7 @@ class ServiceLogs:
         for task in unread:
             node = found.nodes.get(task.node)
             state = "did not respond" if found.on_ready_node(task) else "is down"
+            # The tasks of all removed nodes are grouped under the empty string.
             place = f"{node.name}, which {state}" if node else ""
             by_place.setdefault(place, []).append(task)
         for place, tasks in sorted(by_place.items()):

@@ -167,7 +167,7 @@ def store_lines(
             return
         # Long lines have used up the requested messages, so start again with more.
         for task in lines:
-            store.trim(task, 0)
+            store.trim(task, keep=0)
         lines.clear()
         messages.clear()
         requested *= 4
@@ -186,6 +186,7 @@ def stream_lines(
 
 def first_request(path: str, tail: int | None, since_ns: int) -> tuple[str, dict[str, str]]:
     """Return the path and the query with which `store_lines` starts."""
+    # One extra message shows whether the oldest line is whole. None (all lines) and 0 need none.
     requested = tail + 1 if tail else tail
     return f"{path}/logs", _query(requested, since_ns)
 

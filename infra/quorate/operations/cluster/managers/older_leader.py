@@ -86,8 +86,8 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
 def _await_successor(table: RequestTable, old: set[str], seconds: float) -> None:
     for _ in polls(POLL_SECONDS, seconds):
         report = current_report(table)
-        staying = (f"{manager.name} is still a manager" for manager in report.managers if manager.name in old)
-        problem = next(staying, "") or manager_problems(table, report)
+        staying = [manager.name for manager in report.managers if manager.name in old]
+        problem = f"{staying[0]} is still a manager" if staying else manager_problems(table, report)
         if not problem:
             return
     raise RequestFailed(

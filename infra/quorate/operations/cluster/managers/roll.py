@@ -55,7 +55,7 @@ def in_progress(table: RequestTable, request: Request) -> Request | None:
 def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]) -> Request:
     """Add the instances and the new engine version to the request. Raises Failed if it cannot begin."""
     report = current_report(table)
-    if report.writable is False:
+    if report.writable is False:  # None means unknown.
         raise RequestFailed(
             "the swarm cannot commit a write. Check `quorate cluster status`", ReasonCode.DEGRADED
         )

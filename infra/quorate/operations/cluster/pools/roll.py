@@ -361,7 +361,8 @@ class _Roll:
         pool = self.pool
         seconds = self.request.seconds
         scaling = scale_out(table, pool, size, self.request, self.report, before_asking=existing)
-        spare = [instance.id for instance in pool.instances()[self.record.count :]]
+        oldest_first = pool.instances()
+        spare = [instance.id for instance in oldest_first[self.record.count :]]
         # An outdated node that joined just before the roll must be replaced too.
         new = sorted({*scaling.came, *spare} - {*self.plan.chosen, *self.launched})
         self.launched += new
@@ -377,7 +378,7 @@ class _Roll:
         return new
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
-        leaving = dict.fromkeys(instances, "")
+        leaving = dict.fromkeys(instances, "")  # Only the keys are used.
         drain_and_terminate(
             self.table,
             self.pool,
@@ -431,7 +432,8 @@ def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
     if pace.instances:
         due = [instance for instance in due if instance in pace.instances]
     active = reported_nodes(table, pool) if due else {}
-    return sorted(due, key=lambda instance: active.get(instance, True))
+    drained = [instance for instance in due if instance in active and not active[instance]]
+    return drained + [instance for instance in due if instance not in drained]
 
 
 def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:

@@ -285,7 +285,7 @@ def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Req
     if len(current.staying) <= size:
         return None
     plan = forecast_scale_in(table, pool, current, size, request)
-    chosen_nodes(pool, plan)
+    chosen_nodes(pool, plan)  # Raises if the steward refused.
     return plan
 
 

@@ -9,7 +9,12 @@ from datetime import UTC, datetime, timedelta
 from quorate.errors import UsageError
 
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
-FORM = re.compile(r"(?:(?P<days>[a-z,-]+) +)?(\d\d):(\d\d)-(\d\d):(\d\d) +utc", re.IGNORECASE)
+FORM = re.compile(
+    r"(?:(?P<days>[a-z,-]+) +)?"  # optional days, such as Mon,Wed-Fri
+    r"(\d\d):(\d\d)-(\d\d):(\d\d)"  # the start and the end, such as 02:00-04:00
+    r" +utc",
+    re.IGNORECASE,
+)
 EXAMPLE = "'Sat 02:00-04:00 UTC', 'Mon-Fri 22:00-01:00 UTC' or '03:00-04:00 UTC'"
 
 

@@ -89,7 +89,8 @@ def make_room_for_volumes(
             for zone, limit in useful.items()
             if zone in nodes
         ]
-        if all(reasons):
+        no_zone_can_grow = all(reasons)
+        if no_zone_can_grow:
             if request.force:
                 return
             reason = "; or it ".join(dict.fromkeys(reasons)) or _ZONE_REMOVED

@@ -144,14 +144,15 @@ def _is_resumable(outage: Outage, request: RecoverRequest) -> bool:
     has_led = outage.report.at > chosen.at
     if not has_led:
         return True
-    return outage.has_leader and outage.has_majority and outage.report.writable is not False
+    is_frozen = outage.report.writable is False  # None means unknown.
+    return outage.has_leader and outage.has_majority and not is_frozen
 
 
 def _require_lost_quorum(outage: Outage) -> None:
     report = outage.report
     members = outage.members
     if outage.has_leader and outage.has_majority:
-        if report.writable is False:
+        if report.writable is False:  # None means unknown.
             raise _frozen(outage)
         raise RecoverFailed(
             RecoverCode.LEADER_EXISTS,

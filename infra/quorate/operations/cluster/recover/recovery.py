@@ -161,7 +161,7 @@ class Recovery:
         report = self._table.report()
         if report is None or report == self._earlier or report.age(time.time()) > OLD_SECONDS:
             return False
-        if report.writable is False:
+        if report.writable is False:  # None means unknown.
             return False
         planned = sum(report.planned.values())
         return len(report.managers) == planned and all(manager.reachable for manager in report.managers)

@@ -108,7 +108,7 @@ def _check_instances(
         source = _check_source(client, manifest, options)
         checked = {node.instance for node in manifest.nodes}
         known = {instance: role for instance, role in known.items() if instance not in checked}
-    survivors = client.survivors(client.cluster, None, known)
+    survivors = client.survivors(client.cluster, region=None, known=known)
     # A stack that has never had a swarm has no old manager that the outage could hide.
     if survivors.incomplete and (not foreign or client.claim() is not None):
         raise refusal_in_place(survivors, bucket)

@@ -74,10 +74,11 @@ def _is_resumable(client: RestoreClient, request: RestoreRequest, done: RestoreP
         return False
     report = client.report()
     if report and report.epoch > request.epoch:
-        has_lost_quorum_again = report.age(now) > OLD_SECONDS or report.writable is False
+        is_frozen = report.writable is False  # None means unknown.
+        has_lost_quorum_again = report.age(now) > OLD_SECONDS or is_frozen
         if has_lost_quorum_again:
             return False
-    managers = client.survivors(client.cluster, None, {done.owner: "manager"}).managers
+    managers = client.survivors(client.cluster, region=None, known={done.owner: "manager"}).managers
     return managers.get(done.owner) == "running"
 
 
@@ -106,7 +107,7 @@ def give_up_workers(client: RestoreClient, request: RestoreRequest, instances: t
     """Tell the restore in progress not to wait for these workers."""
     if added := sorted(set(instances).difference(request.given_up)):
         progress = client.progress()
-        workers = set(client.survivors(client.cluster, None, {}).workers)
+        workers = set(client.survivors(client.cluster, region=None, known={}).workers)
         if progress:
             workers.update(progress.workers)
         require_workers(added, workers)
@@ -192,7 +193,7 @@ class RestoreFollower:
             reachable = sum(1 for manager in report.managers if manager.reachable)
             planned = sum(report.planned.values())
             text = f"{reachable} of {planned} managers are reachable"
-            if report.writable is False:
+            if report.writable is False:  # None means unknown.
                 text += ", but the swarm cannot commit a write"
             elif reachable >= planned:
                 self.say("managers", text)

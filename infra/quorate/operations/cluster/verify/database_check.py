@@ -38,7 +38,9 @@ def check_databases(table: RequestTable, logins: Sequence[NodeLogin], seconds: f
 def _connect(host: str, seconds: float, login: NodeLogin) -> NodeProblem | None:
     try:
         # Bash opens a TCP connection for a redirection to /dev/tcp/HOST/PORT.
-        login.run(["bash", "-c", ': >"/dev/tcp/$0/$1"', host, str(POSTGRES_PORT)], seconds)
+        # `:` does nothing else, and $0 and $1 are the two arguments after the script.
+        connect_script = ': >"/dev/tcp/$0/$1"'
+        login.run(["bash", "-c", connect_script, host, str(POSTGRES_PORT)], seconds)
     except Unknown:
         if login.tunnel.lost:
             raise

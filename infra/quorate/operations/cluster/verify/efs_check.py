@@ -61,5 +61,9 @@ def use_shared_file(
     argv.append(f"--mount=type=volume,target=/data,volume-nocopy,volume-driver=local,{volume}")
     argv += [image, *PROBE_COMMAND, action, "/data", run]
     # The cause is at the end of a long error, and can be followed by a hint about --help.
-    script = '"$@" 2>&1 | sed "/--help/d;/^$/d" | tail -c 160 >&2'
-    login.run(["bash", "-o", "pipefail", "-c", script, "-", *argv], seconds)
+    run_arguments = '"$@" 2>&1'
+    drop_hint_and_blank_lines = 'sed "/--help/d;/^$/d"'
+    print_end_as_error = "tail -c 160 >&2"
+    script = f"{run_arguments} | {drop_hint_and_blank_lines} | {print_end_as_error}"
+    script_name = "-"  # Bash takes the first argument as $0, and the others as "$@".
+    login.run(["bash", "-o", "pipefail", "-c", script, script_name, *argv], seconds)

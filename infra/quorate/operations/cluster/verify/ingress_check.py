@@ -57,7 +57,7 @@ def check_ingress(table: RequestTable, via: Sequence[str], timeout: float, *, si
 def listener_gaps(swarm: SwarmIngress, aws: AwsIngress) -> list[IngressGap]:
     """Return the gaps, except those that only mean that a port or listener is not in use."""
     idle = {f"listener {listener.name}" for listener in set(swarm.listeners) - set(_served(swarm))}
-    gaps = find_gaps(swarm, aws, {port.port for port in swarm.published})
+    gaps = find_gaps(swarm, aws, ignored={port.port for port in swarm.published})
     return [gap for gap in gaps if gap.about not in idle or gap.part in {"listener", "rule"}]
 
 
@@ -71,7 +71,8 @@ def _run_tests(
     tests: Sequence[Sequence[object]], via: Sequence[str], timeout: float
 ) -> list[tuple[str, str]]:
     # The arguments are part of the script, because `via` may pass its command through a shell.
-    script = f"import sys; sys.argv[1:] = {['test', str(timeout), json.dumps(tests)]!r}\n"
+    arguments = ["test", str(timeout), json.dumps(tests)]
+    script = f"import sys; sys.argv[1:] = {arguments!r}\n"
     script += f"exec({PROBE_SOURCE!r})\n"
     python = "python3" if via else sys.executable
     argv = [*via, python, "-I", "-"]

@@ -131,17 +131,17 @@ def _to_probe(source: Probe, target: Probe) -> Iterator[ProbeTest]:
         if target is not source and network in target.addresses:
             destination = (target.addresses[network], PORT, target.name)
             yield ProbeTest(check, node, ("exchange", *destination), peer)
-            yield ProbeTest("mtu", node, ("full-size", *destination), peer, check)
+            yield ProbeTest("mtu", node, ("full-size", *destination), peer, depends_on=check)
     if target.virtual_ip:
         yield ProbeTest(
-            "virtual-ip", node, ("exchange", target.virtual_ip, PORT, target.name), peer, "overlay"
+            "virtual-ip", node, ("exchange", target.virtual_ip, PORT, target.name), peer, depends_on="overlay"
         )
     if target.published:
         arguments = ("exchange", source.node.address, target.published, target.name)
-        yield ProbeTest("mesh", node, arguments, peer, "overlay", on_node=True)
+        yield ProbeTest("mesh", node, arguments, peer, depends_on="overlay", on_node=True)
     # The final dot keeps the name from being tried with the VPC's search domains.
     lookup = ("resolve", f"tasks.{target.name}.", sorted(target.addresses.values()))
-    yield ProbeTest("dns", node, lookup, peer, "overlay")
+    yield ProbeTest("dns", node, lookup, peer, depends_on="overlay")
 
 
 def _to_aws(source: Probe, aws: AwsEndpoints, timeout: float) -> Iterator[ProbeTest]:

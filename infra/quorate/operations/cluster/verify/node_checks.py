@@ -254,6 +254,7 @@ class NodeChecks:
                 probe, self._probes, checks, aws_endpoints(self._table, login.aws_endpoint), timeout
             )
             batches.append((login, probe.container, [test for test in tests if not test.on_node]))
+            # Without a container, tests run on the node itself.
             batches.append((login, "", [test for test in tests if test.on_node]))
 
         def execute(batch: tuple[NodeLogin, str, list[ProbeTest]]) -> list[_Outcome]:

@@ -29,6 +29,8 @@ IPVS = "ipvs"
 ESP = "esp"
 NFS = "nfs"
 _CALL_SECONDS = 30.0
+# Prints KEY=VALUE lines, with an empty value for each feature that the kernel supports.
+# `has MODULE OPTION` succeeds if the kernel lists that module, or was built with that option.
 _DESCRIBE_NODE = f"""\
 modules=/lib/modules/$(uname -r)/modules
 has() {{ grep -qs "/$1.ko" $modules.dep $modules.builtin || zcat /proc/config.gz | grep -q "^CONFIG_$2=y"; }}
@@ -179,7 +181,7 @@ class NodeLogins:
 
     def _connect(self, node: SwarmNode) -> EngineTunnel:
         """Retry, because the SSM agent of a new node registers after the node has joined."""
-        running = RunningNode(node.instance, node.name, node.address, "")
+        running = RunningNode(node.instance, node.name, node.address, slot="")
         interval = max(2.0, self.timeout / 10)
         for _ in polls(interval, self.timeout):
             try:

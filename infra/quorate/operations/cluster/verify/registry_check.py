@@ -29,6 +29,7 @@ _NOT_FOR_THIS_CHECK = re.compile(
     re.IGNORECASE,
 )
 """The registry has responded, but the image needs its service's credentials, or another architecture."""
+# Takes a region and an endpoint as arguments, and prints the password from ECR's USER:PASSWORD token.
 _ECR_LOGIN_SCRIPT = """\
 import base64, sys, botocore.session
 ecr = botocore.session.get_session().create_client("ecr", sys.argv[1], endpoint_url=sys.argv[2] or None)
@@ -59,7 +60,7 @@ def choose_image(services: Iterable[Raw], ecr_registry: str) -> str:
 def exact_reference(image: str) -> str:
     """Return the image with either a digest or a tag. Without one, the engine would pull every tag."""
     name, _, digest = image.partition("@")
-    repository = re.sub(r":[^:/]*$", "", name)
+    repository = re.sub(r":[^:/]*$", "", name)  # Removes a tag, but not the port in host:5000/app.
     if digest:
         return f"{repository}@{digest}"
     return name if name != repository else f"{name}:latest"

@@ -21,10 +21,16 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.verify.probe import ERRORS
 from quorate.operations.cluster.verify.run import Verification, enabled_features
 
-_VERSION = re.compile(r"\d{1,4}\.\d{1,3}(\.\d{1,4})?(?!\.?\d)")  # without a suffix, which a builder chooses
-_ZONE_ID = re.compile(r"[a-z]{3,5}\d(-[a-z]{3}\d)?-az\d")
-_INSTANCE_TYPE = re.compile(r"[a-z][a-z0-9-]{1,12}\.(nano|micro|small|medium|\d*x?large|metal(-\d+xl)?)")
-_AWS_ERROR = re.compile(r"[A-Z][A-Za-z0-9.]{2,60}")
+_VERSION = re.compile(
+    r"\d{1,4}\.\d{1,3}(\.\d{1,4})?"  # 6.8 or 6.8.0, without a suffix, which a builder chooses
+    r"(?!\.?\d)"  # not the start of a longer number, such as an IP address
+)
+_ZONE_ID = re.compile(r"[a-z]{3,5}\d(-[a-z]{3}\d)?-az\d")  # use1-az1 or usw2-lax1-az1
+_INSTANCE_TYPE = re.compile(
+    r"[a-z][a-z0-9-]{1,12}\."  # the family, such as m7i-flex
+    r"(nano|micro|small|medium|\d*x?large|metal(-\d+xl)?)"  # the size, such as 2xlarge or metal-24xl
+)
+_AWS_ERROR = re.compile(r"[A-Z][A-Za-z0-9.]{2,60}")  # such as InvalidVolume.NotFound
 _MACHINE = re.compile(r"x86_64|aarch64")
 _ERRORS = {*ERRORS, *errno.errorcode.values(), "node-down", "no-login", "task-failed", "pull-failed"}
 

@@ -38,7 +38,7 @@ def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]
     if request := client.open_request():
         return skipped("volume", "busy", f"`{request.subject}` is running")
     writer, reader = _choose_writer_and_reader(nodes)
-    driver = {"Name": DRIVER, "Options": VolumeOptions(1, snapshots=NO_SNAPSHOTS).to_driver_opts()}
+    driver = {"Name": DRIVER, "Options": VolumeOptions(size=1, snapshots=NO_SNAPSHOTS).to_driver_opts()}
     mount = {"Type": "volume", "Source": SCRATCH_VOLUME, "Target": "/data"}
     mounts = [{**mount, "VolumeOptions": {"NoCopy": True, "DriverConfig": driver}}]
     for action, node in (("write", writer), ("read", reader)):
@@ -91,7 +91,7 @@ def delete_scratch_volume(client: VolumeClient) -> None:
 
 
 def _request_deletion(client: VolumeClient) -> VolumeRequest | None:
-    wanted = VolumeRequest("", DELETE, SCRATCH_VOLUME)
+    wanted = VolumeRequest(id="", kind=DELETE, name=SCRATCH_VOLUME)
     for _ in polls(1.0, _RELEASE_SECONDS):
         try:
             if request := client.interrupted(wanted):

@@ -85,8 +85,8 @@ class VolumeClient:
             return None
         if operation is None or stored.after == operation.request.id:
             return stored
-        missed = stored.id == operation.request.id and operation.state == DONE and operation.events
-        if not missed or wanted.kind in {SNAPSHOT, ADOPT, RESTORE}:
+        missed_success = stored.id == operation.request.id and operation.state == DONE
+        if not missed_success or not operation.events or wanted.kind in {SNAPSHOT, ADOPT, RESTORE}:
             return None
         age = time.time() - parse_timestamp(operation.events[-1].at).timestamp()
         return stored if age < REPLAY_SECONDS else None

@@ -37,7 +37,7 @@ def without_repetition(
     same = last.snapshot == request.snapshot
     # The latest snapshot may have been taken since the first run.
     recent = bool(last.snapshot) and not chosen and time.time() - last.at < REPETITION_SECONDS
-    may_be_repetition = same or recent or replaces
+    may_be_repetition = same or recent or bool(replaces)
     if not may_be_repetition or _is_lost(client, volume):
         return preview
     ambiguous = _may_be_moved(client, volume)
