@@ -57,7 +57,7 @@ def main() -> int:
         follower.monitor = Monitor(user_data, environment, journal)
         Thread(target=follower.monitor.run, daemon=True).start()
         Thread(target=time_peers_forever, daemon=True).start()
-        follower.run(lambda: False)
+        follower.run(lambda: False)  # Only a signal ends the loop.
     except _Stop:
         journal.info("stopped")
     except QuorateError as error:

@@ -102,7 +102,8 @@ class ActionEvents:
         elif type(action) in RECORDED:
             # Each of these actions names either a node or an instance, and only some have a code.
             subject = vars(action).get("node") or vars(action)["instance"]
-            node = next(iter(snapshot.named(subject)), Node(subject, ""))
+            nodes = snapshot.named(subject)
+            node = nodes[0] if nodes else Node(subject, "")
             code = vars(action).get("code") or _implied_reason(snapshot, action, node)
             message = EXPLANATIONS.get(code, code.replace("-", " "))
             if slot := node.labels.get(LABEL_SLOT):

@@ -177,7 +177,7 @@ class Applier:
             needs_proof = isinstance(action, AwsAction)
             if retries.backing_off(name) or (needs_proof and retries.backing_off(PROOF)):
                 continue
-            subject = PROOF
+            subject = PROOF  # An error counts against the proof until that has succeeded.
             try:
                 if needs_proof and self.clock() - proved_at > PROOF_SECONDS:
                     self.leadership.prove(snapshot.node_id)
@@ -355,7 +355,7 @@ def remove_run(engine: StackEngine, run: SwarmService) -> None:
 
 def remove_task(address: str, root: Path, task_id: str) -> None:
     """Delete a stopped task's record through the manager at this IP address. The Docker API cannot."""
-    request = manager_rpc.bytes_field(1, task_id.encode())
+    request = manager_rpc.bytes_field(1, task_id.encode())  # Protobuf field 1 is the task's ID.
     manager = f"{address}:{MANAGER_PORT}"
     status, _ = manager_rpc.call(manager, root, "Control/RemoveTask", request, as_node=True)
     if status not in {manager_rpc.OK, manager_rpc.NOT_FOUND}:

@@ -68,7 +68,8 @@ class Follower:
             while not stopped():
                 local = self.look()
                 # Without labels, the engine is not yet a manager and knows nothing about the leader.
-                if local.labels or local.leads is not False:
+                poll_failed = local.leads is None
+                if local.labels or local.leads or poll_failed:
                     history.observe(local.leads, self.clock())
                 if local.leads and local.node_id is not None:
                     if forced.needs_restart():
@@ -88,12 +89,13 @@ class Follower:
             swarm = info.get("Swarm", {}) if status == HTTPStatus.OK else {}
             node_id = swarm.get("NodeID") or None
             if node_id is None or not swarm.get("ControlAvailable"):
-                return LocalNode(node_id, False)
+                return LocalNode(node_id, leads=False)
             status, node = ask(self.environment.docker, f"/nodes/{node_id}")
         except Unknown as error:
-            return LocalNode(None, None, str(error))
+            return LocalNode(node_id=None, leads=None, trouble=str(error))
         if status != HTTPStatus.OK:
-            return LocalNode(node_id, None, f"the engine returned {status}: {node.get('message', '')}")
+            problem = f"the engine returned {status}: {node.get('message', '')}"
+            return LocalNode(node_id, leads=None, trouble=problem)
         leads = bool((node.get("ManagerStatus") or {}).get("Leader"))
         return LocalNode(node_id, leads, labels=node.get("Spec", {}).get("Labels") or {})
 

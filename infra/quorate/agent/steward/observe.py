@@ -229,7 +229,8 @@ class Observer:
             return False
         extra_items = () if self._volume_request is None else [VOLUME_REQUEST_ITEM]
         items = self._table.read_request_items(extra_items)
-        if items.by_id.get(VOLUME_REQUEST_ITEM, {}) != (self._volume_request or {}):
+        polled_volume_request = self._volume_request or {}
+        if items.by_id.get(VOLUME_REQUEST_ITEM, {}) != polled_volume_request:
             return True
         latest = items.requests()
         return latest.request != self._requests.request or latest.last_check != self._requests.last_check

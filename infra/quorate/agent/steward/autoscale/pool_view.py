@@ -92,7 +92,7 @@ def _remember(
     # Include the demand's more recent node list, so that no node counts as both joined and expected.
     joined = {node.labels.get(LABEL_INSTANCE) for node in demand.occupancy.nodes} | view.nodes_labelled.keys()
     staying = {pool: group.size.staying for pool, group in groups.items()}
-    listed = frozenset[str]().union(*staying.values())
+    listed = {instance for instances in staying.values() for instance in instances}
     waiting = {}
     for pool, group in groups.items():
         members = staying[pool] & joined
@@ -178,7 +178,8 @@ def _view_pool(
         zone_headroom=planned.zone_headroom,
         avoided=name in memory.failed_at,
     )
-    return PoolView(planned, group, size, offer, hold, bool(ended), newcomers, overdue, failure, stalled)
+    in_doubt = bool(ended)
+    return PoolView(planned, group, size, offer, hold, in_doubt, newcomers, overdue, failure, stalled)
 
 
 def _failure(group: Group, demand: Demand, pool: str, refused_for: float, *, stalled: bool) -> str:

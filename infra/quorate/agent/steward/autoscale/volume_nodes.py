@@ -33,7 +33,7 @@ from quorate.swarm.state.volume_zone import required_zone
 
 POLL_SECONDS = 3.0
 PENDING_SECONDS = 5.0
-_SIZES = re.compile(r"(?P<size>[0-9]{1,6})/(?P<peak>[0-9]{1,6})")
+_SIZES = re.compile(r"(?P<size>[0-9]{1,6})/(?P<peak>[0-9]{1,6})")  # such as 3/5
 
 
 @dataclass(frozen=True)

@@ -51,7 +51,7 @@ class TerminationChecker:
         host = self._view.assignment_of.get(instance)
         # A worker that has just failed may have started a task since its last inventory. A manager is
         # replaced minutes after it fails, and quorum repair never waits for a poll.
-        just_failed = host is not None and host.pool and instance not in self._known.errors
+        just_failed = host is not None and bool(host.pool) and instance not in self._known.errors
         # Nothing waits for the release of a former manager, so its disk is checked even without a node.
         released = False
         if host is not None and host.slot and host.running:
@@ -154,7 +154,8 @@ class TerminationChecker:
         error = self._known.errors.get(instance, "")
         host = self._view.assignment_of.get(instance)
         # Neither quorum repair nor a replacement under way waits for a manager that runs no tasks.
-        idle = host is not None and host.slot and not self._view.plan.managers_schedulable
+        is_manager = host is not None and bool(host.slot)
+        idle = is_manager and not self._view.plan.managers_schedulable
         if inventory is not None:
             if inventory.truncated:
                 return "its last inventory was too long to store in full"

@@ -61,6 +61,7 @@ def forecast_services(
     forecasts = []
     affected = [service for service in workload.services if service.id in tasks_by_service]
     for service in sorted(affected, key=lambda service: service.name):
+        # These values remain if the isolated block fails before it has determined the fate.
         fate = Leaving.BLOCKED
         reason = "it is skipped after an error: see `status`"
         isolation = draft.isolated(f"service {service.name}") if draft else nullcontext()

@@ -129,23 +129,23 @@ class Moves:
             return "its tasks are unknown"
         if self._utc < until and self._targets.is_in(node):
             self._serving.add(node.id)
-            stays = None
+            reason_to_stay = None
             if not ends:
-                stays = self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
-            if stays is None:
+                reason_to_stay = self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
+            if reason_to_stay is None:
                 self._write(LeaveIngress(node.id, self._utc))
             self._draft.poll_within(TARGET_POLL_SECONDS)
-            return stays or "removing it from the load balancer"
-        serves_on = self._targets.reason_to_serve_on(node)
+            return reason_to_stay or "removing it from the load balancer"
+        reason_to_serve = self._targets.reason_to_serve_on(node)
         is_last_chance = ends and self._utc >= until - LAST_MOVE_SECONDS
-        if serves_on and not is_last_chance:
+        if reason_to_serve and not is_last_chance:
             self._serving.add(node.id)
         moving = self._reasons_to_wait(node)
-        if not moving and not serves_on:
+        if not moving and not reason_to_serve:
             # Services that have to stop go last, when nothing else can make the drain fail.
             self._stopping.add(node.id)
             moving = self._reasons_to_wait(node)
-        waits = [serves_on, *moving] if serves_on else moving
+        waits = [reason_to_serve, *moving] if reason_to_serve else moving
         if not waits or self._utc >= until:
             self._write(Drain(node.id))
             return None
@@ -312,6 +312,7 @@ class Moves:
         for service in self._workload.services:
             count = _count_tasks(self._tasks[service.id], {node.id})
             if count:
+                # This reason remains if the isolated block fails.
                 reason = f"{service.name} is skipped after an error: see `status`"
                 with self._draft.isolated(f"service {service.name}"):
                     reason = self._reason_to_wait(service, node, count)

@@ -101,9 +101,9 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
             if service.own_count is not None:
                 _end_round(snapshot, service, draft.now - since[service.id], moves, step)
                 continue
-            waits = _reason_to_wait(snapshot.workload, service)
-            if waits:
-                step.texts[service.name] = f"waiting: {waits}"
+            reason = _reason_to_wait(snapshot.workload, service)
+            if reason:
+                step.texts[service.name] = f"waiting: {reason}"
                 step.done = False
                 continue
             count = moved[service.id]

@@ -79,7 +79,9 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
             draft.do(CompleteHook(host.group.name, host.id, code=Code.TERMINATING))
         else:
             # Its address is not known, so one of the nodes without a label may be this instance.
-            _wait(host, f"{host.id} is waiting to terminate, but its EC2 state is unknown", draft, 0.0)
+            _wait(
+                host, f"{host.id} is waiting to terminate, but its EC2 state is unknown", draft, seconds=0.0
+            )
 
 
 def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -201,9 +203,9 @@ def _empty_early(
         draft.poll_within(_POLL_SECONDS)
         # Swarm has already rescheduled the tasks of a down node, so there is nothing to move.
         until = 0.0 if node.down else _drain_deadline(view, assignment, node, draft)
-        waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
-        if waits is not None:
-            draft.waits(assignment.id, f"{assignment.id} is terminating: {waits}", Code.DRAINING)
+        reason = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
+        if reason is not None:
+            draft.waits(assignment.id, f"{assignment.id} is terminating: {reason}", Code.DRAINING)
 
 
 def _empty_nodes(
@@ -215,9 +217,9 @@ def _empty_nodes(
         tasks = view.snapshot.tasks.get(node.id)
         if node.availability != "drain":
             until = _drain_deadline(view, assignment, node, draft)
-            waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
-            if waits is not None:
-                _wait(assignment, f"{assignment.id} is terminating: {waits}", draft, longest)
+            reason = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
+            if reason is not None:
+                _wait(assignment, f"{assignment.id} is terminating: {reason}", draft, longest)
         elif tasks is None:
             _wait(assignment, f"{assignment.id} is drained; its tasks are not known", draft, longest)
         elif tasks:

@@ -16,9 +16,13 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 _ROUTES_FILE = "/etc/haproxy/routes.cfg"
 _SERVER = re.compile(
-    r"""^[ \t]*server(?:-template)?[ \t][^#\n]*?[ \t"](?:tasks\.)?([\w.-]+):""", re.MULTILINE
+    # Captures `web` in a line such as `server-template app 10 tasks.web:80`.
+    r"^[ \t]*server(?:-template)?[ \t]"  # the keyword
+    r'[^#\n]*?[ \t"]'  # the arguments before the address, outside a comment
+    r"(?:tasks\.)?([\w.-]+):",  # the address, up to its port
+    re.MULTILINE,
 )
-_VARIABLE = re.compile(r"\$\{(\w+)\}")
+_VARIABLE = re.compile(r"\$\{(\w+)\}")  # ${NAME}
 
 
 def find_backends(

@@ -63,4 +63,4 @@ def _requirements(spec: Raw) -> list[object]:
         (template.get("ContainerSpec") or {}).get("Mounts"),
         (spec.get("EndpointSpec") or {}).get("Ports"),
     )
-    return [part or None for part in parts]
+    return [part or None for part in parts]  # An empty part equals a missing one.

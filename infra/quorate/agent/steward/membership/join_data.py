@@ -12,7 +12,7 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 
 def publish_token(snapshot: Snapshot, draft: Draft) -> None:
     """Publish the worker token if the stored one is known to be missing or outdated."""
-    if snapshot.token_published is False:
+    if snapshot.token_published is False:  # None means unknown.
         draft.do(PublishToken())
 
 

@@ -180,7 +180,8 @@ def _advice(waited: float, *, retained: bool) -> str:
 
 def _keeps_goal(view: ClusterView, node: Node) -> bool:
     verdict = verdict_on_demotion(view, node, zone_rule=True)
-    return verdict.allowed and verdict.keeps_goal is not False
+    breaks_goal = verdict.keeps_goal is False  # None means that the goal was not checked.
+    return verdict.allowed and not breaks_goal
 
 
 def _newest_settles(draft: Draft) -> bool:

@@ -103,6 +103,7 @@ def _usage_metrics(latest: LeaderPass) -> dict[Metric, float]:
     if latest.plan.pools:
         # Zero clears the alarm when the last worker is gone.
         readings[Metric.WORKER_DISK_PERCENT] = _percentages(workers, DISK_PATH) if workers else [0]
+    # A metric for which no node has responded is left out.
     return {metric: max(values) for metric, values in readings.items() if values}
 
 

@@ -184,6 +184,7 @@ class PinKeeper:
         if not has_pin(live.spec, pin):
             self._write_pin(view, live, tasks, pin)
         elif rollback_undoes_pin(live) and not live.touched:
+            # Writing the same spec again also makes it the one that Swarm rolls back to.
             apply.update_service(self.engine, live, live.spec)
         elif pin is not None:
             self._retry_pending(view, live, tasks, pin)
@@ -211,7 +212,7 @@ class PinKeeper:
         pending = [task for task in tasks if task.stays and not task.node]
         for task in pending:
             if not is_available(view, pin.value):
-                self._waiting[task.id] = math.inf
+                self._waiting[task.id] = math.inf  # The `min` below starts the timer once the node is back.
             elif task.id in self._waiting:
                 self._unsettled = True
                 since = min(self._waiting[task.id], self.clock())

@@ -113,5 +113,6 @@ def _manager_status(node: Node) -> str:
     if node.leader:
         return "leader"
     if node.reachability is None:
+        # The node is not in Raft.
         return "promoting" if node.member else ""
     return "reachable" if node.reachable else "unreachable"

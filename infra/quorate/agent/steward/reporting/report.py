@@ -104,6 +104,7 @@ class Reporter:
 
     def _write(self, snapshot: Snapshot, decision: Decision, problems: Sequence[str]) -> float:
         new = replace(compose(snapshot, decision, problems, self._fragile), services=self._services)
+        # Without their timestamps, two reports are equal if nothing has changed.
         content = replace(new, at=0.0, fragile=replace(new.fragile, at=0.0))
         interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
         left = interval - (self.clock() - self._written_at)

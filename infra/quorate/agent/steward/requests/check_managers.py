@@ -150,6 +150,7 @@ def _engine_refusals(view: ClusterView, request: Request) -> Iterator[Refused]:
         reason = f"{newer[0].hostname_or_id} runs {newer[0].engine}, and a downgrade can corrupt the swarm"
         next_step = f"Publish an image with engine {newer[0].engine} or later"
         yield RequestRefused(ReasonCode.ENGINE_DOWNGRADE, "image", image, reason, next_step)
+    # An empty version means an agent that is too old to report one. A missing entry means unknown.
     old = ", ".join(node.hostname_or_id for node in view.members if agents.get(node.instance or "") == "")
     if old and all(is_older(node.engine, request.engine, major=True) for node in view.members):
         reason = f"the agent on {old} cannot change the engine safely"

@@ -31,7 +31,8 @@ def forecast_roll(
         for entry in forecast_services(workload, _with_successors(view, nodes), ids, draft)
     }
     refusals: list[Refused] = []
-    if not check.count:
+    spare_nodes = check.count
+    if not spare_nodes:
         # Each node is drained before its replacement exists. Only the first in a zone can lack capacity,
         # because later drains can use an earlier node's empty replacement.
         first_in_zone: dict[str | None, int] = {}

@@ -66,7 +66,7 @@ def check_handover(
     if drain_until(old):
         waiting = []
     obstacles = failed or waiting
-    return Handover("; ".join(obstacles), bool(failed), counts, on_successor=True)
+    return Handover("; ".join(obstacles), failed=bool(failed), counts=counts, on_successor=True)
 
 
 def check_global_services(view: ClusterView, old: Node, new: Sequence[Node]) -> tuple[list[str], list[str]]:

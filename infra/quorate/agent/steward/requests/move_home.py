@@ -80,7 +80,7 @@ def _check_pin(
     if instance is None or is_gone(view, instance):
         raise Refused("node", host, "it is not a running instance of this cluster", "Choose another node")
     if home and not home.released and home.place == instance:
-        return HomeChange(instance, False, f"{name} is already pinned to {host}")
+        return HomeChange(instance, changes=False, text=f"{name} is already pinned to {host}")
     if instance not in inventories.fresh:
         draft.refresh_inventories.add(instance)
         draft.poll_within(PENDING_SECONDS)
@@ -103,13 +103,15 @@ def _check_pin(
         if not request.force:
             next_step = "Pass --force to stop the service until you deploy constraints that allow this node"
             raise Refused("node", host, f"the constraints of {name} exclude it", next_step)
-        return HomeChange(instance, True, f"{name} stops until its constraints allow {host}{kept}")
-    return HomeChange(instance, True, f"{name} restarts on {host}, with the data that is there{kept}")
+        text = f"{name} stops until its constraints allow {host}{kept}"
+        return HomeChange(instance, changes=True, text=text)
+    text = f"{name} restarts on {host}, with the data that is there{kept}"
+    return HomeChange(instance, changes=True, text=text)
 
 
 def _check_unpin(view: ClusterView, name: str, home: Home | None, service: SwarmService | None) -> HomeChange:
     if home is None or home.released:
-        return HomeChange(home.place if home else "", False, f"{name} is not pinned")
+        return HomeChange(home.place if home else "", changes=False, text=f"{name} is not pinned")
     if is_usable(view, home.place):
         reason = f"its data is available on {home.place}"
         next_step = f"To abandon that data, run `quorate cluster pin {name} NODE --force`"
@@ -120,7 +122,7 @@ def _check_unpin(view: ClusterView, name: str, home: Home | None, service: Swarm
     copies = find_copies(service, view.snapshot.nodes, view.snapshot.inventories.nodes) if service else []
     if stray := ", ".join(instance for instance in copies if instance != home.place):
         text += f". On {stray}, it would find a stray copy instead"
-    return HomeChange(home.place, True, text)
+    return HomeChange(home.place, changes=True, text=text)
 
 
 def awaited_step(view: ClusterView, request: Request, instance: str) -> tuple[bool, str]:

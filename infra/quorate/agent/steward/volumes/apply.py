@@ -102,7 +102,7 @@ class VolumeApplier:
             known = self._grants.get(instance, NO_GRANTS)
             if known is None or replace(known, revision=revision) != grants:
                 self._prove(snapshot)
-                self._grants[instance] = None
+                self._grants[instance] = None  # If the write fails, the item's content is unknown.
                 if not self.table.write_grants(instance, grants, utc):
                     raise Superseded(f"another leader has written the volume grants of {instance}")
             if instance in wanted:

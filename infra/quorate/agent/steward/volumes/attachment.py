@@ -22,6 +22,7 @@ LINGER_SECONDS = 30.0  # an unclaimed volume stays attached, because its task us
 STUCK_ATTACH_SECONDS = 90.0  # until an attachment is abandoned and tried with another device name
 STUCK_DETACH_SECONDS = 60.0  # until the detach of a released volume is forced
 STALE_SECONDS = 10.0  # until a description that contradicts the record is believed
+# /dev/xvdba to /dev/xvdcz
 _DEVICES = tuple(f"/dev/xvd{first}{second}" for first in "bc" for second in ascii_lowercase)
 
 

@@ -85,21 +85,23 @@ def _has_trouble(volume: ReportedVolume) -> bool:
 def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVolume) -> ReportedVolume:
     ebs = view.ebs.get(volume.volume_id)
     usage = _usage(view.response(volume))
-    last = None
+    last = None  # The report has None if the snapshots are unknown, and 0 if there are none.
     overdue = False
     if view.history is not None:
         snapshot = view.last_snapshots.get(volume.volume_id)
         interval = SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
         last = snapshot.started if snapshot else 0.0
         created = ebs.created if ebs else view.utc
-        age = view.utc - (last or created)
+        unprotected_since = last or created
+        age = view.utc - unprotected_since
         is_late = interval > 0 and age - LATE_SECONDS > interval
         # A damaged volume has no schedule, and its own warning.
         overdue = volume.ready and not volume.damaged and is_late
-    is_stranded = reported.waiting and volume.ready and not volume.held and view.is_zone_down(volume.zone)
+    is_awaited = bool(reported.waiting)
+    is_stranded = is_awaited and volume.ready and not volume.held and view.is_zone_down(volume.zone)
     return replace(
         reported,
-        restore_zone=next(iter(view.healthy_zones), "") if is_stranded else "",
+        restore_zone=view.healthy_zones[0] if is_stranded and view.healthy_zones else "",
         volume_id=volume.volume_id,
         zone=volume.zone,
         size=ebs.size if ebs else volume.options.size,
@@ -137,8 +139,9 @@ def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[R
         yield ReportedWarning("volume-full", name, message)
     if not volume.damaged:
         return
-    if response and response.size_bytes:
-        service = next(iter(_services(view, name)), "SERVICE")
+    if response and response.size_bytes:  # A node reports the size only while the volume is mounted.
+        services = _services(view, name)
+        service = services[0] if services else "SERVICE"
         state = "is read-only after a file system error"
         remedy = f"To check it, run `quorate cluster docker -- service update --force {service}`"
     elif response and response.damaged:

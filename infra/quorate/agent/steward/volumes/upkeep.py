@@ -20,7 +20,8 @@ def follow_options(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) 
     options = volume.options
     if claims := view.claims.get(volume.name):
         try:
-            options = parse_options(claims[-1].options)
+            newest_claim = claims[-1]
+            options = parse_options(newest_claim.options)
         except ValueError as error:
             draft.warn("volume-options", volume.name, f"its options are ignored: {error}")
     options = replace(options, size=max(options.size, ebs.size), zone=volume.options.zone)

@@ -76,6 +76,7 @@ class VolumeView:
         known = list(self.history or ()) + list(self.snapshots or ())
         completed = [snapshot for snapshot in known if snapshot.completed]
         oldest_first = sorted(completed, key=lambda snapshot: snapshot.started)
+        # A later snapshot replaces the entry of an earlier one.
         return {snapshot.volume_id: snapshot for snapshot in oldest_first}
 
     @cached_property

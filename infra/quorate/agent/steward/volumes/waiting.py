@@ -86,6 +86,7 @@ def _reason(view: VolumeView, volume: DurableVolume, claim: Claim) -> str:
     if volume.phase is Phase.USE:
         attached = attachment_state(view, volume) == "attached" or volume.volume_id not in view.ebs
         response = view.response(volume)
+        # A node reports the size only while the volume is mounted.
         if response and response.error and not response.size_bytes:
             return f"{volume.holder} cannot mount it"
         return "" if attached else f"attaching it to {volume.holder}"

@@ -66,6 +66,7 @@ def advance_operation(view: VolumeView, draft: VolumeDraft) -> None:
 
 def _start(run: Run) -> bool:
     """Plan the operation, and return whether the request has a response."""
+    # Plan on a separate draft first, so that a check or a refusal changes nothing.
     trial = Run(run.view, VolumeDraft(run.view), run.operation)
     try:
         _validate(run.request, run.view.utc)

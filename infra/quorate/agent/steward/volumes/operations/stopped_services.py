@@ -19,6 +19,7 @@ from quorate.swarm.state.reduced_count import counted_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_zone import with_volume_zone
 
+# The replica count and the volume's name, such as 1/db_data.
 _LABEL = re.compile(rf"(?P<replicas>[1-9][0-9]{{0,8}})/(?P<name>{VOLUME_NAME.pattern})")
 
 
