@@ -83,7 +83,10 @@ def dotenv_files(root: Path, files: Sequence[Path]) -> tuple[Path, ...]:
 
 def find_compose_file(root: Path) -> Path | None:
     """Return the file that Docker Compose would read in a directory."""
-    return next((root / name for name in COMPOSE_FILES if os.path.isfile(root / name)), None)  # noqa: PTH113
+    for name in COMPOSE_FILES:
+        if os.path.isfile(root / name):  # noqa: PTH113 - it never raises
+            return root / name
+    return None
 
 
 def find_root(start: Path | None = None) -> Path | None:
@@ -103,7 +106,8 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
             "such as staging. Omit the option for the default environment"
         )
     if (root := find_root(start)) is None:
-        if os.path.lexists((start or Path()) / "compose.quorate.yml"):
+        directory = start or Path()
+        if os.path.lexists(directory / "compose.quorate.yml"):
             raise UsageError(f"compose.quorate.yml is not read. Rename it to {OVERLAY_FILE}")
         raise UsageError(
             f"no {OVERLAY_FILE} was found in this directory or above it. In the application's repository, "
@@ -121,7 +125,7 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
             f"{root / OVERLAY_FILE} does not set {EXTENSION}.{missing[0]}. Restore the key, or delete the "
             "file and run `quorate init .` again"
         )
-    application = Application(root, files, settings.pop("stack"), env=env or "", rules=rules, **settings)
+    application = Application(root, files, name=settings.pop("stack"), env=env or "", rules=rules, **settings)
     if len(application.stack) > LONGEST_NAME or not STACK_NAME.fullmatch(application.stack):
         raise UsageError(
             f"invalid stack name {application.stack!r:.80}: expected at most {LONGEST_NAME} letters and "

@@ -23,7 +23,9 @@ Model = dict[str, Any]
 _TIMEOUT_SECONDS = 120
 _INSTALL = "Install Docker Compose 2.26 or later: https://docs.docker.com/compose/install/"
 _NO_PLUGIN = re.compile(r"'compose' is not a docker command|unknown command|unknown (shorthand )?flag")
+# In a log line, the quotes around the name are escaped.
 _UNSET = re.compile(r'The \\?"(\w+)\\?" variable is not set')
+# A line that starts like `time="..." level=warning` or `WARN[0000]`.
 _LOG_LINE = re.compile(r"^(?:time=\S+ level=|WARN\[).*", re.MULTILINE)
 _QUOTED_VALUE = re.compile(
     r"(unexpected character|unterminated quoted value|[Ii]nvalid template|with another \$"

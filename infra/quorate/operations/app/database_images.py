@@ -7,8 +7,14 @@ from dataclasses import dataclass
 
 from quorate.operations.app.compose_cli import Model
 
-_REGISTRY_OR_DIGEST = re.compile(r"^(docker\.io/|public\.ecr\.aws/docker/)?(library/)?|@.*")
-_SERVER_OR_OPTION = re.compile(r"-.*|postgres|(mysql|mariadb|mongo)d|\w+-server")
+_REGISTRY_OR_DIGEST = re.compile(
+    r"^(docker\.io/|public\.ecr\.aws/docker/)?(library/)?"  # the prefix of Docker Hub or its mirror
+    r"|@.*"  # or a digest
+)
+_SERVER_OR_OPTION = re.compile(
+    r"-.*"  # an option
+    r"|postgres|(mysql|mariadb|mongo)d|\w+-server"  # or a server, such as mysqld or redis-server
+)
 _POSTGRES_WITH_NEW_PATH = 18
 
 
@@ -41,6 +47,7 @@ def database_of(service: Model) -> Database | None:
         return None
     if repository not in {"postgres", "postgis/postgis", "pgvector/pgvector"}:
         return _DATABASES.get(repository)
+    # Tags look like 0.8.0-pg17 or 17.2-alpine.
     major = re.search(r"pg(\d+)", tag) or re.match(r"(\d+)", tag)
     if not major and "@" in service["image"]:
         return Database()  # The path depends on the version, which a digest does not show.

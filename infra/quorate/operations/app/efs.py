@@ -22,14 +22,19 @@ from quorate.swarm.docker.stack_client import StackEngine
 EFS_SERVICE = "efs-directories"
 _LABEL_IMAGE_OF = f"{LABEL_APP_PREFIX}image-of"
 _OPTIONS = "nfsvers=4.1,rsize=1048576,wsize=1048576,hard,timeo=600,retrans=2,noresvport,nosuid,nodev"
-# The arguments are pairs of a path in the image and a directory. The rename makes the copy atomic.
-_SCRIPT = """
+# The script's $0 is BusyBox or `env`, either of which runs the command that follows it.
+_RUN = '"$0"'
+# The other arguments are pairs of a path in the image and a directory on EFS.
+_SEED = "$1"
+_DIRECTORY = "$2"
+# Fill each missing directory under a temporary name. The rename makes the copy atomic.
+_SCRIPT = f"""
 while [ $# -gt 0 ]; do
-  if [ ! -d "$2" ]; then
-    new=$("$0" mktemp -d "$2.new-XXXXXX")
-    if [ -d "$1" ]; then "$0" cp -a "$1/." "$new"; fi
-    "$0" chmod -R a+rwX "$new"
-    "$0" mv -T "$new" "$2"
+  if [ ! -d "{_DIRECTORY}" ]; then
+    new=$({_RUN} mktemp -d "{_DIRECTORY}.new-XXXXXX")
+    if [ -d "{_SEED}" ]; then {_RUN} cp -a "{_SEED}/." "$new"; fi
+    {_RUN} chmod -R a+rwX "$new"
+    {_RUN} mv -T "$new" "{_DIRECTORY}"
   fi
   shift 2
 done
@@ -57,9 +62,10 @@ def mount_on_efs(
         awaited_users = set(users).intersection(draft.services[user].get("depends_on", ()))
         return bool(mount.get("read_only")), len(awaited_users)
 
-    owner, first = min(mounts, key=independent_writers_first)
+    owner, owner_mount = min(mounts, key=independent_writers_first)
     creator = _creator(draft, owner)
-    seed = "/dev/null" if first.get("volume", {}).get("nocopy") else first["target"]
+    # The script copies nothing from a seed that is not a directory.
+    seed = "/dev/null" if owner_mount.get("volume", {}).get("nocopy") else owner_mount["target"]
     draft.services[creator]["command"] += [seed, f"/efs/{name}"]
     for user, mount in mounts:
         draft.services[user].setdefault("depends_on", {})[creator] = {"condition": Condition.COMPLETED.value}
@@ -79,6 +85,7 @@ def complete_creators(draft: Draft) -> Iterable[Finding]:
                     {"type": "bind", "source": PROBE_SOURCE, "target": runner, "read_only": True}
                 )
             service["image"] = draft.services[owner].get("image", "")
+            # The argument after the script becomes its $0.
             service["entrypoint"] = [runner, "sh", "-ec", escaped(_SCRIPT), runner]
     return ()
 

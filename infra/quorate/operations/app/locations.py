@@ -26,8 +26,13 @@ _LABELS = {
     "schedule-step": "quorate.job.schedule",
     "schedule-zone": "quorate.job.schedule",
 }
+# The key in a message such as "sets `deploy.mode`" or "Swarm ignores shm_size".
 _NAMED_KEY = re.compile(r"(?:`|Swarm ignores )([a-z_.]+)")
-_LABEL = re.compile(r"(?:x-)?q[a-z]{4,7}[._-][\w.-]*\w", re.IGNORECASE)
+_LABEL = re.compile(
+    r"(?:x-)?q[a-z]{4,7}"  # quorate or x-quorate, possibly misspelled
+    r"[._-][\w.-]*\w",  # the rest of the key, such as .job.schedule
+    re.IGNORECASE,
+)
 
 
 def located(sources: Sources, application: Application, finding: Finding) -> Finding:

@@ -17,7 +17,12 @@ from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import pairs, scalar
 from quorate.swarm.state.stacks import LABEL_STACK
 
-_COMPOSE_FILE = re.compile(r"(?:docker-)?compose(?:[._-](?P<tool>q[a-z]{4,7}))?(?:[._-](?P<env>.+))?\.ya?ml")
+_COMPOSE_FILE = re.compile(
+    r"(?:docker-)?compose"
+    r"(?:[._-](?P<tool>q[a-z]{4,7}))?"  # such as .quorate
+    r"(?:[._-](?P<env>.+))?"  # such as .staging
+    r"\.ya?ml"
+)
 """`tool` is a word that may be a misspelling of quorate."""
 _COMPARED_CHARACTERS = 40
 
@@ -30,11 +35,11 @@ def near_misses(draft: Draft) -> Iterator[Finding]:
         stacks = {(spec.get("Labels") or {}).get(LABEL_STACK, "") for spec in draft.live.values()}
         prefix = f"{application.name}-"
         known = {stack.removeprefix(prefix) for stack in stacks if stack.startswith(prefix)}
-        for file in application.root.glob("compose.quorate.*.y*ml"):
+        for file in application.root.glob("compose.quorate.*.y*ml"):  # .yaml or .yml
             env, _, _ = file.name.removeprefix("compose.quorate.").partition(".")
             known.add(env)
         # Numbered environments, such as pr-11 and pr-12, are alike on purpose.
-        known = {env for env in known if re.sub(r"\d", "", env) != re.sub(r"\d", "", application.env)}
+        known = {env for env in known if _without_digits(env) != _without_digits(application.env)}
         for env in get_close_matches(application.env, known, n=1, cutoff=0.75):
             cause = f"--env {application.env} would create a new environment, although {env} exists"
             yield Finding("similar-environment", application.stack, cause, "Check its spelling")
@@ -60,7 +65,8 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
                 elif document not in sources.overlays:
                     remedy = f"Move its settings to {OVERLAY_FILE}"
                 else:
-                    is_valid = isinstance(value, MappingNode) or not value.value
+                    is_empty = not value.value
+                    is_valid = isinstance(value, MappingNode) or is_empty
                     remedy = "" if is_valid else "Write a mapping, with a space after each colon"
                 if remedy:
                     cause = f"{name:.80} in {file} has no effect"
@@ -71,10 +77,13 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
 
 def _unread_overlays(application: Application) -> Iterator[Finding]:
     env = application.env
-    for file in sorted(set(application.root.glob("*ompose*")) - set(application.files)):
+    unread = set(application.root.glob("*[Cc]ompose*")) - set(application.files)
+    for file in sorted(unread):
         match = _COMPOSE_FILE.fullmatch(file.name.lower())
-        if not match or match["env"] not in {None, env}:
+        if not match:
             continue
+        if match["env"] and match["env"] != env:
+            continue  # It belongs to another environment.
         expected = f"compose.quorate.{env}.yaml" if match["env"] else OVERLAY_FILE
         if match["tool"] and get_close_matches(match["tool"], ["quorate"], cutoff=0.8):
             remedy = f"Move its content to {expected}"
@@ -98,6 +107,10 @@ def _other_compose_files(application: Application) -> Iterator[Finding]:
                 f"COMPOSE_FILE names {name:.200}, which is not read",
                 remedy,
             )
+
+
+def _without_digits(name: str) -> str:
+    return re.sub(r"\d", "", name)
 
 
 def _resembles_extension(key: str) -> bool:

@@ -96,9 +96,9 @@ def _targets(environment: Mapping[str, str | None]) -> Iterator[tuple[str, str, 
         # Drop the credentials first: a password with a slash would be taken for the port.
         _, _, hosts = rest.rpartition("@")
         first_host = re.split("[,;]", hosts)[0]
-        with suppress(ValueError):  # The value is not an address, or has no known port.
+        with suppress(ValueError):  # The value is not an address, or its port is not a number.
             address = urlsplit(f"//{first_host}")
-            port = address.port or int(str(default))
+            port = address.port or int(default or 0)  # 0 means that it is unknown.
             if address.hostname and 0 < port <= _LAST_PORT:
                 yield name, address.hostname, port
 
@@ -116,6 +116,7 @@ def _is_outside(host: str) -> bool:
     with suppress(ValueError):
         address = ip_address(host)
         return not (address.is_loopback or address.is_unspecified or address.is_link_local)
+    # A name with a top-level domain, such as smtp.example.com.
     is_name = re.fullmatch(r"([\w-]+\.)+[a-z]{2,}\.?", host)
     return bool(is_name) and not host.startswith("tasks.") and not host.endswith(_LOCAL_SUFFIXES)
 

@@ -116,7 +116,7 @@ def _foreign(application: Application, specs: Iterable[Raw]) -> Iterator[Finding
         cause = f"stack {stack} belongs to project {min(others):.100}, and this is {application.owner}"
         remedy = f"{rename}, or correct {EXTENSION}.project if both are the same application"
         yield Finding("stack-owned", stack, cause, remedy)
-    elif owners == {""}:
+    elif owners == {""}:  # It has services, and none of them names a project.
         cause = f"stack {stack} exists, and was not deployed with `quorate deploy`"
         remedy = f"{rename}, or replace its services with `quorate deploy --allow stack-adopted`"
         yield Finding("stack-adopted", stack, cause, remedy)

@@ -241,15 +241,15 @@ class ReleaseCommand(ReleaseSession):
         self, deployment: Deployment, verdict: RouteVerdict, specs: Mapping[str, Raw], routes_change: bool
     ) -> None:
         """Verify again after each removal, because old routes and services can hide a fault."""
-        is_verified = partial(self.verify, deployment, partial(verdict.failures, specs))
-        is_good = is_verified()
+        verify = partial(self.verify, deployment, partial(verdict.failures, specs))
+        is_good = verify()
         if is_good and routes_change:
             self.set_routes(routes_of(specs))
-            is_good = is_verified()
+            is_good = verify()
         if is_good and deployment.remove_retained():
             self.set_routes(routes_of(specs))
             time.sleep(_REMOVAL_SECONDS)
-            is_verified()
+            verify()  # A failure rejects the deployment.
 
     def _record_responses(self, deployment: Deployment, verdict: RouteVerdict) -> None:
         """Keep only the responses that still apply now that the deployment has ended."""
@@ -293,7 +293,7 @@ class ReleaseCommand(ReleaseSession):
             self.pull_access.request_early()
         with self.leader.snapshot(*StackHistory.listings(self.stack), listing("services")):
             self._seen = self.history()
-            findings = self._fill(draft, resolved, None)
+            findings = self._fill(draft, resolved, images=None)
         if self.check or any(map(self.policy.refuses, findings)):
             before = self.look()
             candidate = self._from_files(draft, findings, before, self._seen, with_registry_auth)
@@ -307,7 +307,7 @@ class ReleaseCommand(ReleaseSession):
     def _approve_images(self, findings: Sequence[Finding]) -> None:
         """Refuse images before they are pushed. Accepted findings appear in the preview."""
         if any(map(self.policy.refuses, findings)):
-            self.approve(None, findings)
+            self.approve(preview=None, findings=findings)
         for finding in findings:
             if finding.code in _DOTENV_CODES:  # A push publishes the file.
                 self.output.event(finding.subject, f"warning: {finding.cause}")
@@ -342,7 +342,7 @@ class ReleaseCommand(ReleaseSession):
         try:
             files = replace(stack_files(draft), with_registry_auth=with_registry_auth)
         except InvalidFiles as error:
-            self.approve(None, [*findings, *for_user(self.application, error.findings)])
+            self.approve(preview=None, findings=[*findings, *for_user(self.application, error.findings)])
             raise
         return replace(from_files(draft, files, before, history, self.output.event), findings=findings)
 

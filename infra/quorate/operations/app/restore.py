@@ -58,7 +58,7 @@ def _restore(
     present = session.look()
     if serving is None:
         routes = routes_of(present.specs)
-        session.set_routes(routes, routes)
+        session.set_routes(routes, serving=routes)
         return Ending.NOT_RESTORED, "there is no earlier good release"
 
     risks = _data_risks(session, serving, present)
@@ -170,7 +170,7 @@ def _write(
     request = session.job(replace(candidate, rules=rules))
     request.deadline = Deadline(max(session.timeout, _MIN_TIMEOUT_SECONDS))
     prepared = session.prepare(request, before)
-    session.set_routes(routes_of(before.specs), routes_of(serving.specs))
+    session.set_routes(routes_of(before.specs), serving=routes_of(serving.specs))
     with request.begin(prepared, before, content=content, serving=serving.number) as deployment:
         deployment.write()
         deployment.follow()

@@ -36,7 +36,7 @@ def without_one_shots(target: Revision, state: StackState) -> tuple[Revision, fr
     finished = finished_services(state)
     one_shots = set(target.finished)
     for name, spec in target.specs.items():
-        service = SwarmService(name, 0, spec)
+        service = SwarmService(name, version=0, spec=spec)
         tasks = state.tasks_of(live[name]) if name in live else []
         # Older revisions do not say which of their services have finished.
         has_finished = _has_finished(service, tasks)
@@ -45,7 +45,9 @@ def without_one_shots(target: Revision, state: StackState) -> tuple[Revision, fr
     specs = {name: spec for name, spec in target.specs.items() if name not in one_shots - target.migrations}
     # One that would now keep restarting is removed, but only if it was certainly meant to run once.
     once = {
-        name for name, spec in target.specs.items() if SwarmService(name, 0, spec).restart_condition == "none"
+        name
+        for name, spec in target.specs.items()
+        if SwarmService(name, version=0, spec=spec).restart_condition == "none"
     }
     once -= needed_services(target.specs)
     stopped = set()

@@ -150,7 +150,9 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
     migrations = frozenset(service.name for service in state.services if is_migration(service))
     finished = finished_services(state)
     is_good = is_complete or bool(good and good.has(serving, ignoring=migrations | finished))
-    return Revision(UNSTORED, serving, {}, is_good, migrations=migrations, finished=finished)
+    return Revision(
+        UNSTORED, serving, fingerprints={}, converged=is_good, migrations=migrations, finished=finished
+    )
 
 
 def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revision:
@@ -177,7 +179,7 @@ def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revisio
         engine,
         stack,
         serving.specs,
-        {},
+        fingerprints={},
         converged=serving.converged,
         migrations=dict.fromkeys(serving.migrations, True),
         finished=serving.finished,

@@ -110,7 +110,7 @@ class _Assignment:
         default = volume.default_storage(durable=bool(plan and plan.durable_volumes), efs=False)
         kind = existing or recorded or default
         record = f"set `x-quorate: {{storage: {kind}}}` on the volume in {OVERLAY_FILE}"
-        if recorded not in {"", kind}:
+        if recorded and recorded != kind:
             cause = f"volume {key} exists with {kind} storage, and would start empty with {recorded} storage"
             remedy = f"To keep its data, {record}"
             if (kind, recorded) == ("pinned", "durable"):
@@ -193,7 +193,9 @@ class _Assignment:
     @cached_property
     def _stored(self) -> KnownData:
         read = self.draft.table.read_item
-        return KnownData(read(VOLUMES_ITEM, VolumeRegistry.from_json), read(INVENTORY_ITEM, decode), (), ())
+        return KnownData(
+            read(VOLUMES_ITEM, VolumeRegistry.from_json), read(INVENTORY_ITEM, decode), services=(), tasks=()
+        )
 
     def existing(self, name: str, volume: Volume) -> tuple[str, Mapping[str, str]]:
         """Return a volume's present storage and driver options, also if no service mounts it any more."""
@@ -204,7 +206,7 @@ class _Assignment:
             return "durable", options
         user, _ = volume.users[0]
         # If the name is a template, look for the volume of the first slot.
-        first = DurableMount(name, {}).volume_name(self.draft.application.service(user), 1)
+        first = DurableMount(name, options={}).volume_name(self.draft.application.service(user), slot=1)
         registry = self._stored.registry
         copies = registry.named(first) if registry else None
         if registry and copies:
@@ -264,6 +266,7 @@ def _has_one_task(service: Model) -> bool:
 def _owner(volume: Volume) -> dict[str, str]:
     """Without this option, the volume gets the owner of the image's directory."""
     _, service = volume.users[0]
+    # UID or UID:GID, in numbers, for a user other than root.
     match = re.fullmatch(r"([1-9][0-9]*)(?::([0-9]+))?", service.get("user", ""))
     if not match:
         return {}

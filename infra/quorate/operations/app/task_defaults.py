@@ -73,7 +73,8 @@ class TaskDefaults:
                     continue  # A new label would make this another revision.
             else:
                 result[name] = self._with_defaults(spec, findings)
-            labels = {_LABEL_OWN: _digest(spec), LABEL_CALLED: json.dumps(name in self.called)}
+            called = "true" if name in self.called else "false"
+            labels = {_LABEL_OWN: _digest(spec), LABEL_CALLED: called}
             result[name] = {**result[name], "Labels": {**spec["Labels"], **labels}}
         return result, [*findings, *shared_hostnames(self.draft.application.stack, result, self.draft.live)]
 
@@ -200,7 +201,7 @@ def may_run_once(draft: Draft) -> set[str]:
 
 
 def _was_migration(draft: Draft, key: str) -> bool:
-    return is_migration(SwarmService(key, 0, draft.live.get(draft.application.service(key), {})))
+    return is_migration(SwarmService(key, version=0, spec=draft.live.get(draft.application.service(key), {})))
 
 
 def _digest(spec: Raw) -> str:

@@ -130,7 +130,12 @@ def _is_addressed(name: str, aliases: Collection[str], texts: Mapping[str, str])
     """Return whether another service's settings use one of a service's aliases as a host."""
     any_alias = "|".join(map(re.escape, aliases))
     host = rf"(?:tasks\.)?(?:{any_alias})"
-    in_url_or_setting = rf"(?://|@|(?:host|hostname|addr|address|server)=){host}(?![\w.@-]|:[^\s/]*@)"
+    in_url_or_setting = (
+        rf"(?://|@|(?:host|hostname|addr|address|server)=)"  # after //, USER@ or a name such as DB_HOST=
+        rf"{host}"
+        rf"(?![\w.@-]|:[^\s/]*@)"  # but not as part of a longer name, or as a URL's user
+    )
+    # HOST:PORT as a whole word, but not USER:123@.
     with_port = rf"(?<![\w./-]){host}:\d+(?![\w@])"
     address = re.compile(f"{in_url_or_setting}|{with_port}", re.IGNORECASE)
     others = (text for other, text in texts.items() if other != name)

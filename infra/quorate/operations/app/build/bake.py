@@ -40,7 +40,11 @@ _COPIED = (
 )
 _CONVERTED = ("additional_contexts", "secrets")
 _REPLACED = ("platforms", "tags", "provenance", "sbom")
-_STEP = re.compile(r"#\d+ (\[[^\]]*\d+/\d+\] .*|pushing(?= layer))")
+_STEP = re.compile(
+    r"#\d+ "  # BuildKit's number, such as #7
+    r"(\[[^\]]*\d+/\d+\] .*"  # a step, such as [web 2/5] RUN make
+    r"|pushing(?= layer))"  # or the start of a push
+)
 _LOG_LINES = 25
 _REMEDIES = {
     r"^(docker: .*(not a docker|unknown) command|unknown flag)": (
@@ -167,6 +171,7 @@ def _target_name(service: str) -> str:
 
 def _as_template(text: str) -> str:
     """bake reads every string as an HCL template, in which $ and % are special."""
+    # Write each as a string expression: $ becomes ${"$"}.
     return re.sub(r"[$%]", r'${"\g<0>"}', text)
 
 

@@ -39,6 +39,7 @@ def build_images(
     `approve` gets the findings about the images before any is pushed, and raises to refuse them.
     `check_draft` logs in, fills the draft and raises to refuse it. If possible, it runs during the build.
     """
+    # The cache makes every call after a successful one do nothing.
     check_once = cache(check_draft or (lambda: None))
     if not image_sources(draft):
         check_once()
@@ -94,7 +95,8 @@ class ImageBuild:
             return False  # Without an engine, the build itself pushes.
         if not all(latest.values()):
             return False
-        config = self._ecr.configuration(min(latest.values()))
+        any_image = min(latest.values())
+        config = self._ecr.configuration(any_image)
         if not config:
             return False
         platform = f"linux/{config['architecture']}"

@@ -63,6 +63,7 @@ class PullAccess(RegistryAccess):
 
     def _request(self) -> Callable[[], str]:
         """Return a function that uses only the tunnel, and so can run in any thread."""
+        # `ask` first opens the connection if there is none.
         tunnel = self.leader.ask(lambda _: self.leader.connection)
         registry = self._registry
         region = self.table.session.region_name

@@ -100,6 +100,7 @@ class Repositories:
 
     def configuration(self, image: str) -> Raw | None:
         """Return the OCI configuration of REPOSITORY@DIGEST, or None if this registry has no such image."""
+        # REGISTRY/NAME[:TAG]@DIGEST, of which the groups are NAME and DIGEST.
         if not (match := re.fullmatch(rf"{re.escape(self.registry)}/([^:@]+)[^@]*@(.+)", image)):
             return None
         name, digest = match.groups()

@@ -63,11 +63,12 @@ def scale_specs(
 def volume_findings(specs: Mapping[str, Raw]) -> Iterator[Finding]:
     """Report the services whose new tasks could miss their data or share it."""
     for name, spec in specs.items():
-        service = SwarmService(name, 0, spec)
+        service = SwarmService(name, version=0, spec=spec)
         if service.replicas == 0:
             continue
         local = named_mounts(service)
-        stays_on_node = pin_of(spec) or any(followed_pin(spec)) or service.is_global
+        follows_pin = any(followed_pin(spec))
+        stays_on_node = bool(pin_of(spec)) or follows_pin or service.is_global
         if local and not stays_on_node:
             yield Finding("not-pinned", name, f"{name} could start on a node without the data of {local[0]}")
         if written_data(spec).intersection(local) and starts_first(spec):
@@ -89,7 +90,7 @@ def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
         return "it is autoscaled. Change its quorate.scale.* labels instead"
     grows = count > (service.replicas or 0)
     if grows and count > 1:
-        local = ", ".join(named_mounts(SwarmService("", 0, spec)))
+        local = ", ".join(named_mounts(SwarmService(id="", version=0, spec=spec)))
         if local:
             return f"its replicas would each write to {local}, or to an empty copy. Use shared storage"
     return ""

@@ -24,8 +24,9 @@ from quorate.swarm.state.volumes import VolumePlace, local_mount, volume_place
 
 _EIGHT_DIGIT_NUMBERS = range(10_000_000, 100_000_000)
 _KEPT_LABELS = {LABEL_STACK, LABEL_JOB_RUN, LABEL_DRAIN_RULE, *MARKS}
+_LONGEST_SLEEP_SECONDS = 2**31 - 1
 _IDLE = {
-    "Command": [PROBE_TARGET, "sleep", "2147483647"],
+    "Command": [PROBE_TARGET, "sleep", str(_LONGEST_SLEEP_SECONDS)],
     "Args": None,
     "StopSignal": "SIGKILL",
     "Healthcheck": {"Test": ["NONE"]},
@@ -52,14 +53,14 @@ def plan_one_off(
         service = client_of(service, services)
     service = at_current_home(service, services)
     run = run_spec(service, secrets.choice(_EIGHT_DIGIT_NUMBERS))
-    is_pinned = pin_of(service.spec) or any(followed_pin(service.spec))
+    is_pinned = bool(pin_of(service.spec)) or any(followed_pin(service.spec))
     mounts = []
     notes = []
     constraints = constraints_of(run)
     for written, mount in zip(mounts_of(service.spec), mounts_of(run), strict=True):
         source = mount.get("Source", "")
         place = volume_place(mount)
-        is_local = place is VolumePlace.NODE or local_mount(mount, "") is not None
+        is_local = place is VolumePlace.NODE or local_mount(mount, service="") is not None
         is_storage = bool(place) or is_local
         if mount["Target"] == PROBE_TARGET or (is_storage and not volumes):
             continue

@@ -74,8 +74,12 @@ class OneOffTask:
                 )
             service = self.leader.ask(self._find)
             container = service.containers[task.id]
-            # `cat` ends when this process or its connection does.
-            guard = f"echo; exec >/dev/null 2>&1; cat; docker kill {shlex.quote(container)}"
+            guard = (
+                "echo; "  # Tell this process that the guard has started.
+                "exec >/dev/null 2>&1; "  # Discard all further output.
+                "cat; "  # Wait until this process or its connection ends.
+                f"docker kill {shlex.quote(container)}"
+            )
             with (
                 engine_tunnel(self.table.session, service.nodes[task.node]) as tunnel,
                 subprocess.Popen(
@@ -103,7 +107,9 @@ class OneOffTask:
         shown = ""
         for elapsed in eager_polls(1.0, START_SECONDS):
             tasks = self.leader.ask(self._tasks)
-            if tasks is None or (not tasks and elapsed > REQUEST_SECONDS):
+            if tasks is None:
+                break  # The service was removed.
+            if not tasks and elapsed > REQUEST_SECONDS:
                 break
             for task in tasks:
                 unschedulable = not task.node and elapsed > PENDING_SECONDS
@@ -134,7 +140,7 @@ class OneOffTask:
     def _attach(self, engine: StackEngine) -> bool:
         if service := engine.service(self._name):
             labels = {**service.labels, LABEL_ATTACHED: "true"}
-            engine.write_service(service, {**service.spec, "Labels": labels}, "")
+            engine.write_service(service, {**service.spec, "Labels": labels}, login="")
         return service is not None
 
     def _remove(self, engine: StackEngine) -> None:

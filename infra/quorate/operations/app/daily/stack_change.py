@@ -114,7 +114,7 @@ class StackChange(StackDeploy):
                 return True
             for service in services:
                 self.outcome.written = True
-                engine.write_service(service, withdrawn_spec(service), "")
+                engine.write_service(service, withdrawn_spec(service), login="")
             return True
 
         if not self._ask(withdraw):
@@ -131,7 +131,8 @@ class StackChange(StackDeploy):
         """Return the stack, and the findings about data that would be deleted with it. Requires `prune`."""
         state = self._look()
         require_owner(application, state.specs.values())
-        return state, self._plan(lambda *_: {}, state).preview.findings
+        without_services = self._plan(adjustment=lambda _state, _migrations: {}, before=state)
+        return state, without_services.preview.findings
 
     def remove(
         self, application: Application, accepted: Collection[Finding], unroute: Callable[[], object]
@@ -158,7 +159,7 @@ class StackChange(StackDeploy):
         migrations = known_migrations(before, self._ask(partial(read_revisions, stack=self.stack)))
         specs = adjustment(before, migrations)
         with self._snapshot():
-            prepared = self._prepare(Revision(UNSTORED, specs, {}, converged=True), before)
+            prepared = self._prepare(Revision(UNSTORED, specs, fingerprints={}, converged=True), before)
         # The other hazards were accepted when the services were deployed.
         findings = [
             finding

@@ -76,12 +76,10 @@ def _password(spec: Raw) -> str:
     entries = (entry.partition("=") for entry in container.get("Env") or ())
     variables = {name: value for name, _, value in entries}
     file = variables.get("POSTGRES_PASSWORD_FILE", "")
-    names = (
-        entry["SecretName"]
-        for entry in container.get("Secrets") or ()
-        if file.endswith(entry["File"]["Name"])
-    )
-    return str(next(names, variables.get("POSTGRES_PASSWORD", "")))
+    for secret in container.get("Secrets") or ():
+        if file.endswith(secret["File"]["Name"]):
+            return str(secret["SecretName"])
+    return str(variables.get("POSTGRES_PASSWORD", ""))
 
 
 def _keeps_data(spec: Raw) -> bool:

@@ -9,10 +9,19 @@ from quorate.contract.databases import MASTER_USER, OLDEST_VERSION, POSTGRES_POR
 from quorate.operations.app.compose_cli import Model
 
 _IMAGE = re.compile(
-    r"(?:.*/library/|library/|docker\.io/)?postgres|(?:.*/)?(?:postgis/postgis|pgvector/pgvector)"
+    r"(?:.*/library/|library/|docker\.io/)?postgres"  # the official image, also from a mirror
+    r"|(?:.*/)?(?:postgis/postgis|pgvector/pgvector)"  # or these two, from any registry
 )
-_RELATED_IMAGE = re.compile(r"(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)([:@]|$)")
-_DEFAULT_INITDB = re.compile(r"--data-checksums|--auth[\w-]*=\S+|(--encoding=|-E ?)'?UTF-?8'?", re.IGNORECASE)
+_RELATED_IMAGE = re.compile(
+    r"(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)"  # the end of the repository's name
+    r"([:@]|$)"  # then a tag, a digest or nothing
+)
+_DEFAULT_INITDB = re.compile(
+    r"--data-checksums"
+    r"|--auth[\w-]*=\S+"  # such as --auth-host=md5
+    r"|(--encoding=|-E ?)'?UTF-?8'?",  # such as --encoding=UTF8 or -E 'UTF-8'
+    re.IGNORECASE,
+)
 
 
 def is_postgres_image(image: str) -> bool:
@@ -31,6 +40,7 @@ def is_postgres_server(service: Model) -> bool:
 def major_version(service: Model) -> int:
     """Return 0 if the image's tag has none."""
     _, tag = _repository_and_tag(service)
+    # Tags look like 0.8.0-pg17 or 17.2-alpine.
     match = re.search(r"pg(\d{1,2})\b", tag) or re.match(r"(\d{1,2})\b", tag)
     return int(match[1]) if match else 0
 

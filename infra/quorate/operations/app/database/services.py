@@ -44,7 +44,7 @@ def replace_service(draft: Draft, name: str, instance: ManagedDatabase, identity
     draft.services[name + SETUP_SUFFIX] = setup | {"networks": dict.fromkeys(networks)}
     draft.services[name] = _relay(draft, name, instance, identity) | {"networks": networks}
     for service in draft.services.values():
-        if not networks.keys().isdisjoint(service.get("networks") or ()):
+        if any(network in networks for network in service.get("networks") or ()):
             service["sysctls"] = {**_SYSCTLS, **service.get("sysctls", {})}
         if name in service.get("depends_on", ()):
             # With another database, migrations run again, and servers restart without what they have cached.
@@ -57,8 +57,9 @@ def _relay(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
     default_endpoint_mode = "vip" if original.get("ports") else "dnsrr"
     return {
         "image": _relay_image(draft, name),
+        # -W selects master-worker mode, and -db keeps HAProxy in the foreground.
         "entrypoint": ["haproxy", "-W", "-db", "-p", _PID_FILE, "-f", _RELAY_CONFIG],
-        "user": "65534:65534",
+        "user": "65534:65534",  # nobody
         "environment": {"DATABASE_HOST": instance.host},
         "configs": [_packaged(draft, f"{name}-relay", _RELAY_CONFIG)],
         "ports": original.get("ports", []),
@@ -124,5 +125,7 @@ def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
 
 
 def _packaged(draft: Draft, key: str, target: str) -> Model:
-    draft.document["configs"][key] = {"file": escaped(Path(__file__).with_name(Path(target).name))}
+    """Mount the file of this package that has the same name as `target`."""
+    file = Path(__file__).with_name(Path(target).name)
+    draft.document["configs"][key] = {"file": escaped(file)}
     return {"source": key, "target": target}

@@ -33,6 +33,7 @@ from quorate.operations.deploy.read.compose_document import read_document
 from quorate.swarm.state.stacks import LABEL_STACK
 
 SHORTEST_PASSWORD = 16
+# Captures NAME in `POSTGRES_PASSWORD: ${NAME}` or `POSTGRES_PASSWORD=$NAME`, with or without quotes.
 _PASSWORD_VARIABLE = re.compile(r"""POSTGRES_PASSWORD["']?[:=] *["']?\$\{?(\w+)""")
 
 

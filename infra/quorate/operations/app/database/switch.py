@@ -19,6 +19,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
 _LABEL_RECORD = f"{LABEL_DATABASE}s-of"
+"""The label that names the stack whose databases a record lists."""
 _STOP_SECONDS = 300.0
 
 
@@ -82,9 +83,9 @@ def _stop(engine: StackEngine, stack: str, names: Collection[str]) -> bool:
     ready = {node.id for node in engine.nodes() if node.ready}
     services = [service for service in state.services if service.name in names]
     for service in services:
-        if service.replicas is None:
+        if service.replicas is None:  # It has no replica count to set to 0.
             engine.remove_service(service.id)
-        elif service.replicas:
+        elif service.replicas != 0:
             # The next release would keep a count that looks like one from `quorate scale`.
             labels = {**service.labels, LABEL_SWITCHING: "true"}
             labels.pop(LABEL_FILE_COUNT, None)

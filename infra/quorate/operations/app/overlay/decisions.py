@@ -38,7 +38,10 @@ _OTHER_PORTS = frozenset(
 """Databases, brokers, debuggers and other servers that do not take plain HTTP requests."""
 _COMMENT = re.compile(r"^[ \t]*#.*", re.MULTILINE)
 _PROXY = re.compile(r"caddy|envoy|httpd|nginx|openresty|proxy|traefik|varnish")
-_DATA_PATH = re.compile(r"^/(var/lib|data|bitnami)/|[/_](data|logs?|media|storage|uploads)$")
+_DATA_PATH = re.compile(
+    r"^/(var/lib|data|bitnami)/"  # below one of these directories
+    r"|[/_](data|logs?|media|storage|uploads)$"  # or ending in one of these words
+)
 _BUILD_OUTPUT = re.compile(r"/(node_modules|\.?venv|vendor|target|bundle|\.next|__pycache__)$")
 
 
@@ -165,7 +168,9 @@ def _choose_public_services(
     route: tuple[str, int] | None,
 ) -> list[str]:
     """Return the routed services, and set the port of the one that becomes public."""
-    public = [name for name, service in services.items() if ROUTE_LABELS & service["deploy"]["labels"].keys()]
+    public = [
+        name for name, service in services.items() if ROUTE_LABELS.intersection(service["deploy"]["labels"])
+    ]
     ports = {}
     for name, service in services.items():
         if port := _http_port(service):
@@ -263,6 +268,7 @@ def _binds_hostname(service: Model) -> bool:
 
 def _copied_mounts(services: Mapping[str, Model], service: Model) -> Iterator[tuple[Model, Model]]:
     """Yield each bind mount whose path the Dockerfile copies to the same place, with the build."""
+    # The two defaults differ, so that services without an image do not match each other.
     same_image = (other for other in services.values() if other.get("image", "") == service.get("image"))
     build = next((other["build"] for other in (service, *same_image) if "build" in other), None)
     if not build:
@@ -403,8 +409,8 @@ def _http_port(service: Model) -> int:
 
 def _can_replicate(service: Model, storage: Mapping[str, str]) -> bool:
     deploy = service["deploy"]
-    has_count = "scale" in service or deploy.keys() & {"replicas", "mode"} or scale_labels(deploy["labels"])
-    if has_count or "network_mode" in service:
+    has_count = "scale" in service or "replicas" in deploy or "mode" in deploy
+    if has_count or scale_labels(deploy["labels"]) or "network_mode" in service:
         return False
     for mount in service["volumes"]:
         is_unshared = mount["type"] == "volume" and storage.get(mount.get("source")) != "efs"

@@ -121,7 +121,8 @@ def plan_overlay(
                     "init never overwrites a file. Edit it, or delete it and run init again"
                 )
         _require_recorded(existing, selection, public)
-        return Overlay(existing.stack, target, read_document(str(root / OVERLAY_FILE)).text, None, selection)
+        text = read_document(str(root / OVERLAY_FILE)).text
+        return Overlay(existing.stack, target, text, decisions=None, selection=selection)
     declared = _declared_name(selection)
     stack = _stack_name(name or declared or root.name)
     model = read_structure(selection, stack)
@@ -202,6 +203,7 @@ def _project_id(root: Path) -> str:
 def _yaml_value(value: str | list[str]) -> str:
     if isinstance(value, list):
         return f"[{', '.join(map(_yaml_value, value))}]"
+    # A name or path needs no quotes, unless YAML reads it as another type, as it does `no`.
     is_plain = re.fullmatch(r"[a-z/][\w./:-]*\w", value) and yaml.safe_load(value) == value
     return value if is_plain else json.dumps(value, ensure_ascii=False)
 

@@ -22,9 +22,17 @@ from quorate.operations.app.translate.sources import unescaped
 from quorate.yaml_limits import read_limited
 
 _HEREDOC = re.compile(
-    r"""(?<!<)<<-?["']?([A-Za-z_]\w*+)(?!\))["']?.*?(^[ \t]*\1[ \t]*$|\Z)""", re.DOTALL | re.MULTILINE
+    r"(?<!<)<<-?"  # << or <<-, but not <<<
+    r"""["']?([A-Za-z_]\w*+)(?!\))["']?"""  # the delimiter, unless it ends a shift such as $((1<<n))
+    r".*?"  # the content
+    r"(^[ \t]*\1[ \t]*$|\Z)",  # the delimiter on its own line, or the end of the file
+    re.DOTALL | re.MULTILINE,
 )
-_VARIABLE = re.compile(r"\$(?:(?P<bare>\w++)|\{(?P<braced>\w++)(?::?-(?P<default>[^{}]*+))?\})")
+_VARIABLE = re.compile(
+    r"\$(?:(?P<bare>\w++)"  # $NAME
+    r"|\{(?P<braced>\w++)"  # or ${NAME}
+    r"(?::?-(?P<default>[^{}]*+))?\})"  # with an optional :-default or -default
+)
 _COMMENT = re.compile(r"^[ \t]*#.*\n", re.MULTILINE)
 _CONTINUATION = re.compile(r"\\[ \t]*\n\s*")
 _QUOTES_AND_BRACKETS = re.compile(r"""["'\[\],]""")
@@ -65,6 +73,7 @@ def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
 def declarations(build: Model) -> tuple[list[int], list[str]]:
     """Return the TCP ports of EXPOSE, and the paths of VOLUME."""
     stage = _final_stage(build)
+    # For example, 8080 or 8080/tcp.
     ports = (re.fullmatch(r"([1-9][0-9]{0,4})(/tcp)?", port.lower()) for port in stage.ports)
     paths = (path for path in stage.volumes if path.startswith("/") and "$" not in path)
     return [int(port[1]) for port in ports if port], sorted(set(paths))
@@ -73,7 +82,9 @@ def declarations(build: Model) -> tuple[list[int], list[str]]:
 def dockerfile_of(build: Model) -> Path:
     """BuildKit also tries the lowercase name."""
     file = Path(unescaped(build.get("context", "")), unescaped(build.get("dockerfile", "Dockerfile")))
-    return next(filter(os.path.isfile, (file, file.parent / file.name.lower())), file)
+    lowercase = file.parent / file.name.lower()
+    existing = filter(os.path.isfile, (file, lowercase))
+    return next(existing, file)
 
 
 def dockerfile_text(build: Model) -> str:
@@ -146,7 +157,7 @@ def _final_stage(build: Model) -> _Stage:
     context = Path(unescaped(build.get("context", "")))
     stages = dict[str, _Stage]()
     stage = _Stage()
-    global_arguments = stage.variables
+    global_arguments = stage.variables  # This first stage collects the ARGs before any FROM.
     for line in _instruction_lines(build):
         words, flags = _parse(_expand(line, stage.variables))
         match words:

@@ -18,7 +18,12 @@ from quorate.operations.app.variables.dotenv import local_values
 
 ChooseFiles = Callable[[Sequence[Sequence[str]]], Sequence[str] | None]
 """Takes the possible lists of files, and returns one of them, or None if the user cannot be asked."""
-_PRODUCTION = re.compile(r"(?<![a-z])(prod(uction)?|deploy(ment)?|release)(?![a-z])", re.IGNORECASE)
+_PRODUCTION = re.compile(
+    r"(?<![a-z])"  # not after a letter
+    r"(prod(uction)?|deploy(ment)?|release)"
+    r"(?![a-z])",  # and not before one
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True)
@@ -68,6 +73,7 @@ def compose_file_setting(root: Path) -> list[str]:
 
 def compose_files_in(root: Path) -> list[str]:
     """Return the names of the files that look like a project's own Compose files."""
+    # For example, compose.yaml or docker-compose.prod.yml.
     names = (file.name for file in root.glob("*compose*.y*ml") if file.is_file())
     return sorted(name for name in names if ".quorate." not in name)
 
@@ -78,7 +84,8 @@ def production_files(root: Path) -> list[str]:
 
 def _settings(files: Sequence[Path]) -> dict[str, str]:
     """After a carriage return alone, Compose's value continues with the next lines, which may be secret."""
-    return {name: value.partition("\r")[0] for name, value in {**local_values(files), **os.environ}.items()}
+    values = {**local_values(files), **os.environ}
+    return {name: value.partition("\r")[0] for name, value in values.items()}
 
 
 def _checked(root: Path, name: str, origin: str) -> str:

@@ -20,12 +20,18 @@ from quorate.yaml_limits import read_limited
 
 _UPLOADS = r"attachments|media|mediafiles|storage|uploads?"
 _DATA_NAME = re.compile(rf"{_UPLOADS}|avatars|data|files")
-_IGNORED_DATA = re.compile(rf"^(?:\*\*)?/?((?:[\w-]+/)*(?:{_UPLOADS}|data))/?\** *$", re.MULTILINE)
+_IGNORED_DATA = re.compile(
+    rf"^(?:\*\*)?/?"  # a .gitignore line, which may start with / or **/
+    rf"((?:[\w-]+/)*(?:{_UPLOADS}|data))"  # the directory, such as public/uploads
+    rf"/?\** *$",  # an optional /, /* or /**
+    re.MULTILINE,
+)
 _DATABASE = re.compile(
     r"clickhouse|elastic|influx|maria|meili|minio|mongo|opensearch|pg|postg|rabbit|redis|sql|timescale|valkey"
 )
 _CONTENT = re.compile(
-    r"README.*|index\.html|\..*|.*\.(avif|csv|docx?|gif|ico|jpe?g|json|mp[34]|pdf|png|svg|txt|web[mp]|xlsx?|zip)",
+    r"README.*|index\.html|\..*"  # placeholders and hidden files
+    r"|.*\.(avif|csv|docx?|gif|ico|jpe?g|json|mp[34]|pdf|png|svg|txt|web[mp]|xlsx?|zip)",
     re.IGNORECASE,
 )
 _DATA_PARENTS = frozenset({"data", "instance", "public", "static", "storage", "var"})
@@ -35,8 +41,10 @@ _GENERATED = re.compile(r"_?build|assets|bin|dist|out|static(files)?")
 _CODE = re.compile(r"[Dd]ockerfile$|\.(go|java|[jt]sx?|php|py|rb)$")
 """Git may also ignore code, such as a generated client or a checkout of another project."""
 _NOT_NEEDED = re.compile(
-    r"\.(?!htaccess$|well-known$).*|__(pycache|tests)__|node_modules|venv|vendor|tmp|logs?|tests?|spec"
-    r"|.*\.(log|md|py[co]|sw[op]|test\.\w+|spec\.\w+)|.*~|.*[Dd]ockerfile.*|.*compose.*\.ya?ml"
+    r"\.(?!htaccess$|well-known$).*"  # hidden files, except those for a web server
+    r"|__(pycache|tests)__|node_modules|venv|vendor|tmp|logs?|tests?|spec"  # directories
+    r"|.*\.(log|md|py[co]|sw[op]|test\.\w+|spec\.\w+)|.*~"  # such as a.pyc or a.test.js
+    r"|.*[Dd]ockerfile.*|.*compose.*\.ya?ml"  # Docker's own files
 )
 """Tools' files, dependencies, tests and documents, which an image often omits or creates for itself."""
 
@@ -155,6 +163,7 @@ def _database_directories(file: Path) -> Iterator[Path]:
                 continue
             for mount in items(service.get("volumes")):
                 text = scalar(entries(mount).get("source", mount))
+                # Find ./data in `./data:/data` or `${DATA:-./data}:/data`.
                 relative_path = re.search(r"\./[^:}]+", text)
                 if relative_path and not text.endswith(":ro"):
                     yield file.parent / relative_path.group()
@@ -178,7 +187,7 @@ def _source_files(source: Path) -> list[Path]:
             files = [source / name for name in output_of(command, env=environment).split("\0") if name]
     except Failed:  # Git is not installed, or refuses the repository.
         files = [Path(directory, name) for directory, _, names in os.walk(source) for name in names]
-    # Git lists a submodule or a link as one entry.
+    # Git lists a submodule or a link as one entry. A stand-in file marks it as a directory with source.
     return [
         file / "content" if os.path.isdir(file) else file  # noqa: PTH112
         for file in files

@@ -17,13 +17,21 @@ from quorate.operations.app.translate.sources import unescaped
 
 _NEWEST_VERSION = 18
 _UPLOADS = re.compile(
-    r"(?<![a-z])(upload|media|attachment|avatar|photo|image)(s|ed|files)?(?![a-z])", re.IGNORECASE
+    r"(?<![a-z])"  # not after a letter
+    r"(upload|media|attachment|avatar|photo|image)(s|ed|files)?"  # such as uploads or mediafiles
+    r"(?![a-z])",  # and not before one
+    re.IGNORECASE,
 )
 _DATABASE_PATH = re.compile(
-    r"sqlite|(?<![a-z])(db|databases?|leveldb|rocksdb|duckdb)(?![a-z])", re.IGNORECASE
+    r"sqlite"  # anywhere
+    r"|(?<![a-z])(db|databases?|leveldb|rocksdb|duckdb)(?![a-z])",  # or one of these as a whole word
+    re.IGNORECASE,
 )
 _DOCKERFILE_SETTING = re.compile(r"^ *(?:ENV|ARG|CMD|ENTRYPOINT) .*", re.IGNORECASE | re.MULTILINE)
-_DATABASE_FILE = re.compile(r"(?<![\w./-])[\w./-]*\w\.(?:db|sqlite3?|duckdb)(?![\w.])|(?<=sqlite:)[\w./-]+")
+_DATABASE_FILE = re.compile(
+    r"(?<![\w./-])[\w./-]*\w\.(?:db|sqlite3?|duckdb)(?![\w.])"  # a whole path, such as data/app.db
+    r"|(?<=sqlite:)[\w./-]+"  # or the path of a sqlite: URL
+)
 
 
 def why_not_on_rds(name: str, services: Mapping[str, Model]) -> str:
@@ -32,7 +40,7 @@ def why_not_on_rds(name: str, services: Mapping[str, Model]) -> str:
     reasons += [f"RDS would ignore {setting}" for setting, _ in postgres.ignored_settings(services[name])]
     if postgres.major_version(services[name]) > _NEWEST_VERSION:
         reasons.append("RDS may not offer its version yet")
-    return next(iter(reasons), "")
+    return reasons[0] if reasons else ""
 
 
 def database_key(service: str, taken: Mapping[str, int]) -> str:
@@ -83,8 +91,9 @@ def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
         files = _DATABASE_FILE.findall(text)
         if any(target.name in PurePosixPath(file).parts for file in files):
             return True
-        if any(any(sqlite_files(folder)) for folder in _local_folders(service, target)):
-            return True
+        for folder in _local_folders(service, target):
+            if any(sqlite_files(folder)):
+                return True
     return False
 
 

@@ -23,6 +23,7 @@ def has_first_config(engine: StackEngine, state: StackState, routes: Sequence[Ro
     _frontend, *backends = text.split("\nbackend ")
     configured = set()
     for backend in backends:
+        # Each server's address is tasks.SERVICE[.NETWORK]:PORT.
         for service, port in re.findall(r" tasks\.([\w-]+)\S*:(\d+)", backend):
             host = backend.split()[0]
             configured.add(Route(host, service, int(port), stack=""))

@@ -58,8 +58,9 @@ class IngressService:
         access = {"UID": "0", "GID": "0", "Mode": 0o444}
         container = {
             "Image": self.image,
+            # -W selects master-worker mode, and -db keeps HAProxy in the foreground.
             "Command": ["haproxy", "-W", "-db", "-p", _PID_FILE, "--", *configuration],
-            "User": "65534:65534",
+            "User": "65534:65534",  # nobody
             "Labels": {LABEL_STACK: INGRESS_STACK},
             "StopSignal": "SIGUSR1",
             "StopGracePeriod": 90 * _SECOND,
@@ -145,7 +146,7 @@ def ingress_obstacle(plan: Plan | None, live: Mapping[str, Raw]) -> Finding | No
         return Finding("no-listener", INGRESS_STACK, cause, "Remove `clientAddress`, and run `quorate up`")
     needed = {*_proxy_ports(plan), *_HEALTH_PORTS}
     for name, spec in sorted(live.items()):
-        service = SwarmService("", 0, spec)
+        service = SwarmService(id="", version=0, spec=spec)
         ports = needed & {port.port for port in published_ports(service) if port.protocol == "tcp"}
         is_ours = LABEL_DIGEST in service.labels
         uses_stack_name = service.labels.get(LABEL_STACK) == INGRESS_STACK

@@ -25,6 +25,8 @@ NO_RESPONSE = 599
 _REQUEST_SECONDS = 30
 _RETRY_SECONDS = 15.0
 _PROXY_PORT = 8080
+# A program for the node. It requests each HOST/PATH in a thread, and prints the statuses as a JSON list.
+# It skips 1xx responses, and counts a status only if the response has the router's header.
 _REQUESTS = rf"""
 import socket, sys, threading
 node, port, seconds, *addresses = sys.argv[1:]

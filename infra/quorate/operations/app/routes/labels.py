@@ -19,8 +19,11 @@ MAX_TIMEOUT_SECONDS = 3600
 _MAX_HOSTS = 20
 _MAX_PATH = 200
 _LAST_PORT = 65535
-_PATH = re.compile(r"(/(?!\.\.?(/|$))[A-Za-z0-9._~@+-]+)*")
-"""Any number of segments, none of which is `.` or `..`."""
+_PATH = re.compile(
+    r"(/(?!\.\.?(/|$))"  # a slash that is not followed by the segment . or ..
+    r"[A-Za-z0-9._~@+-]+)*"  # and the segment's name
+)
+"""Any number of segments, such as /api/v1."""
 
 
 @dataclass(frozen=True, order=True)
@@ -66,7 +69,7 @@ def split_address(address: str) -> tuple[str, str]:
 
 def parse_hosts(text: str) -> list[str]:
     """Return the canonical `HOST[/PATH]` entries of a comma-separated list, or raise ValueError."""
-    addresses = [split_address(address) for address in text.split(",", _MAX_HOSTS)]
+    addresses = [split_address(address) for address in text.split(",", maxsplit=_MAX_HOSTS)]
     if len(addresses) > _MAX_HOSTS or not all(DOMAIN.fullmatch(host) for host, _ in addresses):
         raise ValueError(
             f"invalid {LABEL_HOST} {text!r:.80}: expected up to {_MAX_HOSTS} comma-separated names such as "
@@ -83,7 +86,7 @@ def parse_hosts(text: str) -> list[str]:
 
 def parse_timeout(text: str) -> int:
     try:
-        return int(parse_duration(text, 1, MAX_TIMEOUT_SECONDS, whole=True))
+        return int(parse_duration(text, minimum=1, maximum=MAX_TIMEOUT_SECONDS, whole=True))
     except ValueError as error:
         raise ValueError(f"invalid {LABEL_TIMEOUT} {text!r:.40}: {error}") from None
 

@@ -62,7 +62,8 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
     domains = certificate_domains(draft.table.session, listener)
     inherited = _drop_inherited_hosts(draft, names)
     for name in names:
-        defaults = inherited.get(name, [(draft.application.stack, "")])
+        stack_without_path = (draft.application.stack, "")
+        defaults = inherited.get(name, [stack_without_path])
         yield from _assign_hosts(draft, name, domains, defaults)
         service = draft.services[name]
         service["networks"] = {**(service.get("networks") or {"default": None}), EDGE_NETWORK: None}

@@ -117,7 +117,7 @@ def _monthly_copy(
 
 def _copy_architectures(leader: LeaderCalls, target: str, login: str) -> list[dict[str, object]]:
     def renew_locks() -> None:
-        leader.ask(lambda _: None)
+        leader.ask(lambda _: None)  # Any call renews them.
 
     renew_locks()
     manifests = {}

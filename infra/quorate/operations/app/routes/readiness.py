@@ -64,6 +64,7 @@ def with_probe(spec: Raw, image: Raw | None) -> Raw:
     router = f"tasks.{ROUTER}" if routes else ""
     addresses = " ".join(map(probed_address, routes)) or "localhost/"
     arguments = [ProbeTerms().argument, router, spec["Labels"][LABEL_PORT], addresses, _READY_MARK, *own]
+    # The argument after the script becomes its $0, through which it runs BusyBox's commands.
     test = ["CMD", PROBE_TARGET, "sh", "-c", _script(), PROBE_TARGET, *arguments]
     mount = {"Type": "bind", "Source": PROBE_SOURCE, "Target": PROBE_TARGET, "ReadOnly": True}
     # The engine takes each setting that is missing here from the image.
@@ -77,7 +78,7 @@ def with_first_probe(spec: Raw, live: Raw) -> Raw:
     """Give a spec the health check that version 0.4.0 added to a service without one, if `live` has it."""
     check = container_of(spec).get("Healthcheck") or {}
     test = (container_of(live).get("Healthcheck") or {}).get("Test") or ()
-    if PROBE_TARGET not in test or own_check(check, None):
+    if PROBE_TARGET not in test or own_check(check, image=None):
         return spec
     own_timing = {} if check.get("Test") else check
     return with_container(spec, {"Healthcheck": {**_TIMING, **own_timing, "Test": test}})

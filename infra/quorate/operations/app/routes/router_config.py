@@ -70,7 +70,7 @@ def _rules(routes: Sequence[Route]) -> Iterator[_Rule]:
         lacks_root_route = bool(route.path) and group is last_of_host[route.host]
         if lacks_root_route and any(other.host == route.host for other in served):
             # The host's other paths must not reach a wildcard, which can belong to another stack.
-            yield _Rule(_condition(route.host, ""))
+            yield _Rule(_condition(route.host, path=""))
 
 
 def _overlaps(served: Route, new: Route) -> bool:
@@ -82,5 +82,6 @@ def _overlaps(served: Route, new: Route) -> bool:
 
 def _condition(host: str, path: str) -> str:
     variable = "req.parent" if host.startswith("*.") else "txn.host"
+    # In HAProxy, `-m str` matches a whole string and `-m beg` its start. Adjacent conditions must all hold.
     condition = f"{{ var({variable}) -m str {host.removeprefix('*.')} }}"
     return f"{condition} {{ var(req.path) -m beg {path}/ }}" if path else condition

@@ -22,7 +22,9 @@ _STATUS_CHANGE = "status-change"
 
 def _running_routes(specs: Mapping[str, Raw]) -> list[Route]:
     """Return the routes of the services that are not scaled to zero."""
-    running = {name: spec for name, spec in specs.items() if SwarmService(name, 0, spec).replicas != 0}
+    running = {
+        name: spec for name, spec in specs.items() if SwarmService(name, version=0, spec=spec).replicas != 0
+    }
     return sorted(routes_of(running))
 
 
@@ -43,7 +45,7 @@ class RouteVerdict:
         """Request the present routes. `earlier` has those that succeeded before an unfinished release."""
         statuses: Mapping[Route, int] = {}
         try:
-            statuses = self.client.statuses(_running_routes(specs), lambda *_: True, _BEFORE_SECONDS)
+            statuses = self.client.statuses(_running_routes(specs), _accept_any_status, _BEFORE_SECONDS)
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
         self.failing = {
@@ -66,7 +68,7 @@ class RouteVerdict:
     @property
     def strict(self) -> frozenset[str]:
         """The addresses that must keep answering below 400."""
-        if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, "")):
+        if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, cause="")):
             return frozenset(self._succeeding)
         return frozenset()
 
@@ -92,7 +94,7 @@ class RouteVerdict:
     def responds(self, specs: Mapping[str, Raw]) -> bool:
         """Return whether all routes answer acceptably at once."""
         try:
-            statuses = self.client.statuses(_running_routes(specs), lambda *_: True, _AT_ONCE_SECONDS)
+            statuses = self.client.statuses(_running_routes(specs), _accept_any_status, _AT_ONCE_SECONDS)
         except NoProxy:
             return False
         return all(is_acceptable(route, status, self.strict) for route, status in statuses.items())
@@ -110,6 +112,10 @@ class RouteVerdict:
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
+
+
+def _accept_any_status(_route: Route, _status: int) -> bool:
+    return True
 
 
 def _failure(route: Route, status: int) -> RouteCheck:

@@ -110,6 +110,7 @@ def _verify(
         leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
         check = _request(route, router_id)
         if check.state == "unverified" and balancer():
+            # The empty fields of HOST:PORT:NEW_HOST:NEW_PORT match any URL, and keep its port.
             direct = _request(route, router_id, "--connect-to", f"::{balancer()}:")
             if direct.state == "ok":
                 return replace(direct, state="unverified", load_balancer=balancer())

@@ -34,7 +34,7 @@ def translate(draft: Draft) -> list[Finding]:
     for name in draft.services:
         findings += translate_service(draft, sources, name)
         findings += translate_mounts(draft, sources, name)
-    findings += _remove_unsupported(sources, draft.document, "", ())
+    findings += _remove_unsupported(sources, draft.document, pattern="", path=())
     return findings
 
 

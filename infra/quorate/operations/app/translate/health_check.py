@@ -14,14 +14,24 @@ from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.findings import Finding
 
 _LOOPBACK = "127.0.0.1"
-_BEFORE_HOST = r"(?<!https)://(?:[^\s\0/@]*@)?|[\s\0](?:-h|-z|--host)[\s\0=]"
+_BEFORE_HOST = (
+    r"(?<!https)://(?:[^\s\0/@]*@)?"  # :// and an optional USER:PASSWORD@
+    r"|[\s\0](?:-h|-z|--host)[\s\0=]"  # or an option, as in `pg_isready -h` or `nc -z`
+)
 """The start of a URL, or an option that takes a host. NUL separates the arguments.
 
 An HTTPS URL is left alone, because its certificate would not match another address.
 """
-_BEFORE_ADDRESS = r"(?<!-u)(?<!--user)(?<!:)[\s\0](?=[\w.-]+:\d)"
+_BEFORE_ADDRESS = (
+    r"(?<!-u)(?<!--user)(?<!:)"  # not after -u, --user or a colon
+    r"[\s\0]"  # the gap between two words
+    r"(?=[\w.-]+:\d)"  # before HOST:PORT
+)
 """A bare HOST:PORT, but not USER:PASSWORD or a header's value."""
-_AFTER_HOST = r"(?=(?::[\w${}]+)?(?:[\s\0/'\";]|$))"
+_AFTER_HOST = (
+    r"(?=(?::[\w${}]+)?"  # such as :80 or :${PORT}
+    r"(?:[\s\0/'\";]|$))"  # a separator, a path, a quote or the end
+)
 """An optional port, which may be a variable, and then the end of the address."""
 
 
@@ -37,7 +47,9 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
         return
     own = "|".join(map(re.escape, sorted(names)))
     pattern = f"({_BEFORE_HOST}|{_BEFORE_ADDRESS})(?:{own}){_AFTER_HOST}"
-    test, count = re.subn(pattern, rf"\g<1>{_LOOPBACK}", "\0".join(check.get("test", ())))
+    command = "\0".join(check.get("test", ()))
+    # Keep the text before the name, which is group 1.
+    test, count = re.subn(pattern, rf"\g<1>{_LOOPBACK}", command)
     if count:
         check["test"] = test.split("\0")
         cause = f"the health check of {name} calls {_LOOPBACK}, because its name has only healthy tasks"

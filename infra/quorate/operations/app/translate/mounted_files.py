@@ -14,7 +14,10 @@ MAX_FILES = 32
 MAX_BYTES = 500_000
 """Every engine accepts a config or secret of this size."""
 CONFIGURATION_PATH = re.compile(
-    r"/etc/|/docker-entrypoint|\.d(/|$)|./(conf|configs?|pipeline|provisioning)(/|$)|/(init|initdb|scripts)$"
+    r"/etc/|/docker-entrypoint"
+    r"|\.d(/|$)"  # a directory such as conf.d
+    r"|./(conf|configs?|pipeline|provisioning)(/|$)"  # one of these, below the top level
+    r"|/(init|initdb|scripts)$"  # one of these, at the end
 )
 """Container directories that programs only read, even if the mount is writable."""
 WEB_ROOT = re.compile(r"/(html|htdocs)/?$")
@@ -71,7 +74,8 @@ def read_mounted(source: Path, target: str, repository: Path, *, read_only: bool
 def sqlite_files(source: Path) -> Iterator[Path]:
     """Yield the databases, including empty ones, at `source` or up to two levels below it."""
     with suppress(OSError):
-        for path in (source, *source.glob("[!.]*"), *source.glob("[!.]*/[!.]*")):
+        visible = "[!.]*"  # Any name that does not start with a dot.
+        for path in (source, *source.glob(visible), *source.glob(f"{visible}/{visible}")):
             if path.suffix in {".db", ".sqlite", ".sqlite3"} and path.is_file():
                 with path.open("rb") as stream:
                     header = stream.read(len(_SQLITE))

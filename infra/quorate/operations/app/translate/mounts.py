@@ -55,6 +55,7 @@ def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Find
             cause = f"{name} mounts {source!s:.200} from whichever node runs it, not from this machine"
             remedy = f"In {OVERLAY_FILE}, mount a named volume there, or use `x-quorate.drop_mounts`"
             yield sources.mount_finding("local-bind", name, target, cause, remedy)
+        # Of the options under `bind` and `tmpfs`, keep only `propagation` and `size`.
         if propagation := mount.pop("bind", {}).get("propagation"):
             mount["bind"] = {"propagation": propagation}
         if size := mount.pop("tmpfs", {}).get("size"):

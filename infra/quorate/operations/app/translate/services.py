@@ -34,7 +34,7 @@ _RESOURCES = {
 
 def translate_service(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
     service = draft.services[name]
-    is_routed = not ROUTE_LABELS.isdisjoint(draft.labels(name))
+    is_routed = any(label in ROUTE_LABELS for label in draft.labels(name))
     is_server = is_routed or "ports" in service or "expose" in service
     _translate_restart(service, is_server=is_server, is_migration=_is_migration(draft.services, name))
     _translate_resources(service)
@@ -133,7 +133,7 @@ def _translate_values(service: Model) -> None:
         service["extra_hosts"] = [host.replace("=", ":", 1) for host in hosts]
     for reference in (*service.get("configs", ()), *service.get("secrets", ())):
         if isinstance(reference.get("mode"), str):
-            reference["mode"] = int(reference["mode"], 8)
+            reference["mode"] = int(reference["mode"], base=8)
     for edge in service.get("depends_on", {}).values():
         edge.pop("restart", None)
     if service.get("entrypoint") in ([], [""]) and service.get("command"):
@@ -144,13 +144,15 @@ def _translate_values(service: Model) -> None:
 def _as_text(name: str, value: str) -> str:
     """Swarm expands each value as a Go template."""
     if not value and name in _CLI_VARIABLES:
-        return '{{""}}'  # The Docker CLI would fill an empty value from the shell.
-    return value.replace("{{", '{{"{{"}}')
+        # The Docker CLI would fill an empty value from the shell, so use a template that prints nothing.
+        return '{{""}}'
+    literal_braces = '{{"{{"}}'  # A template that prints {{.
+    return value.replace("{{", literal_braces)
 
 
 def _ports(node: Node, variables: Mapping[str, str]) -> Iterator[Model]:
     ports = [{key: compose_value(scalar(value), variables) for key, value in entries(node).items()}]
-    if scalar(node):
+    if scalar(node):  # The short form, such as 8080:80.
         ports = []
         bindings = build_port_bindings([compose_value(scalar(node), variables)])
         for inner, outers in bindings.items():

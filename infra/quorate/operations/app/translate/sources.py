@@ -40,7 +40,9 @@ class Sources:
     def __init__(self, application: Application) -> None:
         self._application = application
         self.overlays = [read_document(str(file)) for file in application.overlays]
-        self.documents = [document for file in application.files for document in _with_imports(file, set())]
+        self.documents = [
+            document for file in application.files for document in _with_imports(file, seen=set())
+        ]
 
     def locate(self, *path: str) -> tuple[str, int]:
         """Return the file and line of a key, or else of the nearest key above it."""
@@ -69,6 +71,7 @@ class Sources:
         """Return a finding about one mount. Several files can add to a service's list."""
         path = ("services", service, "volumes")
         directory = re.escape(target.rstrip("/"))
+        # The target alone, or as in `./a:/target:ro` or `${MOUNT:-./a:/target}`.
         as_field_of_mount = rf"(^|:){directory}/?($|[:}}])"
         place = self.search(as_field_of_mount, *path) or self.locate(*path)
         return Finding(code, self._application.service(service), cause, remedy, *place)
@@ -156,7 +159,7 @@ def _with_imports(file: Path, seen: set[str]) -> Iterator[ComposeDocument]:
     nodes = [entries(base).get("file") for base in bases]
     for entry in items(entries(document.root).get("include")):
         paths = entries(entry).get("path", entry)
-        nodes += items(paths) or [paths]
+        nodes += items(paths) or [paths]  # A list of paths, or a single one.
     for node in nodes:
         yield from _with_imports(file.parent / scalar(node), seen)
     yield document

@@ -17,7 +17,10 @@ from quorate.operations.deploy.read.variables.env_syntax import Statement, compo
 
 DOTENV = ".env"
 _LONE_RETURN = re.compile(r"\r(?!\n|$)")
-_UNQUOTED_PEM = re.compile(r"= *-----BEGIN [A-Z ]+-----\r?\n[\w+/=\r\n]*+")
+_UNQUOTED_PEM = re.compile(
+    r"= *-----BEGIN [A-Z ]+-----\r?\n"  # a value that starts with a PEM header
+    r"[\w+/=\r\n]*+"  # and its lines of Base64
+)
 """Its last line of Base64 would be taken for a name, and printed."""
 
 
@@ -56,14 +59,16 @@ def shell_dependencies(
     file: Path, values: Mapping[str, str], shell: Mapping[str, str]
 ) -> dict[str, list[str]]:
     """Return the shell's names that each of a file's `values` refers to."""
-    dependencies: dict[str, list[str]] = {}
+    dependencies: dict[str, set[str]] = {}
+    defined_in_file: set[str] = set()
     for statement in statements(read_env_text(str(file))):
         if statement.key in values:
-            taken = [
-                name for name in _referenced_names(statement) if name in shell and name not in dependencies
-            ]
-            dependencies[statement.key] = sorted({*dependencies.get(statement.key, ()), *taken})
-    return {key: names for key, names in dependencies.items() if names}
+            # An earlier line of the file takes precedence over the shell.
+            undefined = _referenced_names(statement) - defined_in_file
+            from_shell = {name for name in undefined if name in shell}
+            dependencies.setdefault(statement.key, set()).update(from_shell)
+            defined_in_file.add(statement.key)
+    return {key: sorted(names) for key, names in dependencies.items() if names}
 
 
 def local_values(files: Iterable[Path]) -> dict[str, str]:
@@ -108,10 +113,11 @@ def _has_unset_reference(statement: Statement, known: Mapping[str, str]) -> bool
 
 def _quoted(value: str) -> str:
     """Use the plainest form, because an application that mounts the file has a parser of its own."""
-    if re.fullmatch(r"[\w@%+=:,./-]*", value, re.ASCII):
+    if re.fullmatch(r"[\w@%+=:,./-]*", value, re.ASCII):  # No character needs quotes.
         return value
-    if not re.search(r"['\\\r\n]", value):
+    if not re.search(r"['\\\r\n]", value):  # It has no single quote, backslash or line break.
         return f"'{value}'"
+    # Put a backslash before each backslash, double quote and dollar sign.
     escaped = re.sub(r'([\\"$])', r"\\\1", value)
     escaped = escaped.replace("\n", r"\n").replace("\r", r"\r")
     return f'"{escaped}"'

@@ -24,7 +24,10 @@ from quorate.operations.deploy.read.variables.interpolation import IDENTIFIER, I
 
 _FILE = "x-file"
 """The key under which a written model has its path."""
-_REFERENCE = re.compile(rf"\$(?:\$|\{{?({IDENTIFIER}))")
+_REFERENCE = re.compile(
+    rf"\$(?:\$"  # the escape $$, which captures an empty name
+    rf"|\{{?({IDENTIFIER}))"  # or $NAME or ${NAME
+)
 
 
 @dataclass
@@ -62,7 +65,7 @@ def read_usage(
     for name, service in (model.get("services") or {}).items():
         usage = Usage()
         usages[name] = usage
-        for file, written in _definitions(templates, name, set()):
+        for file, written in _definitions(templates, name, seen=set()):
             # Only the paths of an included or extended file are relative to that file.
             is_imported = bool(file) and Path(file) not in application.files
             base = Path(file) if is_imported else application.files[0]
@@ -97,7 +100,7 @@ def needed_names(model: Model, templates: Sequence[Model], values: Mapping[str, 
     """
     parts: list[object] = []
     for name in model.get("services") or ():
-        parts += [definition for _, definition in _definitions(templates, name, set())]
+        parts += [definition for _, definition in _definitions(templates, name, seen=set())]
     for template in templates:
         parts += [part for key, part in template.items() if key != "services" and not key.startswith("x-")]
     needed: set[str] = set()
@@ -110,7 +113,7 @@ def needed_names(model: Model, templates: Sequence[Model], values: Mapping[str, 
 
 
 def references(text: str) -> set[str]:
-    return set(_REFERENCE.findall(text)) - {""}
+    return set(_REFERENCE.findall(text)) - {""}  # Each $$ gives an empty name.
 
 
 def _strings(value: object) -> Iterator[str]:

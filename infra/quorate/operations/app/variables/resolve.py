@@ -134,6 +134,7 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
 def referenced_names(application: Application) -> set[str]:
     """Return the variables that the files substitute. A $ within a word is probably in a password."""
     text = "\n".join(document.text for document in Sources(application).documents).replace("$$", "")
+    # Match ${NAME anywhere, and $NAME only at the start of a word.
     return set(re.findall(r"(?:\$\{|(?<!\w)\$)(\w+)", text))
 
 
@@ -157,6 +158,7 @@ def _selectors(application: Application, written: list[Model]) -> frozenset[str]
 
 def _with_remedy(application: Application, message: str, values: Mapping[str, str]) -> str:
     if "required variable" in message:  # Compose stops at the first one.
+        # Match ${NAME? and ${NAME:?, unless a second $ escapes them.
         required = re.findall(r"(?<!\$)\$\{(\w+)(:?)\?", json.dumps(written_models(application)))
         # With a colon, as in ${NAME:?}, an empty value counts as missing.
         missing = {name for name, colon in required if name not in values or (colon and not values[name])}

@@ -6,12 +6,18 @@ import re
 from collections.abc import Mapping
 
 _SECRET_NAME = re.compile(r"AUTH|CRED|KEY|PASS|PRIVATE|PW|SALT|SECRET|SIGN|TOKEN")
+# The end of a name. The first group may follow anything, as in PGHOST; the rest must be whole words.
 _PLAIN_NAME = re.compile(
-    r"(NAME|USER|HOSTS?|PORT|DATABASE|DIR|PATH|(^|_)(ADAPTER|APP|BACKEND|CLIENT|CONNECTION|DB|DOMAIN"
+    r"(NAME|USER|HOSTS?|PORT|DATABASE|DIR|PATH"
+    r"|(^|_)(ADAPTER|APP|BACKEND|CLIENT|CONNECTION|DB|DOMAIN"
     r"|DRIVER|ENGINE|ENV|ENVIRONMENT|FOLDER|HOME|LANG|LEVEL|LOCALE|MODE|MODULE"
     r"|PROFILES|REGION|ROOT|TZ|VERSION|[GU]ID))$"
 )
-_PLAIN_WORD = re.compile(r"[A-Z]?[a-z]{0,15}[0-9]{0,2}|[A-Z]{1,8}|[0-9]{1,5}")
+_PLAIN_WORD = re.compile(
+    r"[A-Z]?[a-z]{0,15}[0-9]{0,2}"  # such as shop, Berlin or web01
+    r"|[A-Z]{1,8}"  # such as UTC
+    r"|[0-9]{1,5}"  # such as 5432
+)
 _COMMON = frozenset({"development", "false", "localhost", "none", "null", "production", "staging", "true"})
 
 

@@ -106,11 +106,14 @@ def check_variable(name: str, value: str = "") -> None:
             f"invalid variable name: expected up to {_LONGEST_NAME} letters, digits, underscores, dots and "
             "hyphens, starting with a letter or an underscore, such as DATABASE_URL"
         )
-    if re.search("[\0\ud800-\udfff]", value[: MAX_VALUE_BYTES + 1]):
+    prefix = value[: MAX_VALUE_BYTES + 1]  # This is enough to exceed the limit.
+    # Python represents bytes that are not UTF-8 as surrogates.
+    nul_or_surrogate = "[\0\ud800-\udfff]"
+    if re.search(nul_or_surrogate, prefix):
         raise UsageError(
             f"the value of {name} is not UTF-8 text without NUL. Encode it, for example as Base64"
         )
-    if len(_encode(value[: MAX_VALUE_BYTES + 1]).encode()) > MAX_VALUE_BYTES:
+    if len(_encode(prefix).encode()) > MAX_VALUE_BYTES:
         raise UsageError(
             f"the value of {name} exceeds {MAX_VALUE_BYTES} bytes, the limit of Parameter Store. Keep it in "
             "Secrets Manager, and mount it as a secret with the label quorate.source"
@@ -123,7 +126,7 @@ def _encode(value: str) -> str:
     is_ambiguous = value == _UNSET or value.startswith('"')
     if not is_refused and not is_ambiguous:
         return value
-    return json.dumps(value, ensure_ascii=False).replace("{", r"\u007b")
+    return json.dumps(value, ensure_ascii=False).replace("{", r"\u007b")  # JSON's escape for {.
 
 
 def _decode(text: str) -> str:

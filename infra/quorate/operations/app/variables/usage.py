@@ -25,8 +25,11 @@ from quorate.swarm.state.services import Raw
 LABEL_VARIABLES = "quorate.app.variables"
 _LABEL_MASKED = "quorate.app.masked"
 """Where values are: names of the environment, and START-END offsets into the entrypoint and command."""
-_TOKEN = re.compile(r"\b(?=[\w+-]{0,64}[0-9])[\w+-]{8,}")
-_CONVENTIONAL_NAME = re.compile(r"[A-Z]+(?:_[A-Z0-9]+)+")
+_TOKEN = re.compile(
+    r"\b(?=[\w+-]{0,64}[0-9])"  # a word that contains a digit
+    r"[\w+-]{8,}"  # and has at least 8 characters
+)
+_CONVENTIONAL_NAME = re.compile(r"[A-Z]+(?:_[A-Z0-9]+)+")  # such as DATABASE_URL
 
 
 def released_names(specs: Iterable[Raw]) -> set[str]:
@@ -171,12 +174,14 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
     )
 
     def finding(code: str, name: str, cause: str, remedy: str) -> Finding:
-        pattern = rf"\$\{{?{re.escape(name)}\b|^{re.escape(name)}$"
+        # $NAME, ${NAME with any ending, or the name alone.
+        any_use = rf"\$\{{?{re.escape(name)}\b|^{re.escape(name)}$"
+        # Only $NAME or ${NAME}.
         without_default = rf"\$({re.escape(name)}\b|\{{{re.escape(name)}\}})"
         place = (
             sources.search(without_default)
-            or sources.search(pattern)
-            or sources.search(r"^(\./)?\.env$")
+            or sources.search(any_use)
+            or sources.search(r"^(\./)?\.env$")  # .env or ./.env
             or ("", 0)
         )
         return Finding(code, stack, cause, remedy, *place)
