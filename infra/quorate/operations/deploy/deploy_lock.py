@@ -88,7 +88,8 @@ class DeployLock:
             engine.remove_config(config)
 
     def _find(self, engine: StackEngine) -> SwarmConfig | None:
-        return next(iter(engine.configs(LABEL_LOCK_OF, self._stack)), None)
+        configs = engine.configs(LABEL_LOCK_OF, self._stack)
+        return configs[0] if configs else None
 
 
 def this_user() -> str:

@@ -89,7 +89,7 @@ class StackDeploy:
     origin: Origin = field(default=Origin(), kw_only=True)
     migrate_for_images: bool = field(default=False, kw_only=True)
     mask: Callable[[str], str] = field(default=str, kw_only=True)
-    """Hides values in the errors of tasks."""
+    """Hides values in the errors of tasks. The default, `str`, hides nothing."""
     review: Callable[[], Mapping[str, str]] | None = field(default=None, kw_only=True)
     """A last test once all services have converged, which returns a reason for each that fails it.
 
@@ -283,7 +283,7 @@ class StackDeploy:
         """Read the lists that the planners and checks share, once the leader knows the state of each node."""
         with ExitStack() as held:
             for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
-                held.close()
+                held.close()  # Discard the previous round's snapshot.
                 held.enter_context(self.leader.snapshot(*others, *_SHARED_LISTS))
                 if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                     break

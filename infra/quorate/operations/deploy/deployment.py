@@ -140,7 +140,7 @@ class Deployment:
 
     def reject(self, reasons: Mapping[str, str]) -> None:
         """Count these services as failed, although their tasks are running."""
-        known = {name: ServiceProgress(name, "failed", 0, 0) for name in reasons}
+        known = {name: ServiceProgress(name, "failed", ready=0, wanted=0) for name in reasons}
         known |= {progress.service: progress for progress in self._rollout.services}
         self._rollout.services = [
             replace(progress, state="failed", reason=reasons[name]) if name in reasons else progress

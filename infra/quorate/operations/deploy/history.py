@@ -62,7 +62,8 @@ class DeploymentHistory:
             entries = self.ask(partial(read_log, stack=self.stack))
             last = entries[-1] if entries else None
             # The release of an application has already recorded what is serving.
-            converged = not self.content and _is_release(before, revisions, last, migrations)
+            is_application = bool(self.content)
+            converged = not is_application and _is_release(before, revisions, last, migrations)
             # If the deployment is interrupted, no other revision tells a rollback of a new migration.
             record = partial(
                 record_revision,
@@ -74,7 +75,7 @@ class DeploymentHistory:
             )
             self.ask(record)
             revisions = self.ask(partial(read_revisions, stack=self.stack))
-            self.former = former_revision(revisions, {})
+            self.former = former_revision(revisions, specs={})
         self.ask(partial(self.log, stage=Stage.STARTED))
 
     def record(

@@ -57,7 +57,7 @@ def require_converged(
     """Raise Failed unless all have converged. `where_to_look` takes a service and whether it migrates."""
     unconverged = [progress for progress in outcome.services if progress.state != "converged"]
     held = f"Not updated: {', '.join(outcome.not_updated)}. " if outcome.not_updated else ""
-    if not unconverged and held:
+    if not unconverged and outcome.not_updated:
         raise Failed(f"timed out after {timeout:g} s. {held}Run the command again, or increase --timeout")
     if not unconverged:
         return

@@ -30,6 +30,7 @@ class ProbeTerms:
     @property
     def argument(self) -> str:
         addresses = ",".join(sorted(self.strict))
+        # The outer commas keep an empty list a word of its own.
         return " ".join([_PREFIX, str(self.expires), f",{addresses},", *self.predecessors])
 
 

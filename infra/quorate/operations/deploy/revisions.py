@@ -95,7 +95,7 @@ def record_revision(
     `migrations` says which of the deployed services are migrations. Others remain what they were.
     """
     stored = _stored(engine, stack)
-    last = Revision(0, {}, {})
+    last = Revision(number=0, specs={}, fingerprints={})
     last_config = None
     if stored:
         last, last_config = stored[-1]

@@ -14,7 +14,7 @@ LABEL_FILE_COUNT = "quorate-file-replicas"
 
 def file_count(spec: Raw) -> int | None:
     """Return the count that a service was deployed with, or None if it is not replicated."""
-    service = SwarmService("", 0, spec)
+    service = SwarmService(id="", version=0, spec=spec)
     text = service.labels.get(LABEL_FILE_COUNT, "")
     if service.replicas is not None and re.fullmatch("[0-9]{1,9}", text):
         return int(text)
@@ -35,11 +35,11 @@ def keep_scaled_count(wanted: Raw, live: Raw) -> Raw:
     """Give the spec from a file or a revision the scaled count of `live`, unless the file's count differs."""
     scaled = any(LABEL_FILE_COUNT in (spec.get("Labels") or {}) for spec in (wanted, live))
     if scaled and file_count(wanted) == file_count(live):
-        return with_scaled_count(wanted, SwarmService("", 0, live).replicas)
+        return with_scaled_count(wanted, SwarmService(id="", version=0, spec=live).replicas)
     return wanted
 
 
 def as_released(spec: Raw) -> Raw:
     """Return a spec for comparison, without a scaled count, the restart counter and the probe's terms."""
     spec = {"TaskTemplate": {}, **with_scaled_count(spec, file_count(spec))}
-    return with_force_update(with_terms(spec, None), 0)
+    return with_force_update(with_terms(spec, terms=None), counter=0)

@@ -103,7 +103,7 @@ def _planned_tasks(
             name = names[task.service]
             planned[name].append((name, task.node))
     for name, spec in specs.items():
-        service = SwarmService("", 0, spec)
+        service = SwarmService(id="", version=0, spec=spec)
         count = service.replicas or 0
         if service.is_job:
             count = (spec["Mode"].get("ReplicatedJob") or {}).get("MaxConcurrent", 1)
@@ -140,7 +140,7 @@ def _subnets(network: NetworkUse) -> list[IPv4Network]:
 
 
 def _may_exit(spec: Raw) -> bool:
-    service = SwarmService("", 0, spec)
+    service = SwarmService(id="", version=0, spec=spec)
     return service.is_job or service.restart_condition != "any"
 
 

@@ -68,7 +68,7 @@ def data_paths(
 
     Replicated data is not safe to lose: a deployment stops every replica.
     """
-    service = SwarmService("", 0, specs[0])
+    service = SwarmService(id="", version=0, spec=specs[0])
     demands = read_service({"ID": service.name, "Spec": service.spec})
     pools = {node.labels.get(LABEL_POOL, "") for node in nodes if suits(node, demands)}
     patterns = {pool.pool: pool.disposable for pool in plan.pool_volumes} if plan else {}

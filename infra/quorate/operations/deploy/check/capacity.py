@@ -58,6 +58,7 @@ def check_capacity(
         for name, outcome in short.items()
         if services[name].replicas
     }
+    # The present nodes have no room for these tasks, so let the simulation use only new ones.
     full = replace(after, nodes=tuple(replace(node, active=False) for node in after.nodes))
     purchase = plan_purchase(Simulation.of(full), Counter(pending), offers, cover_zones=False)
     new_nodes = [
@@ -69,6 +70,7 @@ def check_capacity(
     problems = []
     for name, outcome in sorted(short.items()):
         service = services[name]
+        # `replicas` is None for a service that is not replicated.
         if service.replicas:
             missing = purchase.uncured[service.id]
         elif service.replicas is None and any(suits(node, service) for node in now.nodes):
@@ -96,15 +98,15 @@ def describe(outcome: PlacementOutcome) -> str:
 
 def _jobs(after: Occupancy, specs: Mapping[str, Raw]) -> Iterator[PlacementOutcome]:
     """A job needs capacity for only one task, because its tasks can run one after another."""
-    loads = list(loads_of(after, set()).values())
+    loads = list(loads_of(after, gone=set()).values())
     for service in after.services:
         spec = specs.get(service.name, {})
-        job = SwarmService("", 0, spec)
+        job = SwarmService(id="", version=0, spec=spec)
         if job.is_job:
             completions = spec["Mode"].get("ReplicatedJob", {}).get("TotalCompletions", 1)
             wanted = task_count(job) if schedule_of(job) else completions
             if not any(takes(load, service) for load in loads):
-                yield PlacementOutcome(service.name, wanted, 0, _reasons(loads, service))
+                yield PlacementOutcome(service.name, wanted, placed=0, reasons=_reasons(loads, service))
 
 
 def _overlap(
@@ -113,10 +115,10 @@ def _overlap(
     """Place the first task of a start-first update next to the old tasks, which then make way in turn."""
     old = [replace(service, replicas=new.replicas) for service in now.services if service.name == new.name]
     if new.replicas == 0 or not any(task.service == new.id for task in now.tasks):
-        return PlacementOutcome(new.name, 0, 0)
+        return PlacementOutcome(new.name, wanted=0, placed=0)
     others = [service for service in arriving if service.name != new.name]
     during, _ = with_services(now, [*old, *others], removed)
-    loads = list(loads_of(during, set()).values())
+    loads = list(loads_of(during, gone=set()).values())
     if new.replicas is None:
         loads = [load for load in loads if load.of_service[new.id] and suits(load.node, new)]
     wanted = len(loads) if new.replicas is None else 1

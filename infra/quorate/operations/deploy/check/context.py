@@ -98,7 +98,9 @@ class Context:
     @cached_property
     def services(self) -> list[SwarmService]:
         """The services as they will be written, sorted by name."""
-        return [SwarmService(name, 0, spec) for name, spec in sorted(self.specs.services.items())]
+        return [
+            SwarmService(name, version=0, spec=spec) for name, spec in sorted(self.specs.services.items())
+        ]
 
     @cached_property
     def displaced(self) -> set[str]:
@@ -119,7 +121,10 @@ class Context:
     @property
     def stopped(self) -> set[str]:
         """The existing services of which the deployment stops at least one task."""
-        counts = {name: SwarmService("", 0, spec).replicas or 0 for name, spec in self.plan.current.items()}
+        counts = {
+            name: SwarmService(id="", version=0, spec=spec).replicas or 0
+            for name, spec in self.plan.current.items()
+        }
         reduced = {
             service.name for service in self.services if (service.replicas or 0) < counts.get(service.name, 0)
         }
@@ -182,7 +187,7 @@ def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) ->
 def involves_roles(specs: Mapping[str, Raw]) -> bool:
     """Return whether a service asks for a role, or publishes the port that serves credentials."""
     return any(
-        requested_role(SwarmService("", 0, spec)) is not None
+        requested_role(SwarmService(id="", version=0, spec=spec)) is not None
         or f"{CREDENTIALS_PORT}/tcp" in published(spec.get("EndpointSpec"))
         for spec in specs.values()
     )
@@ -247,5 +252,7 @@ def _rejections(engine: StackEngine, specs: StackSpecs) -> Iterator[tuple[str, s
             raise error
         reason = re.sub(r"^rpc error: code = \w+ desc = ", "", error.said)
         # The engine quotes the variable's value, which may be secret.
-        template = r"variable \1 is an invalid Go template"
-        yield name, re.sub(r'(?s).*?expanding env "([^=]*)=.*', template, reason)
+        # Replace a whole message that contains `expanding env "NAME=VALUE"`, and keep only NAME.
+        with_value = r'(?s).*?expanding env "([^=]*)=.*'
+        without_value = r"variable \1 is an invalid Go template"
+        yield name, re.sub(with_value, without_value, reason)

@@ -18,7 +18,11 @@ from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import Raw, SwarmService
 
 _OWN_DIRECTORY = re.compile(r"\$\{?(PWD|HOME)\b")
-_HOST_ADDRESS = re.compile(r"(?P<address>\[.*\]|[^\[]*):[\d-]*:[\d-]+(/\w+)?")
+_HOST_ADDRESS = re.compile(
+    r"(?P<address>\[.*\]|[^\[]*)"  # an IPv6 address in brackets, or any other
+    r":[\d-]*"  # the published port or range, which may be empty
+    r":[\d-]+(/\w+)?"  # the target, such as 80 or 53/udp
+)
 """A port in the short form ADDRESS:PUBLISHED:TARGET, with an optional protocol."""
 _ALL_ADDRESSES = frozenset({"", "0.0.0.0", "[::]", "::"})  # noqa: S104
 _SUBPATH_API = (1, 45)

@@ -41,7 +41,7 @@ def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Finding]:
 def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> Iterator[Finding]:
     """Report the reservations of generic resources, such as GPUs, that no node can satisfy."""
     for name, spec in _with_tasks(specs):
-        reservations = SwarmService("", 0, spec).resources.get("Reservations") or {}
+        reservations = SwarmService(id="", version=0, spec=spec).resources.get("Reservations") or {}
         for resource in reservations.get("GenericResources") or ():
             wanted = resource.get("DiscreteResourceSpec") or {}
             kind = wanted.get("Kind", "")
@@ -59,13 +59,17 @@ def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> It
 
 def _with_tasks(specs: Mapping[str, Raw]) -> list[tuple[str, Raw]]:
     """Leave out services with zero replicas, which start no container."""
-    return [(name, spec) for name, spec in sorted(specs.items()) if SwarmService("", 0, spec).replicas != 0]
+    return [
+        (name, spec)
+        for name, spec in sorted(specs.items())
+        if SwarmService(id="", version=0, spec=spec).replicas != 0
+    ]
 
 
 def _sysctl_refusal(key: str, *, host_network: bool) -> tuple[str, str] | None:
     """Return the reason and the remedy, or None if the sysctl is allowed."""
-    if re.match(r"[^.]*/", key):
-        # As in sysctl.d(5), a name may use slashes as separators.
+    if re.match(r"[^.]*/", key):  # Its first separator is a slash.
+        # As in sysctl.d(5), a name may use slashes as separators. Swap its dots and slashes.
         key = key.translate(str.maketrans("./", "/."))
     remedy = "Remove it. A pool's `sysctls` does not allow it either"
     if key in ALLOWED_SYSCTLS:

@@ -17,11 +17,19 @@ from quorate.operations.deploy.stack_specs import FILE_KINDS, LABEL_SOURCE, cont
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
 
-MISSPELLED_PREFIX = re.compile(r"(?!quorate\.)(qu?o?rate|qourate|quorat|quorrate)[._-](scale|drain|volume)")
+MISSPELLED_PREFIX = re.compile(
+    r"(?!quorate\.)"  # not the correct prefix
+    r"(qu?o?rate|qourate|quorat|quorrate)[._-]"  # but one such as qorate. or quorate_
+    r"(scale|drain|volume)"
+)
 _KNOWN_KEYS = [value for name, value in vars(known_labels).items() if name.startswith("LABEL_")]
 _FAMILIES = {re.split(r"\W", key)[1] for key in _KNOWN_KEYS if key.startswith(LABEL_PREFIX)}
 """The first word after the prefix. Some of Quorate's own records, such as quorate-follows-pin, have none."""
-_PREFIXED_KEY = re.compile(r"(?:x-)?(?P<prefix>[a-z]{5,9})[._:/-](?P<rest>(?P<family>[a-z]+).*)")
+_PREFIXED_KEY = re.compile(
+    r"(?:x-)?(?P<prefix>[a-z]{5,9})[._:/-]"  # a word about as long as quorate, and a separator
+    r"(?P<rest>(?P<family>[a-z]+).*)"  # such as scale.max, whose family is scale
+)
+# The word quorate or a common misspelling, after any blanks or punctuation.
 _LIKE_QUORATE = re.compile(r"\W*(qu?o?rate|qourate|quorat|quorrate)", re.IGNORECASE)
 
 
@@ -52,7 +60,7 @@ def check_secret_labels(context: Context) -> Iterator[Finding]:
 
 
 def invalid_labels(name: str, spec: Raw) -> Iterator[Finding]:
-    service = SwarmService("", 0, with_container(spec, {"Labels": {}}))
+    service = SwarmService(id="", version=0, spec=with_container(spec, {"Labels": {}}))
     yield from (Finding("invalid-label", name, f"{name}: {error}") for error in label_errors(service))
     for key in sorted(service.labels):
         has_wrong_case = _is_quorate(key) and not key.startswith(LABEL_PREFIX)

@@ -73,7 +73,8 @@ def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw], first: Conta
     holders = port_holders(wanted, live)
     names = sorted(name for name in wanted if name in first)
     names += sorted(name for name in wanted if name not in first)
-    return list(TopologicalSorter({name: holders[name] for name in names}).static_order())
+    graph = {name: holders[name] for name in names}
+    return list(TopologicalSorter(graph).static_order())
 
 
 def port_holders(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> dict[str, list[str]]:

@@ -57,7 +57,14 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
         checked = _migrate_emptied_databases(checked, context)
     wanted = plan.specs.services
     removed = [*context.removed.values(), *plan.recreated]
-    prepared = Prepared(plan.specs, checked, (), removed, plan.replaced, port_holders(wanted, context.live))
+    prepared = Prepared(
+        plan.specs,
+        checked,
+        order=(),
+        removed=removed,
+        replaced=plan.replaced,
+        port_holders=port_holders(wanted, context.live),
+    )
     if prepared.blockers:
         return prepared
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
@@ -73,7 +80,7 @@ def _with_logins(request: DeployRequest, plan: StackPlan) -> StackSpecs:
     starting = {*plan.replaced, *plan.resumed, *plan.migrations}
     logins = dict(plan.specs.logins)
     for name, spec in plan.specs.services.items():
-        if name in starting or name not in plan.current or SwarmService(name, 0, spec).is_job:
+        if name in starting or name not in plan.current or SwarmService(name, version=0, spec=spec).is_job:
             image = container_of(spec).get("Image", "")
             logins[name] = request.readers.registry.login(image) or logins.get(name, "")
     return replace(plan.specs, logins=logins)

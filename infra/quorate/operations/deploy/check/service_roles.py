@@ -31,7 +31,7 @@ def role_findings(
     specs: Mapping[str, Raw], nodes: Sequence[NodeInfo], roles: Collection[str] | None
 ) -> Iterator[Finding]:
     """Check the services that ask for a role or publish its port. `roles` is None if it is unknown."""
-    services = [SwarmService("", 0, spec) for _, spec in sorted(specs.items())]
+    services = [SwarmService(id="", version=0, spec=spec) for _, spec in sorted(specs.items())]
     requested = ((service, rules.requested_role(service)) for service in services)
     requests = [(service, role) for service, role in requested if role is not None]
     port = f"{CREDENTIALS_PORT}/tcp"

@@ -29,7 +29,8 @@ def check_only_tasks(context: Context) -> Iterator[Finding]:
             continue
         order = (service.spec.get("UpdateConfig") or {}).get("Order")
         stops_first = service.name in context.plan.replaced and not order
-        if stops_first and len(running[service.name]) == 1 and service.replicas in {1, None}:
+        may_have_one_task = service.replicas == 1 or service.replicas is None  # None: it is global.
+        if stops_first and len(running[service.name]) == 1 and may_have_one_task:
             has_bind = any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
             has_host_port = "host" in published(service.spec.get("EndpointSpec")).values()
             if zonal_volumes(service.template) or has_bind or has_host_port:

@@ -24,6 +24,7 @@ from quorate.operations.deploy.stack_specs import (
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK
 
+# 1 to 64 characters, of which the first and the last are letters or digits.
 FILE_NAME = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9_.-]{0,62}[a-zA-Z0-9])?")
 LOCAL_DRIVERS = frozenset({"bridge", "host", "null", "macvlan", "ipvlan"})
 _MAX_NETWORK_NAME = 63

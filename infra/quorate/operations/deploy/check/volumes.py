@@ -134,7 +134,7 @@ def exclusive_volumes(spec: Raw) -> set[str]:
 def _is_exclusive(mount: Raw) -> bool:
     if volume_place(mount) is VolumePlace.ATTACHED:
         return True
-    return bool(local_mount(mount, "")) and not mount.get("ReadOnly")
+    return bool(local_mount(mount, service="")) and not mount.get("ReadOnly")
 
 
 def check_unusable_mounts(context: Context) -> Iterator[Finding]:
@@ -168,7 +168,7 @@ def _holds_data(mount: Raw, spec: Raw) -> bool:
 
 def _target_refusal(mount: Raw) -> tuple[str, str] | None:
     target = PurePosixPath(mount["Target"])
-    if target.is_absolute() and target.name:
+    if target.is_absolute() and target.name:  # The root directory has no name.
         return None
     return f"its target is {mount['Target']!r:.200}", "Use an absolute path other than /"
 

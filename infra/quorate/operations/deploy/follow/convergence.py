@@ -215,10 +215,12 @@ class Convergence:
         progress = []
         for name in self._names:
             if name in live:
-                progress.append(self._progress(stack, live[name], name in converged, now))
+                progress.append(self._progress(stack, live[name], stable=name in converged, now=now))
             else:
                 progress.append(
-                    ServiceProgress(name, "failed", 0, 0, reason="another client removed the service")
+                    ServiceProgress(
+                        name, "failed", ready=0, wanted=0, reason="another client removed the service"
+                    )
                 )
         return progress
 
@@ -241,7 +243,7 @@ class Convergence:
         if slots and service.name in self._migrations:
             return True  # A completed task cannot fail later.
         # A periodic service gets a new task after every run.
-        ready = frozenset(slots if is_periodic(service) else slots.values())
+        ready = frozenset(slots.keys() if is_periodic(service) else slots.values())
         if self._stable_tasks.get(service.id) != ready:
             self._stable_tasks[service.id] = ready
             self._stable_since[service.id] = now

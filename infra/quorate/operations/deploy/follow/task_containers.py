@@ -20,7 +20,7 @@ from quorate.swarm.state.services import Raw, ServiceTask
 from quorate.swarm.state.stacks import StackState
 
 _DEFAULT_RETRIES = 3
-_CLEAN_EXIT = task_error(ServiceTask("", "", state="complete"))
+_CLEAN_EXIT = task_error(ServiceTask(id="", service="", state="complete"))
 _KILLED = f"task: non-zero exit (137): dockerexec: {UNHEALTHY}"
 _HEALTH_STOP = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
 

@@ -22,7 +22,7 @@ def spec_problems(service: SwarmService) -> Iterator[Finding]:
     name = service.name
     mounts = durable_mounts(service.template)
     for mount in mounts:
-        if not VOLUME_NAME.fullmatch(mount.volume_name(name, 1)):
+        if not VOLUME_NAME.fullmatch(mount.volume_name(name, slot=1)):
             message = (
                 f"{name} has an invalid durable volume name {mount.source!r:.80}: expected 2 to 255 letters, "
                 "digits, -, _ and ., and no templates but {{.Task.Slot}} and {{.Service.Name}}"
@@ -33,7 +33,7 @@ def spec_problems(service: SwarmService) -> Iterator[Finding]:
         except ValueError as error:
             yield Finding("volume-options", name, f"volume {mount.source:.80} of {name}: {error}")
     shared = next((mount.source for mount in mounts if not mount.per_slot), None)
-    names = [mount.volume_name(name, 1) for mount in mounts]
+    names = [mount.volume_name(name, slot=1) for mount in mounts]
     repeated = next((volume for volume in names if names.count(volume) > 1), None)
     job = (service.spec.get("Mode") or {}).get("ReplicatedJob")
     concurrent = min(job.get("MaxConcurrent", 1), task_count(service)) if job else 1
@@ -55,6 +55,7 @@ def spec_problems(service: SwarmService) -> Iterator[Finding]:
             shared is not None and (service.replicas or 0) > 1,
             "replicas",
             f"its {service.replicas} replicas would share {shared}",
+            # The quadruple braces print as {{.Task.Slot}}.
             f"Set `replicas: 1`, or give each replica its own volume "
             f"with `name: '{shared}-{{{{.Task.Slot}}}}'`",
         ),
@@ -144,7 +145,7 @@ def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Itera
 
 def data_problems(known: KnownData, service: SwarmService) -> Iterator[Finding]:
     """Refuse a volume that a command is changing, or whose blank replacement would hide existing data."""
-    registry = known.registry or VolumeRegistry(0)
+    registry = known.registry or VolumeRegistry(revision=0)
     operation = registry.operation
     durable = known.durable_names(service)
     if operation and not operation.finished:

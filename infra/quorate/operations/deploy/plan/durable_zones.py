@@ -60,7 +60,9 @@ def plan_volumes(
 ) -> StackVolumes:
     """Check `specs`, which have no added constraints, and choose their zones. `before` is the stack now."""
     ids = {service.name: service.id for service in before.services}
-    arriving = [SwarmService(ids.get(name, name), 0, spec) for name, spec in sorted(specs.items())]
+    arriving = [
+        SwarmService(ids.get(name, name), version=0, spec=spec) for name, spec in sorted(specs.items())
+    ]
     durable = [service for service in arriving if durable_mounts(service.template)]
     if facts.plan is not None and facts.plan.durable_volumes is None:
         advice = "Set `durableVolumes: true`, then run `pulumi up` and `quorate cluster upgrade`"
@@ -82,7 +84,11 @@ def plan_volumes(
     result.findings += (problem for service in arriving for problem in data_problems(known, service))
     if durable and not result.findings:
         planner = _Planner(known, facts.plan, engine.occupancy(), result, rollback)
-        unplaced = [service for service in durable if planner.use_known_zone(service)]
+        unplaced = []
+        for service in durable:
+            needs_zone = planner.use_known_zone(service)
+            if needs_zone:
+                unplaced.append(service)
         planner.choose_zones(unplaced, durable, removed)
     return result
 
@@ -147,7 +153,7 @@ class _Planner:
                 f"volume {name} cannot shrink from {size} to {options.size} GiB",
                 f"Set `size: {size}`",
             )
-        if options.zone not in {"", volume.zone}:
+        if options.zone and options.zone != volume.zone:
             report(
                 "volume-keeps-settings",
                 f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume",

@@ -49,7 +49,7 @@ def plan_followed_pins(
 ) -> FollowedPins:
     """Choose the home that each job and migration follows. `specs` already have their own pins."""
     result = FollowedPins()
-    services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.items())]
+    services = [SwarmService(name, version=0, spec=spec) for name, spec in sorted(specs.items())]
     work = [
         service
         for service in services

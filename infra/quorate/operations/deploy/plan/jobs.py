@@ -50,7 +50,7 @@ class JobPlan:
 
 def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rollback: bool) -> JobPlan:
     """Drop the jobs' reservations, and recreate each job whose earlier runs still hold some."""
-    arriving = (SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items()))
+    arriving = (SwarmService(name, version=0, spec=spec) for name, spec in sorted(specs.services.items()))
     jobs = [service for service in arriving if service.is_job]
     # The runs of a scheduled job are not in job mode, so neither defect applies to them.
     unscheduled = [job.name for job in jobs if not schedule_of(job)]
@@ -99,7 +99,7 @@ def protect_jobs(specs: StackSpecs, before: StackState, *, rollback: bool) -> St
     current = before.specs
     protected = {}
     for name, spec in specs.services.items():
-        if not SwarmService(name, 0, spec).is_job:
+        if not SwarmService(name, version=0, spec=spec).is_job:
             continue
         if rollback and by_path(spec) == by_path(current.get(name, {})):
             continue

@@ -16,7 +16,7 @@ from quorate.operations.deploy.read.dependencies import Dependencies
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.state.durable_mounts import durable_mounts, volume_names
 from quorate.swarm.state.migrations import LABEL_MIGRATION, is_migration
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState
 from quorate.swarm.state.volumes import local_mount
 
@@ -56,7 +56,7 @@ def database_volumes(
     """Return the writable volumes and host paths of a migration's `database_services` by name."""
     volumes = {}
     for other in sorted(database_services(name, dependencies) & specs.keys()):
-        service = SwarmService(other, 0, specs[other])
+        service = SwarmService(other, version=0, spec=specs[other])
         durable = durable_mounts(service.template)
         for source in _writable(service.spec).keys() - {mount.source for mount in durable}:
             volumes[source] = VolumeCopy(_node_of(source, state))
@@ -67,8 +67,9 @@ def database_volumes(
                 volumes[source] = VolumeCopy(volume.volume_id, durable=True, active_since=active_since)
             else:
                 # A service that is about to start gets a blank volume.
-                starts = service.replicas != 0 and not _times(other, "running", state)
-                volumes[source] = VolumeCopy(durable=True, deleted=registry is not None and starts)
+                will_start = service.replicas != 0 and not _tasks_in_state(other, "running", state)
+                is_known_absent = registry is not None
+                volumes[source] = VolumeCopy(durable=True, deleted=is_known_absent and will_start)
     return volumes
 
 
@@ -90,7 +91,8 @@ def volume_change(
     migration: str, record: Mapping[str, str], volumes: Mapping[str, VolumeCopy], state: StackState
 ) -> str:
     """Return how a volume differs from a completed migration's record, or an empty string."""
-    completed = max(_times(migration, "complete", state), default=math.inf)
+    runs = _tasks_in_state(migration, "complete", state)
+    completed_at = max((task.changed for task in runs), default=math.inf)
     for name, copy in sorted(volumes.items()):
         if name not in record:
             return f"it has not run on volume {name}"
@@ -98,21 +100,21 @@ def volume_change(
             return f"volume {name} was deleted"
         if not copy.id:
             continue
-        is_other_copy = copy.id != record[name]
-        if not record[name]:
+        if recorded_id := record[name]:
+            is_other_copy = copy.id != recorded_id
+        else:
             # The same deployment created the volume, or could not read the registry.
-            is_other_copy = copy.active_since > completed
+            is_other_copy = copy.active_since > completed_at
         if is_other_copy:
             change = "was replaced or restored" if copy.durable else "is on another node"
             return f"volume {name} {change}"
     return ""
 
 
-def _times(name: str, task_state: str, state: StackState) -> list[float]:
-    """Return when each task of a service that is in `task_state` has reached it."""
+def _tasks_in_state(name: str, task_state: str, state: StackState) -> list[ServiceTask]:
     for service in state.services:
         if service.name == name:
-            return [task.changed for task in state.tasks_of(service) if task.state == task_state]
+            return [task for task in state.tasks_of(service) if task.state == task_state]
     return []
 
 
@@ -122,7 +124,7 @@ def _writable(spec: Raw) -> dict[str, Raw]:
     return {
         mount["Source"]: mount
         for mount in writable
-        if mount.get("Type") == "volume" or local_mount(mount, "")
+        if mount.get("Type") == "volume" or local_mount(mount, service="")
     }
 
 

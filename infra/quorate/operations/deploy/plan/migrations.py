@@ -39,7 +39,11 @@ from quorate.swarm.state.stacks import StackState, by_path
 
 _FAILED = "its last run did not succeed"
 _OWN_LABELS = frozenset({LABEL_MIGRATION, LABEL_WITHDRAWN})
-_WITHDRAWAL = re.compile(rf"replicas 0 |Mode\.ReplicatedJob\.|Labels\.{LABEL_WITHDRAWN},")
+_WITHDRAWAL = re.compile(
+    rf"replicas 0 "  # as in `replicas 0 -> 1`
+    rf"|Mode\.ReplicatedJob\."  # a job's counts
+    rf"|Labels\.{LABEL_WITHDRAWN},"  # the label that marks it
+)
 """The differences from the last revision that a withdrawal causes."""
 
 
@@ -87,7 +91,9 @@ def plan_stack_migrations(
     awaited = migrations_of(request.dependencies).keys()
     # With Swarm's default restart policy, a former migration would run forever.
     former = (known_migrations(before, revisions) & specs.services.keys()) - awaited
-    former = {name for name in former if _may_run_once(SwarmService(name, 0, specs.services[name]))}
+    former = {
+        name for name in former if _may_run_once(SwarmService(name, version=0, spec=specs.services[name]))
+    }
     names = {*awaited, *former}
     findings = [
         Finding(
@@ -165,7 +171,7 @@ def plan_migrations(
     existing = {service.name: service for service in before.services}
     current = before.specs
     for name in sorted(names):
-        wanted = SwarmService(name, 0, _run_once(specs.services[name]))
+        wanted = SwarmService(name, version=0, spec=_run_once(specs.services[name]))
         services[name] = wanted.spec
         problems += _problems(wanted)
         if (live := existing.get(name)) is None:
@@ -238,7 +244,7 @@ def _run_once(spec: Raw) -> Raw:
         policy["MaxAttempts"] = policy.get("MaxAttempts") or default_restarts
         policy.pop("Window", None)
     spec = {**spec, "TaskTemplate": run_to_completion({**spec["TaskTemplate"], "RestartPolicy": policy})}
-    if SwarmService("", 0, spec).is_job:
+    if SwarmService(id="", version=0, spec=spec).is_job:
         return spec
     return {
         **spec,

@@ -63,12 +63,16 @@ def plan_pins(
 ) -> StackPins:
     """Return the pins for the unpinned `specs`. `before` is the stack's current state."""
     nodes = engine.nodes()
-    arriving = (SwarmService(name, 0, spec) for name, spec in sorted(specs.items()))
+    arriving = (SwarmService(name, version=0, spec=spec) for name, spec in sorted(specs.items()))
     services = [service for service in unpinned(arriving, pinning.plan, nodes) if data_mounts(service)]
     if not services:
         return StackPins()
     planner = _Planner(pinning, HomeStore(engine, LABEL_INSTANCE).load(), nodes, before, networks)
-    homeless = [service for service in services if planner.pin_to_existing_data(service)]
+    homeless = []
+    for service in services:
+        needs_node = planner.pin_to_existing_data(service)
+        if needs_node:
+            homeless.append(service)
     if homeless:
         planner.pin_to_free_nodes(homeless, services, engine.occupancy())
     return planner.result
@@ -163,7 +167,7 @@ class _Planner:
         for service in homeless:
             partners[service.name] = [other.name for other in services if _share_a_volume(other, service)]
         # The most constrained service chooses a node, and those that share its volumes follow it at once.
-        waiting = sorted(homeless, key=lambda service: -len(constraints_of(service.spec)))
+        waiting = sorted(homeless, key=lambda service: len(constraints_of(service.spec)), reverse=True)
         while waiting:
             followers = (other for other in waiting if pins.keys() & partners[other.name])
             service = next(followers, waiting[0])

@@ -199,10 +199,12 @@ def _with_reference_changes(change: ServiceChange, wanted: Raw, spec: Raw | None
 
 def replaces_tasks(wanted: Raw, live: Raw, networks: Mapping[str, Raw]) -> bool:
     """Return whether an update replaces all tasks. Ignores the defaults and IDs that the engine fills in."""
+    # A spec refers to a network by its ID or by its name.
     names = {raw["Id"]: name for name, raw in networks.items()} | {name: name for name in networks}
 
     def settings(spec: Raw) -> object:
-        template = with_references(spec, "ID", lambda *_: "")["TaskTemplate"]
+        without_ids = with_references(spec, "ID", lambda _kind, _name: "")
+        template = without_ids["TaskTemplate"]
         attached = []
         for network in template.get("Networks") or ():
             target = network["Target"]

@@ -38,7 +38,7 @@ def plan_probe(
         if is_ready or live.replicas == 0 or not retries_release:
             return spec
     if not rules.requires_response:
-        return with_terms(spec, None)
+        return with_terms(spec, terms=None)
     predecessors = tuple(_predecessors(spec, live, before)[:_MAX_PREDECESSORS])
     expires = int(now) + RESPONSE_REQUIRED_SECONDS
     return with_terms(spec, ProbeTerms(expires, frozenset(rules.strict_addresses), predecessors))
@@ -47,7 +47,7 @@ def plan_probe(
 def _as_serving(spec: Raw, live: SwarmService, before: StackState, networks: Mapping[str, Raw]) -> Raw | None:
     """If every slot still has a task of the restored release, return the spec with which Swarm keeps them."""
     tasks = [task for task in before.serving_tasks(live) if task.id in before.outdated]
-    wanted = SwarmService("", 0, spec).replicas or service_state(live, before.tasks).desired
+    wanted = SwarmService(id="", version=0, spec=spec).replicas or service_state(live, before.tasks).desired
     if not tasks or len(tasks) < wanted:
         return None
     serving = [{**spec, "TaskTemplate": task.template} for task in tasks]

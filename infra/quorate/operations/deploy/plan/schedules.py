@@ -41,7 +41,7 @@ class SchedulePlan:
 
 def has_schedules(specs: StackSpecs) -> bool:
     """Return whether any service has a schedule or a timeout, which the leader has to read."""
-    services = (SwarmService(name, 0, spec) for name, spec in specs.services.items())
+    services = (SwarmService(name, version=0, spec=spec) for name, spec in specs.services.items())
     return any(times_of(service) or timeout_of(service) for service in services)
 
 
@@ -50,7 +50,7 @@ def plan_schedules(engine: StackEngine, specs: StackSpecs, report: Report | None
 
     `report` is the leader's, and matters only if the stack has schedules.
     """
-    services = [SwarmService(name, 0, spec) for name, spec in sorted(specs.services.items())]
+    services = [SwarmService(name, version=0, spec=spec) for name, spec in sorted(specs.services.items())]
     scheduled = {}
     for service in services:
         if schedule := schedule_of(service):

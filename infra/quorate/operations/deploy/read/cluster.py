@@ -110,7 +110,8 @@ def read_volume_facts(table: RequestTable) -> VolumeFacts:
             return VolumeFacts()
         if plan.durable_volumes is not None:
             with suppress(Unknown):
-                registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
+                stored = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
+                registry = stored or VolumeRegistry(revision=0)
         inventories = table.read_item(INVENTORY_ITEM, decode)
     return VolumeFacts(plan, registry, inventories)
 

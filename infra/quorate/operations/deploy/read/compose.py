@@ -36,7 +36,9 @@ NO_ENGINE = "unix:///dev/null"
 REPRODUCE = "Reproduce the error with `docker stack config --compose-file FILE`"
 _MAX_ERROR_CHARACTERS = 600
 _QUOTED_VALUE = re.compile(
-    r'(invalid interpolation format for .*?): "(?!required variable )(?:\\.|[^"\\])*+"'
+    r"(invalid interpolation format for .*?)"  # the part of the message to keep
+    r': "(?!required variable )'  # the opening quote, unless the text names a missing variable
+    r'(?:\\.|[^"\\])*+"'  # the value, with backslash escapes, and the closing quote
 )
 """The CLI quotes a value with a stray $, which is often a password."""
 
@@ -59,7 +61,7 @@ def check_files(files: Sequence[str]) -> None:
                 f"{name!r:.200} is not a file. Specify a Compose file; pipes are not supported because it "
                 "is read twice"
             )
-        read_limited(name)
+        read_limited(name)  # It raises if the file is unreadable or too large.
 
 
 def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = None) -> str | None:
@@ -69,7 +71,9 @@ def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = Non
     """
     check_files(files)
     with _cli_input(files) as source:
-        code, stdout, stderr = _run(NO_ENGINE, ["config"], source, lambda: None, variables)
+        code, stdout, stderr = _run(
+            NO_ENGINE, ["config"], source, meanwhile=lambda: None, variables=variables
+        )
     if code == 0:
         return stdout
     # A CLI without this subcommand treats the option as one of `docker stack`.
@@ -129,12 +133,13 @@ def _cli_input(files: Sequence[str]) -> Iterator[_Input]:
             copy.write_bytes(text.encode())
         # Paths in all files are relative to the first one, or to the working directory if that one is `-`.
         with copies[0].open("rb") as first:
-            yield _Input(["-", *map(str, copies[1:])], first, Path(files[0]).parent)
+            yield _Input(["-", *map(str, copies[1:])], stdin=first, directory=Path(files[0]).parent)
 
 
 def _file_options(files: Sequence[str]) -> list[str]:
     """Quote each filename as a CSV field, because the CLI splits this option at commas."""
-    return ['--compose-file="{}"'.format(name.replace('"', '""')) for name in files]
+    escaped = (name.replace('"', '""') for name in files)
+    return [f'--compose-file="{name}"' for name in escaped]
 
 
 def _run(
@@ -144,16 +149,14 @@ def _run(
     meanwhile: Callable[[], None],
     variables: Mapping[str, str] | None = None,
 ) -> tuple[int, str, str]:
-    # The CLI reads its environment as UTF-8, whatever the locale.
-    given = {
-        key: os.fsdecode(value.encode(errors="surrogateescape")) for key, value in (variables or {}).items()
-    }
+    given = {key: _passed_as_utf8(value) for key, value in (variables or {}).items()}
     merged = {**given, **os.environ}  # As in Docker Compose, the shell overrides env files.
     environment = {
         key: value
         for key, value in merged.items()
         if key not in ENGINE_VARIABLES and given.get(key) != HIDDEN
     }
+    # The CLI may run in another directory, where relative paths would mean something else.
     if source.directory and environment.get("DOCKER_CONFIG"):
         environment["DOCKER_CONFIG"] = str(Path(environment["DOCKER_CONFIG"]).absolute())
     docker = shutil.which("docker")
@@ -179,6 +182,16 @@ def _run(
                     return process.returncode, stdout, stderr
         finally:
             process.kill()
+
+
+def _passed_as_utf8(value: str) -> str:
+    """Return the string that reaches the CLI as UTF-8, which it expects whatever the locale.
+
+    `subprocess` encodes the environment with `os.fsencode`, which depends on the locale. Applying its inverse
+    first preserves the bytes.
+    """
+    utf8 = value.encode("utf-8", errors="surrogateescape")
+    return os.fsdecode(utf8)
 
 
 def _one_line(text: str) -> str:

@@ -71,7 +71,7 @@ def _assignments(name: str, on_difference: OnDifference) -> Iterator[Statement]:
             name, 1, Explanation("a carriage return ends a line, unlike in Docker Compose", "Use line feeds")
         )
     for statement in statements(text):
-        key = re.sub("^'(.+)'$", r"\1", statement.key)
+        key = re.sub("^'(.+)'$", r"\1", statement.key)  # 'NAME' becomes NAME.
         if not statement.is_valid or statement.separator == ":" or not NAME.fullmatch(key):
             raise UsageError(
                 f"invalid {_place(name, statement.line)}: expected NAME=VALUE, with matching quotes if the "
@@ -124,6 +124,7 @@ def _expand(statement: Statement, expander: Expander) -> str:
             return escape[0]
         return f"\\{escape[0]}"
 
+    # Each NUL stands for an escaped dollar sign, which a brace may follow.
     kept = re.sub("\0(?P<brace>{?)", restore_backslash, value)
     if kept != value:
         expander.warnings.append(

@@ -15,10 +15,20 @@ from quorate.operations.deploy.read.variables.env_syntax import NAME
 from quorate.operations.deploy.read.variables.interpolation import IDENTIFIER, MAX_DEPTH, InvalidValue
 
 _DOLLAR = re.compile(
-    rf"\$\$|\$(?P<bare>{IDENTIFIER})|\$\{{(?:(?P<name>{IDENTIFIER})(?P<operator>:?[-+?]|(?=\}})))?"
+    rf"\$\$"  # $$
+    rf"|\$(?P<bare>{IDENTIFIER})"  # or $NAME
+    rf"|\$\{{"  # or ${, which is invalid without the next two parts
+    rf"(?:(?P<name>{IDENTIFIER})"
+    rf"(?P<operator>:?[-+?]|(?=\}})))?"  # an operator such as :-, or none before the closing brace
 )
-_WHOLE_NAME = re.compile(rf"\$\{{(?P<name>{NAME.pattern})(?P<operator>:-|(?=\}}))")
-_ESCAPES = re.compile(r"(?P<dollars>(?:\$\$)+)(?P<opening>\$?\{)?")
+_WHOLE_NAME = re.compile(
+    rf"\$\{{(?P<name>{NAME.pattern})"  # ${ and a name that may contain - and .
+    rf"(?P<operator>:-|(?=\}}))"  # then :-, or no operator before the closing brace
+)
+_ESCAPES = re.compile(
+    r"(?P<dollars>(?:\$\$)+)"  # one or more $$
+    r"(?P<opening>\$?\{)?"  # and an optional { or ${
+)
 _BRACE = re.compile(r"[{}\n]")
 
 

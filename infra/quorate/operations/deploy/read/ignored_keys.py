@@ -41,7 +41,10 @@ SERVICE_KEYS = HIDDEN_KEYS | {*_SETTINGS, "build", "container_name", "expose", "
 _CHECKED_ELSEWHERE = frozenset({"expose", "restart"})
 """`expose` changes nothing in Docker Compose either, and the Docker CLI converts most values of `restart`."""
 _MERGE_TAGS = ("!reset", "!override")
-_LOG_LINE = re.compile(r'time="[^"]*" level=\w+ msg="(?P<quoted>.*)"|WARN\[\d+\] *(?P<plain>.*)')
+_LOG_LINE = re.compile(
+    r'time="[^"]*" level=\w+ msg="(?P<quoted>.*)"'  # time="..." level=warning msg="TEXT"
+    r"|WARN\[\d+\] *(?P<plain>.*)"  # or WARN[0000] TEXT
+)
 _FAILED_LOOKUP = re.compile(
     r"image \S+ could not be accessed on a registry|its digest\. Each node"
     r"|possibly leading to|versions of the image"
@@ -60,7 +63,8 @@ def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: b
         name = entries(document.root).get("name")
         if name is not None and scalar(name) != stack:
             cause = f"Swarm ignores the top-level name, and the stack is named {stack}"
-            yield Finding("ignored-key", stack, cause, "", *locate([document], "name"))
+            file, line = locate([document], "name")
+            yield Finding("ignored-key", stack, cause, file=file, line=line)
         for secret, node in document.section("secrets").items():
             external = entries(node).get("external")
             if LABEL_SOURCE in label_keys(node) and external is not None and scalar(external) != "false":
@@ -78,9 +82,8 @@ def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: b
     for service, keys in sorted(harmless.items()):
         if keys:
             cause = f"{stack}_{service}: Swarm ignores {', '.join(sorted(keys))}"
-            yield Finding(
-                "ignored-key", f"{stack}_{service}", cause, "", *locate(documents, "services", service)
-            )
+            file, line = locate(documents, "services", service)
+            yield Finding("ignored-key", f"{stack}_{service}", cause, file=file, line=line)
 
 
 def cli_findings(stack: str, lines: Iterable[str], *, inspected: bool) -> Iterator[Finding]:

@@ -15,6 +15,7 @@ from quorate.operations.deploy.deploy_lock import this_user
 from quorate.operations.deploy.revisions import Origin
 
 _GIT_SECONDS = 10.0
+# With every tag excluded, Git prints the full commit ID, and appends -dirty for uncommitted changes.
 _DESCRIBE = ("--no-optional-locks", "describe", "--always", "--dirty", "--abbrev=64", "--exclude=*")
 _COMMIT = re.compile(r"[0-9a-f]{7,64}(-dirty)?")
 _CI_VARIABLES = ("GITHUB_SHA", "CI_COMMIT_SHA")

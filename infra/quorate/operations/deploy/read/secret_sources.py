@@ -22,12 +22,21 @@ from quorate.operations.deploy.stack_specs import LABEL_SOURCE, StackSpecs
 from quorate.operations.masking import SecretMask
 from quorate.swarm.state.services import Raw
 
-_SOURCE = re.compile(r"(ssm|secretsmanager):([\w/+=.@:!-]{1,2048})(?:#(.+))?", re.ASCII)
+_SOURCE = re.compile(
+    r"(ssm|secretsmanager):"  # the service
+    r"([\w/+=.@:!-]{1,2048})"  # a name or ARN
+    r"(?:#(.+))?",  # an optional #KEY
+    re.ASCII,
+)
 _ECS_SELECTOR = re.compile(
-    r"secretsmanager:(?P<name>arn:(?:[^:]*:){5}[^:#]+|(?!arn:)[^:#]+)"
-    r":(?P<key>[^:#]*)(?::(?P<stage>[^:#]*)(?::(?P<version>[^:#]*))?)?"
+    r"secretsmanager:(?P<name>arn:(?:[^:]*:){5}[^:#]+"  # an ARN, which has six colons
+    r"|(?!arn:)[^:#]+)"  # or a plain name
+    r":(?P<key>[^:#]*)"
+    r"(?::(?P<stage>[^:#]*)"  # optional
+    r"(?::(?P<version>[^:#]*))?)?"  # optional, after a stage
 )
 """NAME:KEY:STAGE:VERSION, as in an ECS task definition. Empty fields select the defaults."""
+# Captures eu-west-1 in arn:aws:ssm:eu-west-1:...
 _ARN_REGION = re.compile(r"arn:[\w-]+:\w+:([a-z]+(?:-[a-z0-9]+)+):")
 _ACTIONS = {"ssm": "ssm:GetParameter", "secretsmanager": "secretsmanager:GetSecretValue"}
 _MISSING = frozenset({"ParameterNotFound", "ParameterVersionNotFound", "ResourceNotFoundException"})
@@ -161,7 +170,7 @@ def _parse_source(label: str) -> SecretSource | None:
     selector = _ECS_SELECTOR.fullmatch(label)
     if not selector or not _SOURCE.fullmatch(f"secretsmanager:{selector['name']}"):
         return None
-    name, key, stage, version = selector.groups("")
+    name, key, stage, version = selector.groups(default="")
     if version and len(version) not in _VERSION_LENGTHS:
         return None
     return SecretSource("secretsmanager", name, key or None, stage, version)

@@ -82,7 +82,7 @@ def with_role_variables(specs: StackSpecs) -> StackSpecs:
 
 
 def _with_role(spec: Raw) -> Raw:
-    service = SwarmService("", 0, spec)
+    service = SwarmService(id="", version=0, spec=spec)
     role = service.labels.get(LABEL_AWS_ROLE, "")
     environment = environment_of(service)
     if not ROLE_NAME.fullmatch(role):

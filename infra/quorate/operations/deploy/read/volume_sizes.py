@@ -9,6 +9,7 @@ from quorate.contract.volume_options import DRIVER
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 from quorate.swarm.state.services import Raw
 
+# For example, 20g, 20 GB or 1TiB.
 _SIZE = re.compile(r"(?P<number>[0-9]{1,9}) ?(?P<unit>[gt])i?b?", re.IGNORECASE | re.ASCII)
 """Units are binary, as for every other size in a Compose file."""
 _GIB_PER_UNIT = {"g": 1, "t": 1024}

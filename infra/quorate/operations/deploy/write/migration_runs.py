@@ -41,7 +41,7 @@ def withdraw_stalled(engine: StackEngine, stack: str, names: Collection[str]) ->
         service for service in state.services if service.name in names and is_stalled(service, state.tasks)
     ]
     for service in stalled:
-        engine.write_service(service, withdrawn_spec(service), "")
+        engine.write_service(service, withdrawn_spec(service), login="")
     return [service.name for service in stalled]
 
 
@@ -74,7 +74,8 @@ class MigrationRuns:
             if not reason:
                 return None
             self.say(name, f"running it again, because {reason}")
-        if live and (self._retries[name] or not live.is_job):
+        is_retry = self._retries[name] > 0
+        if live and (is_retry or not live.is_job):
             # Swarm replaces only a task whose template differs, and the old one must not count as the result.
             spec = with_force_update(spec, live.template.get("ForceUpdate", 0) + 1)
         self._started.add(name)
@@ -112,7 +113,7 @@ class MigrationRuns:
         """Return the last output of a migration's failed task, or else of its running ones."""
         name = progress.service
         if name not in self._logs:
-            self._logs[name] = None
+            self._logs[name] = None  # If the read fails, it is not repeated.
             live = _find(state, name)
             tasks = state.tasks_of(live) if live else []
             failed = [task for task in tasks if progress.task and task.id == progress.task.id]

@@ -83,7 +83,9 @@ class Rollout:
         # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
         fitting = set(prepared.order) - {outcome.service for outcome in prepared.preview.unplaced}
         awaiting_nodes = fitting if prepared.preview.growth else ()
-        self._convergence = Convergence((), before, before, awaiting_nodes, migration_names)
+        self._convergence = Convergence(
+            names=(), before=before, written=before, awaiting_nodes=awaiting_nodes, migrations=migration_names
+        )
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
         self._polled = -math.inf
@@ -237,7 +239,7 @@ class Rollout:
     def _track(self, written: Sequence[str]) -> None:
         self._read_stack()
         self._convergence.add(written, self.state)
-        self._polled = -math.inf
+        self._polled = -math.inf  # The next poll must be a full one.
 
     def _run_migration(self, planned: Raw) -> None:
         name = planned["Name"]
@@ -265,7 +267,7 @@ class Rollout:
             is_verified = keeps_tasks and name in rules.verified
             may_skip = is_verified and is_same and not login
             if live and may_skip and is_steady(live, self.state, time.time()):
-                self._convergence.watch(name, 0)
+                self._convergence.watch(name, seconds=0)
                 return
             self._single_runs.inspected.add(name)
             longer = 0 if is_verified else rules.watch_seconds.get(name, 0)
@@ -274,6 +276,7 @@ class Rollout:
             if (seconds := rules.first_runs.get(name)) is not None:
                 if live and keeps_tasks and (is_done(live) or clean_exit(live, self.state.tasks)):
                     return
+                # With 0 seconds, the steward may never decide the first run.
                 until = time.time() + seconds if seconds else 0
                 spec = undecided_spec(spec, until)
         if live and risks_adoption(spec, live, self.state, networks):

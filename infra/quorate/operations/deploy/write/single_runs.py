@@ -22,7 +22,8 @@ from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw, Ser
 from quorate.swarm.state.stacks import StackState
 
 STALE_NETWORK = re.compile(
-    r"^invalid config for network |^(starting container failed: .*)?network \S+ not found"
+    r"^invalid config for network "
+    r"|^(starting container failed: .*)?network \S+ not found"  # with or without that prefix
 )
 """Errors of a task that never started, because its node still had an earlier network of the same name."""
 _START_RETRIES = 3
@@ -82,13 +83,13 @@ class SingleRuns:
         is_first_run = is_undecided(live) and name in self.rules.first_runs
         if is_done(live):
             return ServiceProgress(
-                name, "converged", 1, 1, reason="it has exited with 0, and is not restarted"
+                name, "converged", ready=1, wanted=1, reason="it has exited with 0, and is not restarted"
             )
         if (is_first_run or name in self.rules.repeating) and self._has_exited(live, state):
             if not is_first_run:
                 return replace(progress, state="converged", task=None, reason="it exits with 0 and restarts")
             self.ask(partial(_rewrite, live=live, change=done_spec))
-            return ServiceProgress(name, "converging", 1, 1)
+            return ServiceProgress(name, "converging", ready=1, wanted=1)
         if name in self.inspected and live.restart_condition != "any" and not live.is_job:
             task = clean_exit(live, [slot.task for slot in service_state(live, tasks).slots])
             stopped = self._health_stop(live, task, state) if task else None
@@ -119,7 +120,8 @@ class SingleRuns:
 
     def _health_stop(self, live: SwarmService, task: ServiceTask, state: StackState) -> FailedTask | None:
         exited = FailedTask(task.id, live.name, state.hostnames.get(task.node, task.node), task_error(task))
-        explained = self.explain(ServiceProgress(live.name, "converging", 0, 1, exited)).task
+        progress = ServiceProgress(live.name, "converging", ready=0, wanted=1, task=exited)
+        explained = self.explain(progress).task
         return None if explained == exited else explained
 
 
@@ -133,4 +135,4 @@ def _rewrite(engine: StackEngine, live: SwarmService, change: Callable[[Raw], Ra
     """Change the present spec, unless an earlier attempt or the steward has done so."""
     present = engine.service(live.name)
     if present and not is_done(present) and change(present.spec) != present.spec:
-        engine.write_service(present, change(present.spec), "")
+        engine.write_service(present, change(present.spec), login="")

@@ -16,6 +16,13 @@ from quorate.operations.deploy.read.variables.interpolation import (
 
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
 _COMPOSE_NAME = re.compile(r"[\w.\[\]-]+")
+# For example, `export NAME = "value" # comment`. The groups are:
+#   key         the name, after an optional `export`
+#   separator   = or :, unless the name stands alone
+#   quoted      the text up to the matching `quote`, in which a backslash escapes the next character
+#   plain       or else the rest of the line, unless it starts with a quote
+#   unexpected  any remaining text that is not a comment, which makes the statement invalid
+# `[^\S\n]` is any blank but a line feed. `*+` and `++` never backtrack, which keeps the time linear.
 _STATEMENT = re.compile(
     r"""
     (?=\S) (?:export[^\S\n]++)? (?P<key>[^=:\#\s]*+) [^\S\n]*+
@@ -30,7 +37,12 @@ _STATEMENT = re.compile(
     """,
     re.VERBOSE | re.DOTALL,
 )
-_ESCAPE = re.compile(r"\\(?:0(?P<octal>[0-3][0-7]{2})|0(?P<digits>[0-9]{0,3})|(?P<character>.))", re.DOTALL)
+_ESCAPE = re.compile(
+    r"\\(?:0(?P<octal>[0-3][0-7]{2})"  # a byte in octal, such as \0101
+    r"|0(?P<digits>[0-9]{0,3})"  # or \0 with digits that are not one
+    r"|(?P<character>.))",  # or any other escape, such as \n
+    re.DOTALL,
+)
 _BLANKS = "\t\v\f\r \x85\xa0"
 
 
@@ -102,8 +114,8 @@ def _unescape_single_quote(escape: re.Match[str]) -> str:
 
 def _unescape(escape: re.Match[str]) -> str:
     if escape["octal"]:
-        return chr(int(escape["octal"], 8))
-    if escape["digits"] is not None:
+        return chr(int(escape["octal"], base=8))
+    if escape["digits"] is not None:  # The group may match an empty string.
         return f"\\{escape['digits']}"
     if escape["character"] == "$":
         return "$$"

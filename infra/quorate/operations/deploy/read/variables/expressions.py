@@ -25,12 +25,16 @@ _SECTIONS = ("networks", "volumes", "configs", "secrets")
 _NOT_CONVERTED = ("build", "depends_on", "develop", "x-")
 _SET_IT = "Export it, or pass --env-file. Write ${NAME:-} if it may be empty, and $$ for a dollar sign"
 _REWRITES = (
+    # $NAME-suffix
     (rf"\${IDENTIFIER}:?[-?]", "Write ${NAME} instead of $NAME"),
+    # ${NAME:?must-be-set}
     (rf"\$\{{{IDENTIFIER}:?\?[^}}$-]*+-", "Remove the hyphens from the message of ${NAME:?message}"),
     (
+        # ${NAME:-${OTHER}}
         rf"\$\{{{IDENTIFIER}:?[-?][^}}${{]*+[${{]",
         "Set the value in an --env-file, because the Docker CLI does not nest variables or braces",
     ),
+    # The empty pattern matches everything else.
     ("", "Write $$ for a dollar sign, or set the value in an --env-file"),
 )
 
@@ -57,6 +61,7 @@ def expression_findings(
     for document in documents:
         for expression in _expressions(stack, document):
             for finding in _compare(expression, sources):
+                # A misread value is reported at each place, and any other cause only once.
                 key = finding if finding.code == "variable-misread" else finding.cause
                 findings.setdefault(key, finding)
     return list(findings.values())
@@ -96,7 +101,8 @@ def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Find
         return
     with_same_variables = _result(compose_value, text, sources.docker)
     if with_same_variables != expected:
-        for name in dict.fromkeys(re.findall(rf"\$\{{?({IDENTIFIER})", text)):
+        referenced = re.findall(rf"\$\{{?({IDENTIFIER})", text)  # $NAME or ${NAME
+        for name in dict.fromkeys(referenced):
             if name in sources.compose and name not in sources.docker:
                 finding = unread_variable(name, expression.subject, sources)
                 yield replace(finding, file=expression.file, line=expression.line)

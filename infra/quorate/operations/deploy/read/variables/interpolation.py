@@ -13,12 +13,21 @@ MAX_DEPTH = 20
 MAX_CHARACTERS = 4_000_000
 IDENTIFIER = r"[A-Za-z_][A-Za-z0-9_]*+"
 _COMPOSE = re.compile(
-    rf"\$(?:\$|(?P<bare>{IDENTIFIER})|\{{(?:(?P<name>{IDENTIFIER})(?P<operator>:?[-+?]|\}}))?)"
+    rf"\$(?:\$"  # $$
+    rf"|(?P<bare>{IDENTIFIER})"  # or $NAME
+    rf"|\{{"  # or ${, which is invalid without the next two parts
+    rf"(?:(?P<name>{IDENTIFIER})"
+    rf"(?P<operator>:?[-+?]|\}}))?)"  # an operator such as :-, or the closing brace
 )
 _COMPOSE_BRACE = re.compile(r"\{.?|[}\n]")
 """Compose does not look at the character after an opening brace."""
+# NAME, or a form such as NAME:-default or NAME?message, up to the next closing brace.
 _DOCKER_BODY = rf"{IDENTIFIER}(?::?[-?][^}}]*+)?"
-_DOCKER = re.compile(rf"\$(?:\$|(?P<bare>{_DOCKER_BODY})|\{{(?P<braced>{_DOCKER_BODY})\}})?")
+_DOCKER = re.compile(
+    rf"\$(?:\$"  # $$
+    rf"|(?P<bare>{_DOCKER_BODY})"  # or $BODY
+    rf"|\{{(?P<braced>{_DOCKER_BODY})\}})?"  # or ${BODY}, or else a lone $, which is invalid
+)
 _DOCKER_OPERATORS = (":-", "-", ":?", "?")
 """The Docker CLI uses the first of these that occurs anywhere in the expression, even in its message."""
 
@@ -36,7 +45,7 @@ class MissingVariable(InvalidValue):
 
 def compose_value(text: str, variables: Mapping[str, str], on_unset: OnUnset = lambda *_: None) -> str:
     """Return Docker Compose's result. Raises InvalidValue if Compose refuses the text."""
-    return _joined(_compose_parts(text, variables, on_unset, 0))
+    return _joined(_compose_parts(text, variables, on_unset, depth=0))
 
 
 def docker_value(text: str, variables: Mapping[str, str]) -> str:
@@ -71,9 +80,10 @@ def _compose_parts(text: str, variables: Mapping[str, str], on_unset: OnUnset, d
             yield "$"
         elif not name:
             raise _invalid()
-        elif operator in {None, "}"}:
+        elif match["bare"] or operator == "}":  # $NAME or ${NAME}
             if name not in variables:
-                on_unset(name, bool(operator))
+                is_braced = operator == "}"
+                on_unset(name, is_braced)
             yield variables.get(name, "")
         else:
             end = _closing_brace(text, position)

@@ -19,7 +19,13 @@ from quorate.operations.deploy.read.variables.env_syntax import compose_assignme
 from quorate.operations.deploy.read.variables.interpolation import InvalidValue, docker_value
 from quorate.yaml_limits import MAX_BYTES, read_limited
 
-_REJECTED_LINE = re.compile(r"^[^\S\n]*+(?:=|[^#=\s][^=\n \t]*+[ \t])|[\udc80-\udcff]", re.MULTILINE)
+_REJECTED_LINE = re.compile(
+    r"^[^\S\n]*+"  # after any indentation
+    r"(?:="  # an empty name
+    r"|[^#=\s][^=\n \t]*+[ \t])"  # or a name that a blank follows
+    r"|[\udc80-\udcff]",  # or, anywhere, a byte that could not be decoded
+    re.MULTILINE,
+)
 """The Docker CLI refuses an empty name, a name with a blank, and invalid UTF-8."""
 
 
