@@ -38,10 +38,15 @@ def _event(stack: str, entry: LogEntry) -> Event:
     result = entry.stage.replace("-", " ")
     if entry.revision:
         result += f" (revision {entry.revision})"
-    texts = (entry.id, stack, entry.stage, f"{subject}: {result}")
-    key, stack, stage, message = (redact(text)[:MAX_TEXT_LENGTH] for text in texts)
+    key = _sanitize(entry.id)
+    stage = _sanitize(entry.stage)
+    message = _sanitize(f"{subject}: {result}")
     action = "rollback" if entry.restores else "deploy"
-    return Event(key, entry.at, EventKind.DEPLOYMENT, action, stack, stage, message)
+    return Event(key, entry.at, EventKind.DEPLOYMENT, action, _sanitize(stack), stage, message)
+
+
+def _sanitize(text: str) -> str:
+    return redact(text)[:MAX_TEXT_LENGTH]
 
 
 @dataclass

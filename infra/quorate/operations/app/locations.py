@@ -60,8 +60,8 @@ def _locate_in_service(sources: Sources, service: str, finding: Finding) -> tupl
     if finding.code in _KEYS:
         return sources.locate(*path, *_KEYS[finding.code])
     match = _NAMED_KEY.search(finding.cause)
-    dotted_key = match[1] if match else ""
-    return sources.locate(*path, *dotted_key.split("."))
+    keys = match[1].split(".") if match else []
+    return sources.locate(*path, *keys)
 
 
 def _locate_object(sources: Sources, name: str) -> tuple[str, int]:

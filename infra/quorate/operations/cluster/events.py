@@ -64,5 +64,6 @@ class EventHistory(RequestTable):
                 if number == 0:
                     raise
                 warn(f"{error}; retrying")
+                continue
             yield from (event for event in events if event.id not in seen)
             seen.update(event.id for event in events)

@@ -38,8 +38,12 @@ def log_readers(
     with ExitStack() as opened:
         host = opened.enter_context(leader_engine(table)).docker_host
         api = opened.enter_context(closing(EngineApi(host)))
-        api.send_ahead(*((path, filter_query(**filters)) for path, filters in reads.items()))
-        info, listed, tasks, nodes = (api.get(path, **filters) for path, filters in reads.items())
+        requests = [(path, filter_query(**filters)) for path, filters in reads.items()]
+        api.send_ahead(*requests)
+        info = api.get("/info")
+        listed = api.get("/services", **own)
+        tasks = api.get("/tasks", **own)
+        nodes = api.get("/nodes")
         services = [read_service(raw) for raw in listed]
         readers = list[ServiceLogs]()
         for service in select_services(application, services, names):
