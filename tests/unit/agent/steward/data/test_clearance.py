@@ -115,6 +115,11 @@ def test_a_manager_in_a_failed_zone_or_removed_slot_still_gets_the_termination_c
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
 
 
+def test_a_down_manager_does_not_count_as_terminated_while_its_zone_is_unreadable():
+    outage = snapshot(hosts={"b1": RETAINED | DOWN}, unknown_zones=["b"])
+    assert not cleared(actions.EndRetained("i-b1"), outage)
+
+
 def test_marking_a_protected_manager_unhealthy_needs_the_termination_check():
     found = snapshot(NodeInventory(), retaining=["manager-b-1"])
     protected = tuple(replace(instance, protected=True) for instance in found.groups[SLOT].instances)

@@ -103,6 +103,27 @@ def test_nodes_with_replicated_data_are_removed_one_at_a_time_while_it_is_health
     assert any("db has 3 of 4 healthy tasks" in line for line in world.lines)
 
 
+def test_nodes_that_get_replicas_during_their_drain_are_terminated_one_at_a_time(world):
+    service = add_service(world, 4)
+    running = []
+    end = world.pool.end
+
+    def add_replicas_once_draining():
+        if world.table.drains:
+            world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
+
+    def end_and_restart_a_replica(instance, **options):
+        running.append(service.running())
+        end(instance, **options)
+        service.tasks[0].starts_in = 15
+
+    world.on_step = add_replicas_once_draining
+    world.pool.end = end_and_restart_a_replica
+    world.scale(2)
+    assert len(world.table.drains[0]) == 2
+    assert running == [4, 4]
+
+
 @pytest.mark.parametrize("largest", [4, 9])
 def test_a_roll_dry_run_names_every_obstacle_and_the_suggested_retry_works(world, largest):
     world.pool.largest = largest
