@@ -19,9 +19,9 @@ down:            ## remove the local cluster
 unit := tests/unit tests/contract tests/compat
 pytest := $(python) -m pytest -q
 
-# The end-to-end test mostly waits, so it starts first and gets a worker of its own.
+# The end-to-end test is the longest, so it starts first. Each further worker would import everything again.
 test: venv       ## unit and contract tests, and one end-to-end test on real engines
-	@if tests/can-run-engines; then scripts/setup basic && $(pytest) tests/e2e $(unit) -m 'not slow' -n 3 --dist worksteal; \
+	@if tests/can-run-engines; then scripts/setup basic && $(pytest) tests/e2e $(unit) -m 'not slow' -n 2 --dist worksteal; \
 	else $(MAKE) -s test-unit && echo "Not run: tests/e2e, which needs root and Linux namespaces." && [ -z "$$CI" ]; fi
 
 test-unit: venv  ## the same without the end-to-end test; needs no root (AREA=operations/deploy runs one folder)

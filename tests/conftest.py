@@ -6,19 +6,28 @@ import gc
 import os
 from collections.abc import Iterator
 from functools import cache
+from pathlib import Path
+from shlex import quote
 
 import botocore.client
+import botocore.hooks
 import botocore.loaders
 import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
-from .lab.debian_13 import compose_environment
+from quorate_lab.hosts.engines import cli_plugins
+
+from . import collection
+from .lab.debian_13 import cli_folder, compose_environment
 from .parts import ENGINE_PARTS, PARTS
 from .shared_methods import shared
 
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
+
+SLOW_FOLDERS = ("tests/lab/", "tests/unit/lab/", "tests/unit/components/provisioned/")
+"""The tests that run in a lab, or test it."""
 
 SIMULATOR = "simulator"
 """The marker and the part of the tests of the lab's own machinery, which CI leaves out."""
@@ -37,7 +46,7 @@ PRODUCT_PATHS = tuple(
 
 # moto, botocore and pulumi_aws leave 800,000 objects for the life of the process. By Python's own thresholds,
 # looking through them for garbage takes a fifth of the time of a test on the lab's cloud.
-gc.set_threshold(10_000, 10, 10)
+gc.set_threshold(50_000, 10, 10)
 
 # Pytest shows the values of a failed `assert` only in test files, conftest files and these modules.
 pytest.register_assert_rewrite(
@@ -63,6 +72,9 @@ pytest.register_assert_rewrite(
 # A lab would otherwise build and pull with this machine's own Docker.
 os.environ["QUORATE_LAB_OFFLINE"] = "1"
 
+# moto would otherwise create its public AMIs twice for each test that uses EC2.
+os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"
+
 # How long an example takes says more about the machine's other work than about the thing tested.
 # `make test` tries the same examples at each run, so that it answers for the change alone; the long search
 # draws new ones each time.
@@ -79,6 +91,7 @@ settings.load_profile("default")
 
 def pytest_configure(config: pytest.Config) -> None:
     """Searches longer in the part that repeats every property test; a --hypothesis-profile wins over this."""
+    config.pluginmanager.register(collection)
     config.addinivalue_line("markers", "slow: runs in `make test-lab` instead of `make test`")
     config.addinivalue_line("markers", f"{SIMULATOR}: runs in that part instead of `make test-lab`")
     if config.getoption("part") == PROPERTIES:
@@ -108,9 +121,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--any-part", action="store_true", help="run only the tests that belong to a part")
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Do not import a folder whose tests would all be deselected."""
+    if config.getoption("markexpr") != "not slow":
+        return None
+    return any(collection_path == config.rootpath / folder for folder in SLOW_FOLDERS) or None
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark the tests that run in a lab, or test it, as slow. That marker selects `make test-lab`."""
-    if item.nodeid.startswith(("tests/lab/", "tests/unit/lab/", "tests/unit/components/provisioned/")):
+    if item.nodeid.startswith(SLOW_FOLDERS):
         item.add_marker("slow")
     if item.nodeid.startswith(SIMULATOR_PATHS) and not item.nodeid.startswith(PRODUCT_PATHS):
         item.add_marker(SIMULATOR)
@@ -158,6 +178,9 @@ def _service_models() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(botocore.session, "create_loader", cache(botocore.loaders.create_loader))
         patch.setattr(botocore.client.ClientCreator, "_create_methods", shared)
+        # Each session and client would otherwise derive the same event names from a constant table.
+        aliaser = botocore.hooks.EventAliaser(None)
+        patch.setattr(botocore.hooks.EventAliaser, "_alias_event_name", aliaser._alias_event_name)
         yield
 
 
@@ -167,4 +190,22 @@ def real_compose(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempP
     config = tmp_path_factory.mktemp("docker")
     for name, value in compose_environment(config).items():
         monkeypatch.setenv(name, value)
+    _write_docker_wrapper(config / "docker")
+    monkeypatch.setenv("PATH", str(config), prepend=os.pathsep)
     monkeypatch.setenv("DOCKER_HOST", f"unix://{config}/none")
+
+
+def _write_docker_wrapper(path: Path) -> None:
+    """Write a `docker` that runs Compose in a third of the time. Tests on real engines use the plain CLI.
+
+    The CLI would start Compose twice, first for its metadata. GOGC delays Go's first garbage collection.
+    """
+    compose = quote(str(cli_plugins() / "docker-compose"))
+    docker = quote(str(cli_folder() / "docker"))
+    path.write_text(f"""\
+#!/bin/sh
+export GOGC=1000
+if [ "$1" = compose ]; then shift; exec {compose} "$@"; fi
+exec {docker} "$@"
+""")
+    path.chmod(0o755)

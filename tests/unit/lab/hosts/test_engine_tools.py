@@ -5,12 +5,12 @@ import subprocess
 import sys
 from unittest.mock import Mock
 
-import pytest
-
 from quorate_lab.daemon import spawn
 from quorate_lab.docker_tools import docker_tools
 from quorate_lab.hosts import engines, registry
 from quorate_lab.hosts.names import Names
+
+from ....lab.debian_13 import cli_folder
 
 
 def test_the_daemon_uses_the_engine_cache_of_its_starter(tmp_path, monkeypatch):
@@ -43,8 +43,9 @@ def test_a_push_without_an_aux_record_returns_the_digest(monkeypatch):
     assert registry.push_rootfs("unix:///none", io.BytesIO(), "image", "1") == "sha256:abc"
 
 
-@pytest.mark.usefixtures("real_compose")
 def test_the_labs_shell_has_compose_and_buildx(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(cli_folder()), prepend=":")
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/none")
     monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path / "own"))
 
     for name, value in docker_tools(tmp_path).items():
