@@ -14,6 +14,7 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.status_file import STATUS_FILE, StatusFile
 
+from ...sampling import sampled
 from .model.host import Lines
 
 
@@ -74,7 +75,7 @@ os.write(int(sys.argv[1]), b"went on")
 """
 
 
-@pytest.mark.parametrize("reader", ["gone", "hanging", "full disk", "closed"])
+@pytest.mark.parametrize("reader", sampled(["gone", "hanging", "full disk", "closed"], every=4))
 def test_an_agent_keeps_running_if_its_stderr_is_blocked_or_closed(reader: str) -> None:
     """The reader of stderr has exited or stopped reading, its disk is full, or there is no stderr."""
     stderr_read, stderr_write = os.pipe()

@@ -15,6 +15,8 @@ from quorate.errors import Failed, UsageError
 from quorate.operations.cluster import run_playbook
 from quorate.resources import source_checkout
 
+from ...sampling import sampled
+
 
 def walk(parser, path=()):
     yield path, parser
@@ -128,17 +130,20 @@ def test_only_the_selected_subcommand_is_imported(line):
 
 @pytest.mark.parametrize(
     ("typed", "expected"),
-    [
-        ("clu", "cluster"),
-        ("docs troub", "troubleshooting"),
-        ("deploy --allow status-", "status-change"),
-        ("up --allow delete-log", "delete-logs"),
-        ("logs w", "web"),
-        ("cluster reb", "rebalance"),
-        ("cluster roll --del", "--delete-volumes"),
-        ("cluster deploy shop sh", "shop.yaml"),
-        ("layout plan --survive 2", "2-zones"),
-    ],
+    sampled(
+        [
+            ("clu", "cluster"),
+            ("docs troub", "troubleshooting"),
+            ("deploy --allow status-", "status-change"),
+            ("up --allow delete-log", "delete-logs"),
+            ("logs w", "web"),
+            ("cluster reb", "rebalance"),
+            ("cluster roll --del", "--delete-volumes"),
+            ("cluster deploy shop sh", "shop.yaml"),
+            ("layout plan --survive 2", "2-zones"),
+        ],
+        every=5,
+    ),
 )
 def test_bash_completes_commands_options_values_and_files(typed, expected, printed, tmp_path):
     (tmp_path / "shop.yaml").touch()
@@ -183,15 +188,18 @@ def test_without_the_lab_extra_only_lab_commands_fail(monkeypatch, printed):
 
 @pytest.mark.parametrize(
     ("line", "variables", "message"),
-    [
-        (
-            "image prune --region us-east-1",
-            {"AWS_PROFILE": "nope"},
-            "(nope) could not be found. Set AWS_PROFILE",
-        ),
-        ("cluster status --cluster abc --region us-east-1", {}, "no AWS credentials found"),
-        ("cluster status --cluster abc", {}, "no AWS region is set"),
-    ],
+    sampled(
+        [
+            (
+                "image prune --region us-east-1",
+                {"AWS_PROFILE": "nope"},
+                "(nope) could not be found. Set AWS_PROFILE",
+            ),
+            ("cluster status --cluster abc --region us-east-1", {}, "no AWS credentials found"),
+            ("cluster status --cluster abc", {}, "no AWS region is set"),
+        ],
+        every=3,
+    ),
 )
 def test_an_aws_credential_or_region_error_says_how_to_fix_it(line, variables, message, tmp_path):
     isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": "http://127.0.0.1:9"}

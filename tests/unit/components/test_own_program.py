@@ -8,6 +8,7 @@ from quorate.components import Cluster, ClusterArgs, arguments, load_settings, r
 from quorate.settings import Region, Settings
 from quorate.settings.schema.fields import model_within
 
+from ...sampling import sampled
 from .conftest import ACCOUNT, ZONES, Answers, changed, run
 from .own_program import TRIAL, deployed
 
@@ -78,21 +79,26 @@ def test_two_clusters_with_every_feature_share_no_pulumi_name():
 
 @pytest.mark.parametrize(
     "declare",
-    [
-        lambda mine: Cluster("blue", **TRIAL, opts=pulumi.ResourceOptions(provider=mine)),
-        lambda mine: Cluster("blue", Settings(**TRIAL), REGION, pulumi.ResourceOptions(providers=[mine])),
-        lambda mine: Cluster(
-            "blue", Settings(**TRIAL), REGION, None, pulumi.ResourceOptions(providers={"aws": mine})
-        ),
-        lambda mine: Cluster(
-            "blue",
-            **TRIAL,
-            opts=pulumi.ResourceOptions(
-                parent=pulumi.ComponentResource("a:b:C", "c", opts=pulumi.ResourceOptions(providers=[mine]))
+    sampled(
+        [
+            lambda mine: Cluster("blue", **TRIAL, opts=pulumi.ResourceOptions(provider=mine)),
+            lambda mine: Cluster("blue", Settings(**TRIAL), REGION, pulumi.ResourceOptions(providers=[mine])),
+            lambda mine: Cluster(
+                "blue", Settings(**TRIAL), REGION, None, pulumi.ResourceOptions(providers={"aws": mine})
             ),
-        ),
-        lambda mine: run_program(pulumi.ResourceOptions(provider=mine)),
-    ],
+            lambda mine: Cluster(
+                "blue",
+                **TRIAL,
+                opts=pulumi.ResourceOptions(
+                    parent=pulumi.ComponentResource(
+                        "a:b:C", "c", opts=pulumi.ResourceOptions(providers=[mine])
+                    )
+                ),
+            ),
+            lambda mine: run_program(pulumi.ResourceOptions(provider=mine)),
+        ],
+        every=5,
+    ),
     ids=["keywords", "opts fourth", "opts fifth", "inherited", "run_program"],
 )
 def test_every_lookup_and_resource_uses_the_provider_given_to_the_cluster_component(declare):

@@ -11,6 +11,8 @@ import grpc
 import pytest
 from pulumi.runtime.mocks import MockCallArgs, MockResourceArgs, Mocks
 
+from ...sampling import sampled
+
 # Resource types that pulumi_aws cannot tag.
 UNTAGGED = {
     "aws:ec2/route:Route",
@@ -184,12 +186,15 @@ def test_the_same_configuration_declares_the_same_resources(deploy: Any) -> None
 
 @pytest.mark.parametrize(
     ("keys", "others"),
-    [
-        ({}, {}),
-        ({"egress": "endpoints"}, {}),
-        ({"egress": "single", "survive": "node"}, {}),
-        ({"layout": [1, 2, 2]}, {"layout": [2, 1, 2]}),  # reordered with the zones
-    ],
+    sampled(
+        [
+            ({}, {}),
+            ({"egress": "endpoints"}, {}),
+            ({"egress": "single", "survive": "node"}, {}),
+            ({"layout": [1, 2, 2]}, {"layout": [2, 1, 2]}),  # reordered with the zones
+        ],
+        every=4,
+    ),
     ids=["NAT gateways", "endpoints", "one NAT gateway", "layout"],
 )
 def test_reordering_the_zones_changes_no_resource(

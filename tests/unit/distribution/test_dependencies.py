@@ -33,10 +33,12 @@ RUN_AS_PROGRAMS = {"ansible-runner", "pip"}
 ON_NODES = ("agent", "contract", "layout", "placement", "scaling", "swarm")
 
 
+@pytest.mark.slow
 def test_the_package_declares_exactly_the_dependencies_that_it_imports():
     assert imported("infra", "ansible") | RUN_AS_PROGRAMS == names(RUNTIME)
 
 
+@pytest.mark.slow
 def test_the_lab_extra_adds_exactly_the_dependencies_that_the_lab_imports():
     assert imported("lab") - names(RUNTIME) == names(EXTRAS["lab"])
 

@@ -248,6 +248,7 @@ def test_an_invalid_layout_move_gets_a_one_line_error(arguments, options, messag
         plan_move(*arguments, **options)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("effort", [8_000, pytest.param(moves.EFFORT, marks=pytest.mark.part("properties"))])
 def test_a_layout_move_too_large_to_search_is_refused_with_a_next_step(effort, monkeypatch):
     monkeypatch.setattr(moves, "EFFORT", effort)

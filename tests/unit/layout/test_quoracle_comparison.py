@@ -28,6 +28,7 @@ def resilience_to_zones(spread):
     return QuorumSystem(reads=reduce(add, quorums)).read_resilience()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "spread",
     [(1, 1, 1), (2, 2, 1), (3, 1, 1), (2, 1, 1), (3, 2, 2), (2, 2, 2, 1), (1, 1, 1, 1, 1), (2, 2, 1, 1, 1)],
@@ -36,6 +37,7 @@ def test_tolerated_zone_losses_match_the_results_of_the_quoracle_library(spread)
     assert tolerance(spread).zones == resilience_to_zones(spread)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("managers", range(1, 10))
 def test_tolerated_node_losses_match_the_results_of_the_quoracle_library(managers):
     from quoracle import Node, QuorumSystem, choose

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.layout import Goal, LayoutError, failing_sets, meets, outages, survives, tolerance
 
-ZONES = range(1, 7)
+ZONES = [1, 2, 3, 4, 5, pytest.param(6, marks=pytest.mark.slow)]
 
 
 def layouts(max_managers: int, zones: int):

@@ -218,6 +218,7 @@ def test_every_parser_returns_a_value_or_a_clean_error_if_one_input_field_is_inv
             raise
 
 
+@pytest.mark.slow
 @each_parser
 @settings(max_examples=settings.default.max_examples // 2)
 @given(data=st.data())

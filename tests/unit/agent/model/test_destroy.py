@@ -35,6 +35,7 @@ def test_destroying_a_cluster_never_waits_for_a_lifecycle_hook_to_time_out(
         world.close()
 
 
+@pytest.mark.slow
 def test_a_destroy_finishes_within_a_minute_of_load_balancer_deregistration() -> None:
     world = new_world({"layout": (1, 1, 1), "deregistration": 300.0})
     try:

@@ -11,6 +11,7 @@ from quorate.contract.items import DOCUMENT, FORECAST_ITEM, REPORT_ITEM
 from quorate.contract.reports import read_report
 from quorate.errors import Unknown
 
+from ....sampling import sampled
 from . import traces
 from .gateways import ModelAws, ModelEngine
 from .processes import InjectedBug, Violation
@@ -67,7 +68,7 @@ def test_a_removed_service_with_a_task_on_a_dead_worker_does_not_block_repair(wo
 
 
 @pytest.mark.parametrize("listing", ["services", "tasks"])
-@pytest.mark.parametrize("kind", ["error", "timeout", "bug"])
+@pytest.mark.parametrize("kind", sampled(["error", "timeout", "bug"], every=3))
 def test_failing_to_read_services_and_tasks_is_reported_and_does_not_block_repair(world, listing, kind):
     world.do(do="workload fault", listing=listing, kind=kind)
     world.do(do="check", where="worker")
@@ -79,22 +80,25 @@ def test_failing_to_read_services_and_tasks_is_reported_and_does_not_block_repai
 
 @pytest.mark.parametrize(
     ("owner", "name", "feature"),
-    [
-        (decide, "serve_request", "the operator's request"),
-        (decide, "drain_leaving", "draining terminating instances"),
-        (decide, "scale_pools", "pool autoscaling"),
-        (decide, "place_targets", "load balancer targets"),
-        (decide, "respond_to_check", "forecasts"),
-        (decide, "warn_about_data", "volume warnings"),
-        (decide, "Moves", "all workload rules"),
-        (decide.Moves, "advance", "moving tasks"),
-        (read_workload, "read_ingress", "load balancer targets"),
-        (report, "find_fragile", "service checks"),
-        (leader.PoolScaler, "with_demand", "pool autoscaling"),
-        (leader.LoginRenewal, "renew", "registry logins"),
-        (leader.Autoscaler, "step", "autoscaling"),
-        (leader.InventoryCollector, "step", "volume inventories"),
-    ],
+    sampled(
+        [
+            (decide, "serve_request", "the operator's request"),
+            (decide, "drain_leaving", "draining terminating instances"),
+            (decide, "scale_pools", "pool autoscaling"),
+            (decide, "place_targets", "load balancer targets"),
+            (decide, "respond_to_check", "forecasts"),
+            (decide, "warn_about_data", "volume warnings"),
+            (decide, "Moves", "all workload rules"),
+            (decide.Moves, "advance", "moving tasks"),
+            (read_workload, "read_ingress", "load balancer targets"),
+            (report, "find_fragile", "service checks"),
+            (leader.PoolScaler, "with_demand", "pool autoscaling"),
+            (leader.LoginRenewal, "renew", "registry logins"),
+            (leader.Autoscaler, "step", "autoscaling"),
+            (leader.InventoryCollector, "step", "volume inventories"),
+        ],
+        every=7,
+    ),
 )
 def test_an_exception_in_one_steward_feature_skips_only_that_feature(
     world, monkeypatch, owner, name, feature
@@ -133,7 +137,10 @@ def test_a_node_whose_tasks_cannot_be_read_is_not_treated_as_empty(world, event)
 
 
 @pytest.mark.parametrize(
-    "failing", ["swarm inspect", "batch_get_item", "describe_auto_scaling_groups", "describe_instances"]
+    "failing",
+    sampled(
+        ["swarm inspect", "batch_get_item", "describe_auto_scaling_groups", "describe_instances"], every=4
+    ),
 )
 def test_a_hung_manager_is_replaced_on_time_despite_occasional_failed_polls(world, monkeypatch, failing):
     call, ask, began, failures = ModelAws._call, ModelEngine._ask, world.clock.now, []
@@ -179,6 +186,7 @@ def test_an_abandoned_drain_dry_run_expires_and_the_steward_serves_the_next_one(
     wait_until(world, lambda: FORECAST_ITEM in world.cloud.table, 5)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failing", ["put_parameter", "put_item"])
 def test_the_steward_backs_off_from_a_failing_write_and_recovers(world, monkeypatch, failing):
     call, version = ModelAws._call, world.cluster().proof["Version"]["Index"]

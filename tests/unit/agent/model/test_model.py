@@ -30,6 +30,7 @@ class Written(Life):
         super().teardown()
 
 
+@pytest.mark.slow
 @pytest.mark.hypothesis
 def test_random_simulated_faults_violate_no_invariant_and_the_cluster_recovers() -> None:
     """Covers any layout, boot conditions and clock skew, with any events in any order."""

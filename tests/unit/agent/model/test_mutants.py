@@ -372,9 +372,15 @@ def impatient(self: Boot, done: Callable[[], bool], trouble: str, **_: Any) -> N
 
 
 @pytest.mark.parametrize("rule", GIVEN)
+def test_an_agent_safety_rule_keeps_the_invariants_during_its_scripted_fault(rule: str) -> None:
+    _, _, kind, events = GIVEN[rule]
+    replay(kind, events)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rule", GIVEN)
 def test_a_scripted_fault_violates_an_invariant_when_an_agent_safety_rule_is_removed(rule: str) -> None:
     mutate, violation_pattern, kind, events = GIVEN[rule]
-    replay(kind, events)
     with mutate(), pytest.raises(AssertionError, match=violation_pattern):
         replay(kind, events)
 
@@ -403,6 +409,7 @@ STOPPED: dict[str, tuple[Mutation, str, list[dict[str, Any]], list[dict[str, Any
 CALLS = range(1, 16)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", STOPPED)
 def test_a_stalled_agent_violates_an_invariant_only_once_a_safety_rule_is_removed(rule: str) -> None:
     mutate, violation_pattern, before, after = STOPPED[rule]

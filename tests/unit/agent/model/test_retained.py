@@ -79,6 +79,7 @@ def test_repeated_launches_of_a_broken_image_leave_no_retained_instance(world: W
     assert len(world.swarms["s1"].members()) == 3
 
 
+@pytest.mark.slow
 def test_successors_that_time_out_while_all_managers_are_stopped_are_not_retained(world: World) -> None:
     """AWS lets a launch hook wait for 100 timeouts, here two, and then replaces the new instances."""
     world.cloud.timeouts = 2
@@ -92,6 +93,7 @@ def test_successors_that_time_out_while_all_managers_are_stopped_are_not_retaine
     assert (len(world.swarms), retained(world)) == (1, [])
 
 
+@pytest.mark.slow
 def test_a_broken_image_leaves_no_retained_instance_before_the_first_leader() -> None:
     world = new_world({"layout": (1, 1, 1), "workers": 0, "retain": True})
     try:

@@ -12,6 +12,7 @@ from quorate.contract.items import CHECK_ITEM, DOCUMENT
 from quorate.contract.requests import TERMINATE, Request
 from quorate.swarm.state.inventories import NodeInventory, Replicas
 
+from ....sampling import sampled
 from .processes import Violation
 from .traces import heal
 from .world import World
@@ -39,7 +40,7 @@ def run(fault):
         heal(world)
 
 
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", sampled(FAULTS, every=3))
 def test_in_the_fault_model_no_action_rests_on_a_reused_description(fault):
     run(fault)
 

@@ -14,7 +14,12 @@ LAB = {"launch", "wait", "expect whole", "kill when", "kill", "terminate", "end 
 LAB |= {"zone down", "zone partition", "zones up", "fault"}
 
 
-@pytest.mark.parametrize("path", TRACES, ids=lambda path: path.stem)
+def trace_case(path):
+    is_long = path.stem in {"longest-run", "most-changes"}
+    return pytest.param(path, id=path.stem, marks=pytest.mark.slow if is_long else ())
+
+
+@pytest.mark.parametrize("path", [trace_case(path) for path in TRACES])
 def test_a_recorded_fault_sequence_violates_no_invariant_and_ends_as_expected(path: Path) -> None:
     trace = json.loads(path.read_text())
     world = replay(trace["world"], trace["events"])

@@ -113,7 +113,9 @@ def test_a_roll_survives_a_killed_leader_and_pauses_for_a_lost_zone(start):
     assert_upgraded(world)
 
 
-@pytest.mark.parametrize(("image", "seconds"), [("engine fails", 900), ("no agent", 60)])
+@pytest.mark.parametrize(
+    ("image", "seconds"), [pytest.param("engine fails", 900, marks=pytest.mark.slow), ("no agent", 60)]
+)
 def test_an_image_that_cannot_join_stops_the_roll_and_keeps_every_manager(start, image, seconds):
     world = start((1,))
     before = voters(world)

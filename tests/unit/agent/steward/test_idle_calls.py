@@ -40,6 +40,7 @@ def calls_of_an_idle_hour(*, spot: bool = False) -> Counter[str]:
     return calls
 
 
+@pytest.mark.slow
 def test_an_idle_cluster_makes_at_most_12_api_and_40_table_calls_a_minute() -> None:
     calls = calls_of_an_idle_hour()
     management = {

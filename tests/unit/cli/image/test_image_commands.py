@@ -12,6 +12,7 @@ from quorate.errors import Failed, UsageError
 from quorate.operations import waiting
 from quorate.operations.image import amis, build
 
+from ....sampling import sampled
 from .image_project import boots, project, register
 
 __all__ = ["project"]
@@ -19,7 +20,9 @@ __all__ = ["project"]
 PINS = 'source_ami_name = "chosen"\nengine_version = "20.10.24"\n'
 
 
-@pytest.mark.parametrize("options", ["", "--cluster shop-trial", "--stack shop-trial", "--stack trial"])
+@pytest.mark.parametrize(
+    "options", sampled(["", "--cluster shop-trial", "--stack shop-trial", "--stack trial"], every=4)
+)
 def test_image_publish_defaults_to_the_cluster_of_the_current_project(options, capsys):
     built = register()
     image.run(["publish", *options.split()])

@@ -127,6 +127,7 @@ def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(runni
     assert publish(OLD, role="worker") == published("shop", "worker")
 
 
+@pytest.mark.slow
 def test_an_image_rollback_to_the_same_engine_works_if_managers_cannot_be_listed():
     previous, _ = publish(OLD), publish(OLD)
     with mock.patch("quorate.operations.image.compatibility._manager_images", side_effect=Unknown("outage")):

@@ -36,6 +36,7 @@ def test_image_unpublish_is_refused_for_a_cluster_that_can_still_launch_instance
     assert boots() == built
 
 
+@pytest.mark.slow
 def test_image_unpublish_unblocks_an_ssm_parameter_that_is_at_its_version_limit(monkeypatch):
     monkeypatch.setattr("moto.ssm.models.PARAMETER_VERSION_LIMIT", 3)
     for cluster in ("old", "shop-trial", "shop-trial"):

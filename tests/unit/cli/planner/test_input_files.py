@@ -158,6 +158,7 @@ def test_invalid_or_unsupported_planner_input_is_refused(run_planner, call, cont
         run_planner(call, content)
 
 
+@pytest.mark.slow
 @settings(max_examples=3 * settings().max_examples)
 @given(
     example=st.sampled_from(sorted(EXAMPLES.iterdir())),

@@ -1,6 +1,6 @@
 """`quorum-layout` from arguments to exit code: JSON, files, and one-line errors for invalid arguments.
 
-Most tests start a process. There are many similar refusals, so `refusal` runs them in this process.
+`run_script` starts a process. `call` runs the command in this process.
 """
 
 from __future__ import annotations
@@ -19,11 +19,13 @@ import pytest
 from quorate.cli.command import run_command
 from quorate.cli.quorum_layout import PROGRAM, VERBS, run
 
+from ....sampling import sampled
+
 ROOT = Path(__file__).resolve().parents[4]
 SCRIPT = ROOT / "scripts" / "quorum-layout"
 
 
-def call(*arguments, script=SCRIPT, **settings):
+def run_script(*arguments, script=SCRIPT, **settings):
     environment = {k: v for k, v in os.environ.items() if k not in ("DOCKER_HOST", "PYTHONPATH")}
     return subprocess.run(
         [str(script), *arguments],
@@ -37,32 +39,42 @@ def call(*arguments, script=SCRIPT, **settings):
 
 
 @pytest.fixture
-def refusal(monkeypatch, capfd):
+def call(monkeypatch, capfd):
+    def called(*arguments):
+        with monkeypatch.context() as patch:
+            patch.delenv("DOCKER_HOST", raising=False)
+            patch.setattr(sys, "argv", [PROGRAM, *arguments])
+            patch.setattr(sys, "stdout", sys.stdout)  # run_command replaces it
+            with pytest.raises(SystemExit) as end:
+                run_command(PROGRAM, run)
+        return subprocess.CompletedProcess(arguments, end.value.code, *capfd.readouterr())
+
+    return called
+
+
+@pytest.fixture
+def refusal(call):
     """Run a call that must exit with 2 and print nothing, and return its one-line error."""
 
     def refused(*arguments):
-        monkeypatch.setattr(sys, "argv", [PROGRAM, *arguments])
-        monkeypatch.setattr(sys, "stdout", sys.stdout)  # run_command replaces it
-        with pytest.raises(SystemExit) as end:
-            run_command(PROGRAM, run)
-        output, stderr = capfd.readouterr()
-        assert end.value.code == 2, stderr
-        assert output == ""
-        assert len(stderr.splitlines()) == 1
-        assert stderr.startswith("quorum-layout: ")
-        return stderr
+        result = call(*arguments)
+        assert result.returncode == 2, result.stderr
+        assert result.stdout == ""
+        assert len(result.stderr.splitlines()) == 1
+        assert result.stderr.startswith("quorum-layout: ")
+        return result.stderr
 
     return refused
 
 
 def test_invalid_arguments_end_the_planner_with_exit_code_2_and_one_line():
-    process = call("check", "2,2,x")
+    process = run_script("check", "2,2,x")
     assert (process.returncode, process.stdout) == (2, "")
     assert process.stderr.startswith("quorum-layout: invalid layout '2,2,x': expected the number of managers")
     assert len(process.stderr.splitlines()) == 1
 
 
-def test_layout_check_json_has_the_keys_that_scripts_rely_on():
+def test_layout_check_json_has_the_keys_that_scripts_rely_on(call):
     process = call("check", "2,2,1", "--json")
     found = json.loads(process.stdout)
     assert process.returncode == 0
@@ -74,20 +86,20 @@ def test_layout_check_json_has_the_keys_that_scripts_rely_on():
     assert 0 < found["unavailability"] < 1e-4
 
 
-def test_layout_check_exits_1_with_the_failing_zones_named():
+def test_layout_check_exits_1_with_the_failing_zones_named(call):
     process = call("check", "3,1,1", "--zone", "az1", "--zone", "az2", "--zone", "az4", "--json")
     assert process.returncode == 1
     assert json.loads(process.stdout)["failing_zones"] == [["az1"]]
     assert "losing az1 breaks the quorum" in process.stderr
 
 
-def test_layout_plan_lists_the_best_layout_first():
+def test_layout_plan_lists_the_best_layout_first(call):
     found = json.loads(call("plan", "--managers", "5", "--zones", "3", "--json").stdout)
     assert found["schema"] == 1
     assert found["layouts"][0]["layout"] == [2, 2, 1]
 
 
-def test_layout_plan_suggests_the_cheapest_alternative_if_none_meets_the_goal():
+def test_layout_plan_suggests_the_cheapest_alternative_if_none_meets_the_goal(call):
     process = call("plan", "--managers", "5", "--zones", "2")
     assert process.returncode == 1
     assert "no spread of 5 managers over 2 zones survives the loss of any one zone" in process.stderr
@@ -97,7 +109,7 @@ def test_layout_plan_suggests_the_cheapest_alternative_if_none_meets_the_goal():
     )
 
 
-def test_layout_move_json_has_the_keys_that_scripts_rely_on():
+def test_layout_move_json_has_the_keys_that_scripts_rely_on(call):
     process = call("move", "1,1,1", "2,2,1", "--max-managers", "7", "--spare-zone", "--json")
     found = json.loads(process.stdout)
     assert process.returncode == 0
@@ -108,7 +120,7 @@ def test_layout_move_json_has_the_keys_that_scripts_rely_on():
     assert first["catch_up_safe"] is False
 
 
-def test_an_unsafe_layout_move_exits_1_and_marks_its_unsafe_steps():
+def test_an_unsafe_layout_move_exits_1_and_marks_its_unsafe_steps(call):
     process = call("move", "1,1,1", "2,2,1", "--max-managers", "7")
     assert process.returncode == 1
     assert "UNSAFE" in process.stdout
@@ -139,7 +151,7 @@ def test_an_unsafe_layout_move_exits_1_and_marks_its_unsafe_steps():
     ],
 )
 def test_layout_gate_json_has_the_verdict_the_remaining_tolerance_and_the_reason(
-    arguments, code, allowed, slack
+    call, arguments, code, allowed, slack
 ):
     process = call("gate", *arguments, "--json")
     found = json.loads(process.stdout)
@@ -251,16 +263,18 @@ def examples():
         yield from module.EXAMPLES
 
 
-@pytest.mark.parametrize(("line", "shown"), list(examples()), ids=lambda text: text.splitlines()[0][:50])
-def test_the_examples_in_the_planner_help_match_the_real_output(line, shown):
+@pytest.mark.parametrize(
+    ("line", "shown"), sampled(list(examples()), every=4), ids=lambda text: text.splitlines()[0][:50]
+)
+def test_the_examples_in_the_planner_help_match_the_real_output(call, line, shown):
     program, *arguments = line.split()
     assert program == "quorum-layout"
-    assert call(*arguments, cwd=ROOT).stdout == shown
+    assert run_script(*arguments, cwd=ROOT).stdout == shown
     assert line in call(arguments[0], "--help").stdout
 
 
 @pytest.mark.parametrize("subcommand", VERBS)
-def test_the_planner_help_fits_80_columns(subcommand):
+def test_the_planner_help_fits_80_columns(call, subcommand):
     process = call(subcommand, "--help")
     assert process.returncode == 0
     long = [line for line in process.stdout.splitlines() if len(line) > 80 and "$ quorum-layout" not in line]
@@ -270,22 +284,25 @@ def test_the_planner_help_fits_80_columns(subcommand):
 
 @pytest.mark.parametrize(
     "arguments",
-    [
-        ["check", "2,2,1"],
-        ["check", "1,1,1,1,1,1", "--survive", "2-zones"],
-        ["plan", "--managers", "3-9", "--zones", "4"],
-        ["plan", "--managers", "4", "--zones", "3"],
-        ["move", "3,3,3", "1,1,1", "--replace-all"],
-        ["gate", "--layout", "2,2,1", "--leaves", "c", "--target", "up"],
-    ],
+    sampled(
+        [
+            ["check", "2,2,1"],
+            ["check", "1,1,1,1,1,1", "--survive", "2-zones"],
+            ["plan", "--managers", "3-9", "--zones", "4"],
+            ["plan", "--managers", "4", "--zones", "3"],
+            ["move", "3,3,3", "1,1,1", "--replace-all"],
+            ["gate", "--layout", "2,2,1", "--leaves", "c", "--target", "up"],
+        ],
+        every=5,
+    ),
 )
 def test_planner_output_fits_80_columns_and_has_no_colour_in_a_pipe(arguments):
-    shown = call(*arguments).stdout
+    shown = run_script(*arguments).stdout
     assert max(len(line) for line in shown.splitlines()) <= 80
     assert "\033" not in shown
 
 
-def test_without_a_subcommand_the_planner_lists_them_and_exits_2():
+def test_without_a_subcommand_the_planner_lists_them_and_exits_2(call):
     process = call()
     assert process.returncode == 2
     assert "check" in process.stderr
@@ -295,13 +312,13 @@ def test_without_a_subcommand_the_planner_lists_them_and_exits_2():
 def test_the_planner_script_works_through_a_symlink_and_from_any_directory(tmp_path):
     link = tmp_path / "ql"
     link.symlink_to(SCRIPT)
-    assert call("check", "2,2,1", script=link, cwd=tmp_path).returncode == 0
-    assert call("check", "2,2,1", script="./ql", cwd=tmp_path).returncode == 0
+    assert run_script("check", "2,2,1", script=link, cwd=tmp_path).returncode == 0
+    assert run_script("check", "2,2,1", script="./ql", cwd=tmp_path).returncode == 0
 
 
 def test_the_planner_never_imports_a_module_from_the_working_directory(tmp_path):
     (tmp_path / "enum.py").write_text("raise SystemExit('the wrong module')")
-    assert call("check", "2,2,1", cwd=tmp_path).returncode == 0
+    assert run_script("check", "2,2,1", cwd=tmp_path).returncode == 0
 
 
 def test_the_planner_script_uses_the_system_python_without_a_virtualenv(tmp_path):
@@ -315,7 +332,7 @@ def test_the_planner_script_uses_the_system_python_without_a_virtualenv(tmp_path
     on_path = tmp_path / "bin"
     on_path.mkdir()
     (on_path / "python3").symlink_to(sys.executable)
-    process = call(
+    process = run_script(
         "plan",
         "--managers",
         "5",
@@ -343,7 +360,7 @@ def test_a_closed_output_pipe_ends_the_planner_quietly():
     assert process.stderr == ""
 
 
-def test_the_planner_uses_user_supplied_price_and_round_trip_time_tables(tmp_path):
+def test_the_planner_uses_user_supplied_price_and_round_trip_time_tables(call, tmp_path):
     rtt, prices = tmp_path / "rtt.json", tmp_path / "prices.json"
     # The order of zones in the table does not matter.
     rtt.write_text(json.dumps({"zones": ["b", "a"], "rtt_ms": [[0.1, 2], [2, 0.3]]}))
@@ -391,7 +408,7 @@ def test_an_invalid_price_or_round_trip_time_table_gets_a_one_line_error(
     assert message in refusal("check", "1,1,1", option, str(table))
 
 
-def test_failure_rates_give_the_mean_time_to_quorum_loss_and_unavailability():
+def test_failure_rates_give_the_mean_time_to_quorum_loss_and_unavailability(call):
     rates = ["--node-mtbf", "199", "--node-mttr", "1", "--zone-mtbf", "9999", "--zone-mttr", "1"]
     found = json.loads(call("check", "2,2,1", *rates, "--json").stdout)
     usual = json.loads(call("check", "2,2,1", "--json").stdout)
@@ -401,21 +418,21 @@ def test_failure_rates_give_the_mean_time_to_quorum_loss_and_unavailability():
     assert call("check", "2,2,1", *rates, "--node-outage", "0.1").returncode == 2
 
 
-def test_extreme_failure_rates_are_refused_instead_of_giving_nan():
+def test_extreme_failure_rates_are_refused_instead_of_giving_nan(call):
     rates = {"--node-mtbf": "1e-300", "--node-mttr": "1e300", "--zone-mtbf": "1", "--zone-mttr": "1"}
     process = call("check", "2,2,1", *(argument for pair in rates.items() for argument in pair), "--json")
     assert (process.returncode, process.stdout) == (2, "")
     assert "cannot be computed from these rates" in process.stderr
 
 
-def test_the_planner_omits_only_the_mean_time_to_quorum_loss_if_it_cannot_compute_it():
+def test_the_planner_omits_only_the_mean_time_to_quorum_loss_if_it_cannot_compute_it(call):
     rates = ["--node-mtbf", "199", "--node-mttr", "1", "--zone-mtbf", "9999", "--zone-mttr", "1"]
     found = json.loads(call("check", "9,8,7,5", *rates, "--json").stdout)
     assert found["meets_goal"]
     assert found["mean_hours_to_quorum_loss"] is None
 
 
-def test_planning_a_range_of_manager_counts_shows_what_each_larger_layout_adds():
+def test_planning_a_range_of_manager_counts_shows_what_each_larger_layout_adds(call):
     process = call("plan", "--managers", "1-99", "--zones", "3", "--strict", "--top", "3", "--json")
     layouts = json.loads(process.stdout)["layouts"]
     assert [layout["layout"] for layout in layouts] == [[1, 1, 1], [2, 2, 1], [3, 2, 2]]
@@ -424,7 +441,7 @@ def test_planning_a_range_of_manager_counts_shows_what_each_larger_layout_adds()
     assert adds["monthly_cost"] == 35.17
 
 
-def test_the_planners_cost_estimate_includes_the_ingress_load_balancer():
+def test_the_planners_cost_estimate_includes_the_ingress_load_balancer(call):
     def best(*more):
         found = json.loads(call("plan", "--managers", "3", "--zones", "3", "--json", *more).stdout)
         return found["layouts"][0]["monthly_cost"]
@@ -435,12 +452,12 @@ def test_the_planners_cost_estimate_includes_the_ingress_load_balancer():
 
 
 def test_the_planner_escapes_non_ascii_output_on_an_ascii_terminal():
-    process = call("check", "2,1", *("--zone", "é", "--zone", "b"), env={"PYTHONIOENCODING": "ascii"})
+    process = run_script("check", "2,1", *("--zone", "é", "--zone", "b"), env={"PYTHONIOENCODING": "ascii"})
     assert process.returncode == 1
     assert "fails with  \\xe9" in process.stdout
 
 
-def test_zone_loss_probabilities_give_the_probability_of_losing_a_write():
+def test_zone_loss_probabilities_give_the_probability_of_losing_a_write(call):
     arguments = ["check", "1,1,1", "--zone-loss", "0.1", "--json"]
     held = json.loads(call(*arguments).stdout)["durability"]
     # two or three of three zones: 3 x 0.1^2 x 0.9 + 0.1^3
@@ -448,7 +465,7 @@ def test_zone_loss_probabilities_give_the_probability_of_losing_a_write():
     assert "loss_probability" not in json.loads(call("check", "1,1,1", "--json").stdout)["durability"]
 
 
-def test_writing_a_layout_move_file_leaves_no_temporary_file_and_reports_a_bad_path(tmp_path):
+def test_writing_a_layout_move_file_leaves_no_temporary_file_and_reports_a_bad_path(call, tmp_path):
     out = tmp_path / "move.json"
     assert call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out)).returncode == 0
     assert json.loads(out.read_text())["kind"] == "quorate-move"
@@ -460,15 +477,15 @@ def test_writing_a_layout_move_file_leaves_no_temporary_file_and_reports_a_bad_p
 
 def test_verifying_a_layout_move_without_a_reachable_engine_exits_3(tmp_path):
     out = tmp_path / "move.json"
-    call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out))
-    process = call("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
+    run_script("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out))
+    process = run_script("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
     assert process.returncode == 3
     assert "the engine did not respond" in process.stderr
     assert len(process.stderr.splitlines()) == 1
 
 
 def test_bash_completes_subcommands_options_and_values():
-    script = call("completion", "bash").stdout
+    script = run_script("completion", "bash").stdout
     completions = {
         "ch": "check",
         "plan --man": "--managers",
@@ -489,7 +506,7 @@ def test_bash_completes_subcommands_options_and_values():
 
 
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
-def test_the_planners_zsh_and_fish_completions_name_its_main_subcommands(shell):
+def test_the_planners_zsh_and_fish_completions_name_its_main_subcommands(call, shell):
     script = call("completion", shell).stdout
     assert all(
         subcommand in script for subcommand in ("check", "plan", "move", "gate", "live", "--survive"[2:])
@@ -500,10 +517,8 @@ def test_the_layout_svg_is_well_formed_and_names_the_zones(tmp_path):
     from xml.etree import ElementTree
 
     file = tmp_path / "layout.svg"
-    assert (
-        call("check", "2,2,1", "--zone", "a<b", "--zone", "b&", "--zone", "c", "--svg", str(file)).returncode
-        == 0
-    )
+    process = run_script("check", "2,2,1", "--zone", "a<b", "--zone", "b&", "--zone", "c", "--svg", str(file))
+    assert process.returncode == 0
     root = ElementTree.parse(file).getroot()
     space = "{http://www.w3.org/2000/svg}"
     assert len(root.findall(f".//{space}circle")) == 5
@@ -516,12 +531,12 @@ def test_the_layout_svg_marks_a_zone_whose_loss_breaks_the_quorum(tmp_path):
     from xml.etree import ElementTree
 
     file = tmp_path / "layout.svg"
-    assert call("check", "1,3,1", "--svg", str(file)).returncode == 1
+    assert run_script("check", "1,3,1", "--svg", str(file)).returncode == 1
     boxes = ElementTree.parse(file).getroot().iter("{http://www.w3.org/2000/svg}rect")
     assert [box.get("class") for box in boxes] == ["zone", "zone weak", "zone"]
 
 
-def test_the_planners_json_output_includes_the_input_parameters():
+def test_the_planners_json_output_includes_the_input_parameters(call):
     found = json.loads(call("check", "2,1", "--survive", "node", "--node-outage", "0.01", "--json").stdout)
     question = found["question"]
     assert (question["layout"], question["survive"], question["node_outage"]) == ([2, 1], "node", 0.01)
@@ -545,4 +560,4 @@ def documented():
 
 @pytest.mark.parametrize(("arguments", "shown"), documented(), ids=lambda value: " ".join(value)[:40])
 def test_the_planner_docs_match_the_real_output(arguments, shown):
-    assert call(*arguments, cwd=ROOT).stdout.rstrip() == shown
+    assert run_script(*arguments, cwd=ROOT).stdout.rstrip() == shown

@@ -194,6 +194,7 @@ def test_the_agent_calls_aws_only_through_the_designated_client_modules() -> Non
     using = {
         path
         for path in files
+        if "boto" in path.read_text()
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Import | ast.ImportFrom) and "boto" in ast.unparse(node)
         if getattr(node, "module", "")

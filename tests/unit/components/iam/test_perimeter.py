@@ -92,6 +92,7 @@ def test_the_iam_permission_tables_in_the_docs_are_up_to_date() -> None:
     assert page == with_tables(page), "run: make reference"
 
 
+@pytest.mark.slow
 def test_the_docs_list_exactly_the_actions_that_a_permissions_boundary_must_allow(deploy: Any) -> None:
     stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
     policies = [*stack.of("aws:iam/rolePolicy:RolePolicy"), *stack.of("aws:iam/policy:Policy")]

@@ -6,6 +6,7 @@ import json
 import pytest
 
 from ....memory_swarm.cluster import IMAGE, service
+from ....sampling import sampled
 
 
 def stack(size, version="1", **others):
@@ -25,6 +26,7 @@ def updated(cluster):
     return [name for *write, name in cluster.swarm.writes if write == ["update", "service"]]
 
 
+@pytest.mark.slow
 def test_round_trips_do_not_grow_with_the_stack(cluster):
     checks, releases = [], []
     for size in (11, 22):
@@ -42,7 +44,7 @@ def test_round_trips_do_not_grow_with_the_stack(cluster):
 
 @pytest.mark.parametrize(
     "settings",
-    [{"replicas": 2}, {"labels": {"a": ""}}, {"update_config": {"order": "start-first"}}],
+    sampled([{"replicas": 2}, {"labels": {"a": ""}}, {"update_config": {"order": "start-first"}}], every=3),
 )
 def test_a_change_that_keeps_the_tasks_is_written_and_so_is_its_removal(cluster, settings):
     deploy(cluster, stack(2))
@@ -63,6 +65,7 @@ def test_a_service_that_is_changed_after_the_checks_is_not_skipped(cluster):
     assert "by-hand" not in cluster.swarm.service("shop_app0").spec["Labels"]
 
 
+@pytest.mark.slow
 def test_a_large_stack_is_read_less_often_than_its_changing_service(cluster):
     deploy(cluster, stack(12))
     paths = []

@@ -99,6 +99,7 @@ def test_an_image_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
     assert "requires IMDSv2" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_the_script_that_enforces_imdsv2_runs_in_any_folder_and_fails_in_one_line(tmp_path: Path) -> None:
     environment = {"PATH": "/usr/bin:/bin", "AWS_ENDPOINT_URL": UNREACHABLE, "AWS_MAX_ATTEMPTS": "1"}
     environment |= {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"}

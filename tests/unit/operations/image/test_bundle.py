@@ -37,6 +37,7 @@ def run_on(node, *argv):
     return subprocess.run(argv, cwd=node, env=environment, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ["manager", "worker"])
 def test_every_systemd_entry_point_imports_using_only_the_code_bundled_in_the_image(node, role, tmp_path):
     units = "".join(path.read_text() for path in ROOTFS.rglob("*.service"))

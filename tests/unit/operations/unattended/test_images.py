@@ -116,6 +116,7 @@ def test_a_new_agent_is_recognized_by_the_images_revision(cluster):
         assert cluster.images().agent_changes() is changes
 
 
+@pytest.mark.slow
 def test_an_image_that_was_withdrawn_is_not_restored_because_a_node_still_runs_it(cluster):
     cluster.launch("worker", cluster.publish())
     list(cluster.images().roll_back("general"))

@@ -21,6 +21,7 @@ from quorate.operations.unattended.outcome import NewNodeFailed, Skipped
 from quorate.swarm.rules.refusals import service_refusals
 from quorate.swarm.state.services import Leaving
 
+from ....sampling import sampled
 from ..cluster.pools import simulated_pool
 from ..cluster.pools.global_world import GlobalWorld
 from ..cluster.pools.roll_checks import assert_restored, assert_rolled
@@ -234,7 +235,7 @@ def test_a_capacity_shortage_or_an_unknown_response_rolls_nothing_back(world):
     world.images.roll_back.assert_not_called()
 
 
-@pytest.mark.parametrize("seconds", range(0, 22, 3))
+@pytest.mark.parametrize("seconds", sampled(range(0, 22, 3), every=4))
 def test_the_next_run_finishes_a_killed_one(world, seconds):
     world.kill_upgrade(lambda: world.now > seconds)
     assert world.upgrade().code == ""

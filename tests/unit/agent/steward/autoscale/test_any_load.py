@@ -51,6 +51,7 @@ def schedulable_on_new_node(cluster: PlayedPools) -> list[str]:
     return found
 
 
+@pytest.mark.slow
 @settings(max_examples=settings().max_examples // 5)
 @given(
     services=st.lists(SERVICES, min_size=1, max_size=4),

@@ -15,6 +15,7 @@ from quorate.scaling.recorded_load import LoadPoint, RecordedService
 from quorate.scaling.replay import replay_service
 from quorate.scaling.scale_labels import read_rule
 
+from .....sampling import sampled
 from .played_services import LABELS, PlayedSwarm, service
 
 SECONDS = 2400
@@ -43,7 +44,7 @@ def follow(monkeypatch: pytest.MonkeyPatch, shape: str, noise: float = 0.0) -> l
 
 
 @pytest.mark.parametrize("noise", [0.0, 0.08])
-@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize("shape", sampled(SHAPES, every=6))
 def test_the_replica_count_reverses_direction_no_more_often_than_the_load(
     monkeypatch: pytest.MonkeyPatch, shape: str, noise: float
 ) -> None:

@@ -217,6 +217,7 @@ def test_a_roll_halts_scale_in_only_in_its_own_pool() -> None:
     )
 
 
+@pytest.mark.slow
 def test_failed_scale_in_drains_back_off_and_resume_once_they_can_succeed() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.swarm.apps["shop"].refused = True

@@ -234,6 +234,7 @@ def test_scale_out_skips_a_pool_whose_launches_are_suspended() -> None:
     assert resizes(cluster) == [("big", 1)]
 
 
+@pytest.mark.slow
 def test_a_new_node_that_never_gets_its_labels_is_replaced() -> None:
     """The scenario comes from the upstream report osparc#6141."""
     cluster = warmed_up(Fleet(fault="no label"))

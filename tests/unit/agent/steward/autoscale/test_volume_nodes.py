@@ -5,6 +5,7 @@ import pytest
 from quorate.contract.labels import LABEL_SURGE
 from quorate.swarm.rules.volume_surge import surge_obstacle
 
+from .....sampling import sampled
 from .played_pools import Fleet
 from .volume_cluster import VolumeCluster, in_zone_a
 
@@ -25,7 +26,7 @@ def terminate(cluster):
 
 
 @pytest.mark.parametrize("autoscale", [False, True])
-@pytest.mark.parametrize("loss", ["death", "termination"])
+@pytest.mark.parametrize("loss", sampled(["death", "termination"], every=2))
 def test_a_pool_grows_until_it_has_a_node_in_a_durable_volumes_zone_and_then_shrinks(autoscale, loss):
     cluster = in_zone_a(autoscale=autoscale)
     terminate(cluster) if loss == "termination" else cluster.silence([cluster.host])
@@ -41,7 +42,7 @@ def test_a_pool_does_not_grow_if_the_replacement_node_is_in_the_durable_volumes_
     assert not cluster.calls
 
 
-@pytest.mark.parametrize("calls", [1, 2, 3])
+@pytest.mark.parametrize("calls", sampled([1, 2, 3], every=3))
 def test_a_new_leader_shrinks_a_pool_that_was_grown_to_reach_a_durable_volumes_zone(calls):
     cluster = in_zone_a()
     terminate(cluster)
@@ -58,7 +59,7 @@ def test_an_operators_pool_size_is_kept_if_set_while_it_grows_for_a_durable_volu
     assert_recovers(cluster, 3)
 
 
-@pytest.mark.parametrize("most", [1, 2])
+@pytest.mark.parametrize("most", sampled([1, 2], every=2))
 def test_a_pool_at_max_with_no_node_in_a_durable_volumes_zone_shrinks_back_and_warns(most):
     cluster = in_zone_a(most=most)
     terminate(cluster)

@@ -10,6 +10,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request
 
+from .....sampling import sampled
 from .played_pools import ZONES, Fleet, PlayedPools
 
 
@@ -65,7 +66,7 @@ def test_zone_balancing_keeps_nodes_with_data_or_protection_and_status_says_why(
     )
 
 
-@pytest.mark.parametrize("moment", ["launch", "pause", "drain"])
+@pytest.mark.parametrize("moment", sampled(["launch", "pause", "drain"], every=3))
 def test_a_new_leader_finishes_the_zone_balancing_that_its_predecessor_began(moment):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)

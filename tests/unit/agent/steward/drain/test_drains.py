@@ -19,10 +19,11 @@ from quorate.agent.steward.state.memory import Memory
 from quorate.contract.requests import Request
 from quorate.swarm.state import start_first
 
+from .....sampling import sampled
 from .fake_cluster import WORKERS, DrainCluster, forecast
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", sampled(range(20), every=5))
 def test_a_drain_empties_its_nodes_without_reducing_running_tasks(seed: int) -> None:
     cluster = DrainCluster(seed)
     leaving = [f"w{number}" for number in cluster.swarm.random.sample(range(1, WORKERS + 1), 1 + seed % 2)]
@@ -215,7 +216,7 @@ def unevenness(cluster: DrainCluster) -> int:
     )
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", sampled(range(10), every=5))
 def test_a_rebalance_spreads_every_service_without_reducing_running_tasks(seed: int) -> None:
     cluster = crowded(seed)
     before = unevenness(cluster)
@@ -274,6 +275,7 @@ MUTANTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", MUTANTS)
 def test_the_drain_tests_detect_each_deliberately_broken_steward(mutant: str) -> None:
     """Each mutation must make a service lose a task or keep a modified spec."""
@@ -315,7 +317,7 @@ def hold(cluster: DrainCluster, name: str) -> None:
     held.tasks[0].node = f"n-{name}"
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", sampled(range(10), every=5))
 @pytest.mark.parametrize("lifecycle", ["InService", "Terminating", "Terminating:Wait"])
 def test_an_interrupted_spot_instance_is_drained_in_time_without_downtime(seed: int, lifecycle: str) -> None:
     """The service is so large that moving its tasks one at a time would take too long."""

@@ -17,6 +17,7 @@ from quorate.contract.reports import FragileServices, read_report
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.snapshot import Requests
 
+from .....sampling import sampled
 from ...scenes import plan_of, whole
 from .balancer_model import Target
 from .served_cluster import POOL, ServedCluster
@@ -57,7 +58,7 @@ def test_a_drain_removes_the_ingress_label_deregisters_the_target_and_then_waits
     assert (cluster.lost, cluster.troubles) == ([], [])
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", sampled(KINDS, every=3))
 def test_draining_and_undraining_each_worker_in_turn_loses_no_connection(kind: str) -> None:
     cluster = ServedCluster(**KINDS[kind])
     for name in ("w1", "w2", "w3"):

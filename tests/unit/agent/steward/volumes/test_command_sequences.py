@@ -7,6 +7,7 @@ import pytest
 from quorate.contract.durable_volumes import VOLUMES_ITEM
 from quorate.errors import Failed, Unknown
 
+from .....sampling import sampled
 from .command_steps import deploy, scheduled_snapshot
 from .fake_aws import aws_error
 from .operator_model import Killed, Operator
@@ -131,7 +132,7 @@ class Sequence:
         )
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", sampled(SEEDS, every=4))
 def test_no_sequence_of_commands_silently_stops_or_empties_a_service(seed, monkeypatch):
     sequence = Sequence(monkeypatch, seed)
     try:

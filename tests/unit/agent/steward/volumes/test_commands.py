@@ -9,6 +9,7 @@ from quorate.contract.volume_requests import SNAPSHOT, VolumeRequest
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.swarm.state.durable_mounts import durable_mounts
 
+from .....sampling import sampled
 from .command_steps import deploy, disk, existing, import_scenario, kill_at_step, printed_json
 from .operator_model import Killed, Operator
 from .world import ZONE_A, ZONE_B, Leader
@@ -117,19 +118,16 @@ def streamed_import_scenario(operator):
     return import_scenario(operator, has_plugin=False)
 
 
-scenarios = pytest.mark.parametrize(
-    "scenario",
-    [
-        snapshot_scenario,
-        restore_scenario,
-        move_scenario,
-        detach_scenario,
-        delete_scenario,
-        adopt_scenario,
-        import_scenario,
-        streamed_import_scenario,
-    ],
-)
+SCENARIOS = [
+    snapshot_scenario,
+    restore_scenario,
+    move_scenario,
+    detach_scenario,
+    delete_scenario,
+    adopt_scenario,
+    import_scenario,
+    streamed_import_scenario,
+]
 
 
 def distinct_kill_points(scenario, monkeypatch):
@@ -155,7 +153,7 @@ def is_read(call):
     return call.startswith(("describe", "get", "batch"))
 
 
-@scenarios
+@pytest.mark.parametrize("scenario", sampled(SCENARIOS, every=2))
 def test_a_volume_command_that_is_killed_at_any_step_completes_when_repeated(scenario, monkeypatch):
     """After the kill, the leader alternately runs on for a while, or is replaced at once."""
     points = distinct_kill_points(scenario, monkeypatch)
@@ -179,7 +177,7 @@ def test_a_volume_command_that_is_killed_at_any_step_completes_when_repeated(sce
         check()
 
 
-@scenarios
+@pytest.mark.parametrize("scenario", sampled(SCENARIOS, every=3))
 def test_a_volume_command_completes_although_the_leader_crashes_after_any_write(scenario, monkeypatch):
     for count in range(1, 200):
         operator, writes = Operator(monkeypatch), []
@@ -200,7 +198,7 @@ def test_a_volume_command_completes_although_the_leader_crashes_after_any_write(
     assert 3 < count < 199
 
 
-@scenarios
+@pytest.mark.parametrize("scenario", SCENARIOS)
 def test_a_volume_command_changes_nothing_with_check_or_without_confirmation(scenario, operator, capsys):
     command, _ = scenario(operator)
     world, command = operator.world, command.removesuffix(" --yes")

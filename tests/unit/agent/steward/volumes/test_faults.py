@@ -5,6 +5,7 @@ import pytest
 from quorate.agent.steward.volumes import attachment, draft, view
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase
 
+from .....sampling import sampled
 from .seeds import SEEDS
 from .world import UNRESPONSIVE, ZONE_A, Leader, World
 
@@ -73,7 +74,7 @@ def heal(world):
     )
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", sampled(SEEDS, every=4))
 def test_durable_volumes_lose_no_write_under_random_faults_and_every_task_recovers(seed):
     world = play(seed)
     heal(world)
@@ -83,7 +84,7 @@ def test_durable_volumes_lose_no_write_under_random_faults_and_every_task_recove
     )
 
 
-@pytest.mark.parametrize("fault", CALL_FAULTS)
+@pytest.mark.parametrize("fault", sampled(CALL_FAULTS, every=4))
 def test_creating_and_reattaching_a_durable_volume_survive_a_fault_at_any_aws_call(fault):
     def create_and_move(failing_call):
         world = World(tick=0.5)

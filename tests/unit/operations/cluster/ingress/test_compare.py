@@ -21,6 +21,7 @@ from quorate.swarm.state.services import SwarmService
 
 from .....provisioning.account import Account, new_account
 from .....provisioning.running_cluster import RunningCluster
+from .....sampling import sampled
 
 CLUSTER = "quorate-lab"
 STACK = {
@@ -131,36 +132,39 @@ def test_the_ingress_command_lists_healthy_listeners_with_their_service_and_targ
 
 @pytest.mark.parametrize(
     ("specs", "gaps"),
-    [
-        ([HEALTH], ["service: no service publishes 8080/tcp"]),
-        ([PROXY], ["service: no service publishes the health port 8404/tcp"]),
-        (
-            [PROXY, HEALTH, service("db", 3306)],
-            ["listener: it publishes 3306/tcp, but no listener forwards to that port"],
-        ),
-        (
-            [service("proxy", 8080, protocol="udp"), HEALTH],
-            [
-                "service: no service publishes 8080/tcp; proxy has 8080/udp",
-                "listener: it publishes 8080/udp, but no listener forwards to that port",
-            ],
-        ),
-        (
-            [service("proxy", 8080, bound=True), HEALTH],
-            [
-                "service: proxy has the constraint node.labels.quorate.ingress==in, so a drain would stop it "
-                "while it still receives connections"
-            ],
-        ),
-        *(
+    sampled(
+        [
+            ([HEALTH], ["service: no service publishes 8080/tcp"]),
+            ([PROXY], ["service: no service publishes the health port 8404/tcp"]),
             (
-                [PROXY, health],
-                ["service: health would keep passing health checks on a drained node"],
-            )
-            for health in (service("health", 8404), service("health", 8404, mode="ingress", bound=True))
-        ),
-        ([service("proxy", 8080, mode="ingress"), HEALTH], []),
-    ],
+                [PROXY, HEALTH, service("db", 3306)],
+                ["listener: it publishes 3306/tcp, but no listener forwards to that port"],
+            ),
+            (
+                [service("proxy", 8080, protocol="udp"), HEALTH],
+                [
+                    "service: no service publishes 8080/tcp; proxy has 8080/udp",
+                    "listener: it publishes 8080/udp, but no listener forwards to that port",
+                ],
+            ),
+            (
+                [service("proxy", 8080, bound=True), HEALTH],
+                [
+                    "service: proxy has the constraint node.labels.quorate.ingress==in, so a drain would "
+                    "stop it while it still receives connections"
+                ],
+            ),
+            *(
+                (
+                    [PROXY, health],
+                    ["service: health would keep passing health checks on a drained node"],
+                )
+                for health in (service("health", 8404), service("health", 8404, mode="ingress", bound=True))
+            ),
+            ([service("proxy", 8080, mode="ingress"), HEALTH], []),
+        ],
+        every=4,
+    ),
 )
 def test_the_ingress_command_reports_missing_or_misconfigured_swarm_services(
     site: Site, specs: list[Any], gaps: list[str]
@@ -179,13 +183,16 @@ def test_the_ingress_command_can_ignore_ports_and_reports_a_service_without_task
 
 @pytest.mark.parametrize(
     ("group", "direction", "port", "gap"),
-    [
-        ("ingress", "ingress", 80, "no rule lets 203.0.113.0/24 reach 80/tcp of the load balancer"),
-        ("ingress", "egress", 8080, "no rule lets the load balancer send to 8080/tcp of the nodes"),
-        ("ingress", "egress", 8404, "no rule lets the load balancer send to 8404/tcp of the nodes"),
-        ("nodes", "ingress", 8080, "no rule lets the nodes accept 8080/tcp from the load balancer"),
-        ("nodes", "ingress", 8404, "no rule lets the nodes accept 8404/tcp from the load balancer"),
-    ],
+    sampled(
+        [
+            ("ingress", "ingress", 80, "no rule lets 203.0.113.0/24 reach 80/tcp of the load balancer"),
+            ("ingress", "egress", 8080, "no rule lets the load balancer send to 8080/tcp of the nodes"),
+            ("ingress", "egress", 8404, "no rule lets the load balancer send to 8404/tcp of the nodes"),
+            ("nodes", "ingress", 8080, "no rule lets the nodes accept 8080/tcp from the load balancer"),
+            ("nodes", "ingress", 8404, "no rule lets the nodes accept 8404/tcp from the load balancer"),
+        ],
+        every=5,
+    ),
 )
 def test_the_ingress_command_reports_a_revoked_security_group_rule(
     site: Site, group: str, direction: str, port: int, gap: str

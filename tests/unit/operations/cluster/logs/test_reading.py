@@ -223,6 +223,7 @@ def test_logs_reports_a_service_that_keeps_no_logs(run_logs, capsys, driver, war
     assert ("web keeps no logs" in capsys.readouterr().err) == warns
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["--raw", "--json"])
 def test_logs_does_not_hold_the_output_in_memory(run_logs, capfd, option):
     lines = [b"%010000d" % number for number in range(1000)]

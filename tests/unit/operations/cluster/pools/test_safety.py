@@ -15,6 +15,7 @@ from quorate.operations.cluster.pools import older_leader
 from quorate.operations.cluster.pools.roll import outdated
 from quorate.swarm.state.inventories import NodeInventory
 
+from .....sampling import sampled
 from ....agent.steward.drain.fake_cluster import VOLUME, add_service, run_to_end
 from .roll_checks import assert_restored, assert_rolled, interrupt_roll, raises_code
 from .simulated_pool import NEW, ORIGINAL, World
@@ -185,7 +186,7 @@ def test_repeated_rolls_to_a_bad_image_cost_a_pool_at_its_max_only_one_node(worl
 
 
 @pytest.mark.parametrize("largest", [4, 9])
-@pytest.mark.parametrize("seconds", range(1, 12, 2))
+@pytest.mark.parametrize("seconds", sampled(range(1, 12, 2), every=3))
 def test_a_resumed_roll_respects_the_limit_on_extra_nodes(world, seconds, largest):
     world.pool.largest = largest
     interrupt_roll(world, lambda: world.now >= seconds)

@@ -9,20 +9,22 @@ import pytest
 from quorate.errors import UsageError
 from quorate.operations.cluster.pools.time_window import read_time_window
 
+from .....sampling import sampled
+
 WEEK = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 MONDAY = datetime(2026, 12, 21, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
     ("text", "open_at"),
-    [
+    sampled([
         ("Sat 02:00-04:00 UTC", [("Sat", range(120, 240))]),
         ("sun 23:00-01:30 utc", [("Sun", range(1380, 1440)), ("Mon", range(90))]),
         ("Fri-Mon 00:10-00:20 UTC", [(day, range(10, 20)) for day in ("Fri", "Sat", "Sun", "Mon")]),
         ("Tue,Thu 12:00-12:00 UTC", [(day, range(720, 1440)) for day in ("Tue", "Thu")]
          + [(day, range(720)) for day in ("Wed", "Fri")]),
         ("03:00-03:01 UTC", [(day, range(180, 181)) for day in WEEK]),
-    ],
+    ], every=5),
 )  # fmt: skip
 def test_a_maintenance_window_reports_when_it_next_opens_for_every_minute_of_a_week(
     text: str, open_at: list[tuple[str, range]]
