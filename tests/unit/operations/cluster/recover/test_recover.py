@@ -127,6 +127,8 @@ def cluster(clients, tmp_path, monkeypatch):
     monkeypatch.setattr(recover.common, "open_table", lambda _: made.table)
     yield made
     made.lose(range(5))
+    # Terminated instances stay listed, so each later test would read them on every poll.
+    made.ec2.delete_tags(Resources=made.ids, Tags=[{"Key": "quorate:cluster"}])
     dynamodb.delete_table(TableName="shop")
 
 
