@@ -5,7 +5,7 @@ from __future__ import annotations
 import gc
 import os
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from shlex import quote
 
@@ -21,7 +21,7 @@ from quorate_lab.hosts.engines import cli_plugins
 from . import collection
 from .lab.debian_13 import cli_folder, compose_environment
 from .parts import ENGINE_PARTS, PARTS
-from .shared_methods import shared
+from .shared_methods import shared, shared_model
 
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
@@ -178,6 +178,9 @@ def _service_models() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(botocore.session, "create_loader", cache(botocore.loaders.create_loader))
         patch.setattr(botocore.client.ClientCreator, "_create_methods", shared)
+        # Each client would otherwise build a model of every operation, and inspect the same handlers.
+        patch.setattr(botocore.client.ClientCreator, "_load_service_model", shared_model)
+        patch.setattr(botocore.hooks, "accepts_kwargs", lru_cache(512)(botocore.hooks.accepts_kwargs))
         # Each session and client would otherwise derive the same event names from a constant table.
         aliaser = botocore.hooks.EventAliaser(None)
         patch.setattr(botocore.hooks.EventAliaser, "_alias_event_name", aliaser._alias_event_name)

@@ -1,4 +1,4 @@
-"""Caches botocore's generated API methods, so that all clients of a service in one process share them."""
+"""Caches botocore's service models and API methods, so that all clients in one process share them."""
 
 from __future__ import annotations
 
@@ -9,6 +9,16 @@ from botocore.model import ServiceModel
 
 _create_methods = ClientCreator._create_methods
 _methods: dict[tuple[str, str], dict[str, Any]] = {}
+_load_service_model = ClientCreator._load_service_model
+_models: dict[tuple[object, str, str | None], ServiceModel] = {}
+
+
+def shared_model(creator: ClientCreator, service_name: str, api_version: str | None = None) -> ServiceModel:
+    """Return a service's model. This replaces `ClientCreator._load_service_model`."""
+    key = (creator._loader, service_name, api_version)
+    if key not in _models:
+        _models[key] = _load_service_model(creator, service_name, api_version)
+    return _models[key]
 
 
 def shared(creator: ClientCreator, model: ServiceModel) -> dict[str, Any]:
