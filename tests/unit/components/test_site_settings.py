@@ -5,6 +5,7 @@ import json
 
 import pytest
 
+from ...sampling import sampled
 from .stack_inputs import plan_of, templates_of
 
 CERTIFICATE = "arn:aws:acm:us-east-1:123456789012:certificate/00000000-0000-0000-0000-000000000000"
@@ -21,7 +22,7 @@ def test_the_keys_reach_the_plan_and_only_the_managers_user_data(deploy):
     assert {(node["role"], node.get("reserve")) for node in nodes} == {("manager", "yes"), ("worker", None)}
 
 
-@pytest.mark.parametrize(("logs", "threshold"), [(True, 7), (False, None)])
+@pytest.mark.parametrize(("logs", "threshold"), sampled([(True, 7), (False, None)], every=2))
 def test_a_listener_gets_an_alarm_and_with_logs_so_do_its_errors(deploy, logs, threshold):
     stack = deploy(cluster="shop", monitoring={"siteErrors": 7}, logs=logs, ingress=[HTTPS])
 

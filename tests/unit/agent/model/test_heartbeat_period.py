@@ -6,13 +6,14 @@ from itertools import groupby
 
 import pytest
 
+from ....sampling import sampled
 from .upgrade_steps import FOLLOWER
 from .world import World
 
 SECOND = 10**9
 
 
-@pytest.mark.parametrize("where", ["leader", FOLLOWER])
+@pytest.mark.parametrize("where", sampled(["leader", FOLLOWER], every=2))
 def test_a_replacement_extends_the_period_once_and_restores_the_users_value(where):
     with closing(World((1, 1, 1), 0, retain=True, schedulable=True)) as world:
         world.do(do="launch")

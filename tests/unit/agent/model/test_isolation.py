@@ -67,7 +67,7 @@ def test_a_removed_service_with_a_task_on_a_dead_worker_does_not_block_repair(wo
     assert "drains" not in warnings(world)
 
 
-@pytest.mark.parametrize("listing", ["services", "tasks"])
+@pytest.mark.parametrize("listing", sampled(["services", "tasks"], every=2))
 @pytest.mark.parametrize("kind", sampled(["error", "timeout", "bug"], every=3))
 def test_failing_to_read_services_and_tasks_is_reported_and_does_not_block_repair(world, listing, kind):
     world.do(do="workload fault", listing=listing, kind=kind)
@@ -125,7 +125,7 @@ def test_a_drain_keeps_an_unmovable_service_running_and_moves_the_others(world, 
     assert any("web0" in subject for subject in warnings(world))
 
 
-@pytest.mark.parametrize("event", [{"do": "end in order"}, {"do": "ask", "kind": "drain"}])
+@pytest.mark.parametrize("event", sampled([{"do": "end in order"}, {"do": "ask", "kind": "drain"}], every=2))
 def test_a_node_whose_tasks_cannot_be_read_is_not_treated_as_empty(world, event):
     node = worker_node(world)
     world.do(do="workload fault", listing="tasks", kind="error")

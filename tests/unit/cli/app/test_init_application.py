@@ -12,6 +12,8 @@ from quorate.operations.app.application import find_application
 from quorate.project import find_project
 from quorate.settings import parse
 
+from ....sampling import sampled
+
 AWS = ("--region=us-east-1", "--zones=use1-az1,use1-az2,use1-az4")
 FILES = {
     "compose.yaml": 'services: {web: {build: ., ports: ["8000:8000"]}}',
@@ -91,7 +93,7 @@ def test_the_lab_accepts_every_size(generate, size, spread):
     )
 
 
-@pytest.mark.parametrize("suffix", ["", ".git"])
+@pytest.mark.parametrize("suffix", sampled(["", ".git"], every=2))
 def test_workflows_go_to_the_top_of_the_repository_and_use_its_branch(generate, suffix):
     subprocess.run(["git", "init", "--quiet", "--initial-branch=trunk", ".."], check=True)
     generate(*AWS, "--github=acme/shop" + suffix)

@@ -52,6 +52,7 @@ def test_image_publish_as_a_dry_run_or_without_a_cluster_keeps_the_clusters_imag
     assert boots("") == (built if option == "--no-cluster" else None)
 
 
+@pytest.mark.slow
 def test_image_rollback_uses_the_pulumi_stacks_region_cluster_and_node_roles():
     first = register()
     image.run(["publish"])

@@ -107,6 +107,7 @@ def test_an_incompatible_image_build_is_refused_before_it_starts(variables, boun
         image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
 
 
+@pytest.mark.slow
 def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(running_image):
     report_agents("1.0")
     publish(OLD)

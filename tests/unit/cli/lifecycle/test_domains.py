@@ -118,6 +118,7 @@ def test_down_deletes_only_the_certificates_that_up_requested_for_its_cluster(op
     assert {entry["CertificateArn"] for entry in acm.list_certificates()["CertificateSummaryList"]} == foreign
 
 
+@pytest.mark.slow
 def test_a_zone_that_is_not_delegated_is_reported_with_its_name_servers(operator, capsys):
     listen(operator, "example.com", "route53")
     set_record(operator.cloud.port, "example.com", "NS", "ns1.example.net")

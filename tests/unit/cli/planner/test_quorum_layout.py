@@ -273,6 +273,7 @@ def test_the_examples_in_the_planner_help_match_the_real_output(call, line, show
     assert line in call(arguments[0], "--help").stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("subcommand", VERBS)
 def test_the_planner_help_fits_80_columns(call, subcommand):
     process = call(subcommand, "--help")
@@ -505,6 +506,7 @@ def test_bash_completes_subcommands_options_and_values():
         assert process.stdout.strip() == expected, process.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
 def test_the_planners_zsh_and_fish_completions_name_its_main_subcommands(call, shell):
     script = call("completion", shell).stdout

@@ -13,6 +13,7 @@ from quorate.agent.join.init_claim import CLAIM_SECONDS
 from quorate.contract.plan import read_plan
 from quorate.contract.user_data import read_user_data
 
+from ....sampling import sampled
 from ..conftest import Answers, changed, run
 
 GROUP = "aws:autoscaling/group:Group"
@@ -220,7 +221,7 @@ def test_a_pool_without_a_desired_size_starts_at_its_minimum(deploy: Any) -> Non
     assert stack.one(GROUP, "worker-a").inputs["desiredCapacity"] == 2
 
 
-@pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
+@pytest.mark.parametrize("egress", sampled(["per-zone", "endpoints"], every=2))
 def test_auto_scaling_groups_are_destroyed_before_their_network_and_roles(deploy: Any, egress: str) -> None:
     stack = deploy(egress=egress)
     needed = {item.urn for item in stack.custom if item.type not in (GROUP, TEMPLATE, HOOK)}

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import botocore.session
+import pytest
 from botocore import xform_name
 
 from quorate.components.iam.deploy_policies import deploy_statements
@@ -185,6 +186,7 @@ def test_dynamodb_permissions_cover_exactly_the_table_items_that_quorate_uses(de
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
 
 
+@pytest.mark.slow
 def test_the_agent_calls_aws_only_through_the_designated_client_modules() -> None:
     files = [
         path

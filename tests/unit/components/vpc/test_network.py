@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from ....sampling import sampled
+
 SUBNET = "aws:ec2/subnet:Subnet"
 ROUTE = "aws:ec2/route:Route"
 ASSOCIATION = "aws:ec2/routeTableAssociation:RouteTableAssociation"
@@ -41,7 +43,7 @@ def default_route(stack: Any, subnet: str) -> dict[str, Any] | None:
     return routes[0] if routes else None
 
 
-@pytest.mark.parametrize("cidr", ["10.20.0.0/16", "192.168.64.0/20", "172.31.8.0/22"])
+@pytest.mark.parametrize("cidr", sampled(["10.20.0.0/16", "192.168.64.0/20", "172.31.8.0/22"], every=3))
 def test_subnets_are_inside_the_vpc_and_do_not_overlap(deploy: Any, cidr: str) -> None:
     stack = deploy(vpcCidr=cidr)
 

@@ -9,6 +9,7 @@ from quorate.operations.app.outbound import check_outbound
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.faults import Fault
 
+from ....sampling import sampled
 from .projects import draft_of
 
 
@@ -61,15 +62,18 @@ def findings(root, table, environment):
 
 @pytest.mark.parametrize(
     ("environment", "port"),
-    [
-        ({"DATABASE_URL": "postgresql+psycopg://app:secret@secret.example.com/app"}, 5432),
-        ({"DATABASE_URL": "postgres://a.bc:1234/secret@secret.example.com/app"}, 5432),
-        ({"URL": "jdbc:sqlserver://secret.example.com:1433;password=secret"}, 1433),
-        ({"MONGO": "mongodb://secret.example.com:27018,b.example.com:27018/app"}, 27018),
-        ({"EMAIL_HOST": "secret.example.com", "EMAIL_PORT": "465"}, 465),
-        ({"SMTP_ADDRESS": "secret.example.com"}, 587),
-        ({"CACHE": "10.50.0.1:6379"}, 6379),
-    ],
+    sampled(
+        [
+            ({"DATABASE_URL": "postgresql+psycopg://app:secret@secret.example.com/app"}, 5432),
+            ({"DATABASE_URL": "postgres://a.bc:1234/secret@secret.example.com/app"}, 5432),
+            ({"URL": "jdbc:sqlserver://secret.example.com:1433;password=secret"}, 1433),
+            ({"MONGO": "mongodb://secret.example.com:27018,b.example.com:27018/app"}, 27018),
+            ({"EMAIL_HOST": "secret.example.com", "EMAIL_PORT": "465"}, 465),
+            ({"SMTP_ADDRESS": "secret.example.com"}, 587),
+            ({"CACHE": "10.50.0.1:6379"}, 6379),
+        ],
+        every=3,
+    ),
 )
 def test_a_blocked_port_is_reported_with_its_rule(tmp_path, table, environment, port):
     (finding,) = findings(tmp_path, table, environment)

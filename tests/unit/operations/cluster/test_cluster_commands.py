@@ -25,6 +25,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 
+from ....sampling import sampled
 from .moto_commands import CLUSTER, REGION, _aws, cluster
 
 __all__ = ["_aws"]
@@ -139,7 +140,7 @@ def test_cluster_commands_name_an_invalid_argument_in_their_error(
         cluster(*arguments)
 
 
-@pytest.mark.parametrize("command", ["status", "drain w1"])
+@pytest.mark.parametrize("command", sampled(["status", "drain w1"], every=2))
 def test_a_missing_cluster_error_names_the_region_and_its_clusters(command):
     launch_pool(boto3.client("ec2", region_name=REGION).register_image(Name="one")["ImageId"])
     with pytest.raises(Unknown, match=f"other not found in {REGION}. Clusters in this region: {CLUSTER}"):
@@ -155,7 +156,7 @@ def test_status_prints_warnings_without_changing_its_exit_code(capsys):
     assert [warning["code"] for warning in json.loads(capsys.readouterr().out)["warnings"]] == ["local_data"]
 
 
-@pytest.mark.parametrize("name", ["rebalance", "level"])
+@pytest.mark.parametrize("name", sampled(["rebalance", "level"], every=2))
 def test_rebalance_sends_the_request_kind_that_older_stewards_know(name):
     with steward(done) as seen:
         assert cluster(name, "web", "--timeout", "1h30m") == 0
@@ -260,13 +261,16 @@ def test_status_shows_a_nodes_disk_warning_for_two_hours(capsys: pytest.CaptureF
 
 @pytest.mark.parametrize(
     ("seconds_ago", "reachable", "code", "message"),
-    [
-        (None, 0, 3, "no leader has reported yet"),
-        (10, 3, 0, ""),
-        (-30, 3, 0, ""),  # the leader's clock is half a minute ahead
-        (10, 2, 1, "m2 is unreachable"),
-        (1000, 3, 3, "the last report is 17 min old: the swarm has no leader"),
-    ],
+    sampled(
+        [
+            (None, 0, 3, "no leader has reported yet"),
+            (10, 3, 0, ""),
+            (-30, 3, 0, ""),  # the leader's clock is half a minute ahead
+            (10, 2, 1, "m2 is unreachable"),
+            (1000, 3, 3, "the last report is 17 min old: the swarm has no leader"),
+        ],
+        every=2,
+    ),
 )
 def test_status_shows_the_leader_reports_age_and_treats_a_stale_report_as_unknown(
     seconds_ago: float | None, reachable: int, code: int, message: str, capsys: pytest.CaptureFixture[str]

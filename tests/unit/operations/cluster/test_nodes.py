@@ -20,6 +20,7 @@ from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud import Cloud
 
 from ....lab.waiting import eventually
+from ....sampling import sampled
 
 CLUSTER, REGION, GIB = "shop", "us-east-1", 2**30
 PLAN = Plan(
@@ -162,19 +163,22 @@ def test_nodes_selects_by_any_name_and_rejects_an_unknown_one(cluster, nodes):
 
 @pytest.mark.parametrize(
     ("node", "instance", "state"),
-    [
-        ({"availability": "drain"}, {}, "drained"),
-        ({"availability": "pause"}, {}, "paused"),
-        ({"state": "down", "availability": "drain"}, {}, "down"),
-        ({"manager": "unreachable"}, {}, "unreachable"),
-        ({"instance": "", "availability": "drain"}, {}, "joining"),
-        ({"slot": "manager-b-1", "availability": "drain"}, {}, "promoting"),
-        ({}, {"state": "stopped"}, "stopped"),
-        ({}, {"lifecycle": "Terminating:Wait"}, "terminating"),
-        ({}, {"lifecycle": "Terminating:Retained"}, "retained"),
-        (None, {"lifecycle": "Pending:Wait"}, "joining"),
-        (None, {}, "not-joined"),
-    ],
+    sampled(
+        [
+            ({"availability": "drain"}, {}, "drained"),
+            ({"availability": "pause"}, {}, "paused"),
+            ({"state": "down", "availability": "drain"}, {}, "down"),
+            ({"manager": "unreachable"}, {}, "unreachable"),
+            ({"instance": "", "availability": "drain"}, {}, "joining"),
+            ({"slot": "manager-b-1", "availability": "drain"}, {}, "promoting"),
+            ({}, {"state": "stopped"}, "stopped"),
+            ({}, {"lifecycle": "Terminating:Wait"}, "terminating"),
+            ({}, {"lifecycle": "Terminating:Retained"}, "retained"),
+            (None, {"lifecycle": "Pending:Wait"}, "joining"),
+            (None, {}, "not-joined"),
+        ],
+        every=3,
+    ),
 )
 def test_a_nodes_state_combines_the_leaders_list_with_aws(cluster, monkeypatch, node, instance, state):
     worker = cluster.worker
@@ -231,7 +235,7 @@ def test_in_a_zone_outage_nodes_lists_every_node_and_names_the_zone(cluster, nod
 
 
 @pytest.mark.parametrize(
-    ("item", "code"), [(NODE_LIST_ITEM, 0), ("inventory", 0), ("plan", 0), ("report", 3)]
+    ("item", "code"), sampled([(NODE_LIST_ITEM, 0), ("inventory", 0), ("plan", 0), ("report", 3)], every=3)
 )
 def test_an_unreadable_item_is_named_and_hides_no_node(cluster, nodes, item, code):
     cluster.table.write(item, document="damaged")

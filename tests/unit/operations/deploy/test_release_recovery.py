@@ -7,6 +7,7 @@ from quorate.contract.volume_options import parse_options
 from quorate.operations.deploy.read import cluster as cluster_readers
 
 from ....memory_swarm.cluster import service
+from ....sampling import sampled
 from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
 
 DURABLE = {"driver": "quorate-ebs", "driver_opts": {"size": 1}}
@@ -65,7 +66,9 @@ def test_a_migration_of_an_earlier_release_runs_only_after_a_later_restore(clust
     assert deploy(cluster, file, "--check")["migrations"] == {"shop_migrate": "run"}
 
 
-@pytest.mark.parametrize("volumes", [[], ["data:/srv"]], ids=["no mount", "mount at the wrong path"])
+@pytest.mark.parametrize(
+    "volumes", sampled([[], ["data:/srv"]], every=2), ids=["no mount", "mount at the wrong path"]
+)
 def test_a_migration_runs_again_if_the_deployment_deletes_its_anonymous_database(cluster, volumes):
     def file(version):
         home = {"placement": {"constraints": ["node.hostname==ip-10-0-0-2"]}}

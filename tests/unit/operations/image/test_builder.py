@@ -19,6 +19,8 @@ from quorate.errors import Failed, Refused
 from quorate.operations.image import builder
 from quorate.operations.image.builder import caller_network, imds_v2_command
 
+from ....sampling import sampled
+
 UNREACHABLE = "http://127.0.0.1:9/"
 
 
@@ -87,7 +89,7 @@ def test_an_image_build_enforces_imdsv2_only_on_its_own_build_instance(ec2: Any)
     assert tokens(ec2) == {ours: "required", other: "optional"}
 
 
-@pytest.mark.parametrize("build", ["5ce1", "unlisted"])
+@pytest.mark.parametrize("build", sampled(["5ce1", "unlisted"], every=2))
 def test_an_image_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
     ec2: Any, build: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -16,6 +16,8 @@ from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.publish import prune, publish, roll_back
 from quorate.operations.image.retention import RetentionRule
 
+from ....sampling import sampled
+
 WORKER = "/quorate/images/worker"
 PROD = "quorate-prod"
 
@@ -87,7 +89,7 @@ def test_rolling_back_one_stacks_image_does_not_affect_other_stacks(account: Acc
     )
 
 
-@pytest.mark.parametrize("stack", [PROD, ""])
+@pytest.mark.parametrize("stack", sampled([PROD, ""], every=2))
 def test_a_second_rollback_changes_nothing_and_publishing_undoes_it(account: Account, stack: str) -> None:
     good, bad = account.build("good"), account.build("bad")
     account.publish("good", PROD)
@@ -99,6 +101,7 @@ def test_a_second_rollback_changes_nothing_and_publishing_undoes_it(account: Acc
             assert (outcome["changed"], outcome["image"], account.named(stack)) == (changed, good, good)
 
 
+@pytest.mark.slow
 def test_a_rollback_by_an_older_release_is_not_undone(account: Account) -> None:
     good, _ = account.build("good"), account.build("bad")
     account.publish("good", PROD)

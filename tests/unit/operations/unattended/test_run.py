@@ -186,7 +186,7 @@ def test_a_pool_at_its_max_is_skipped_because_an_old_worker_would_go_first(world
     assert list(world.upgrade().skipped) == world.old_workers() == ORIGINAL
 
 
-@pytest.mark.parametrize("managers", [[], ["i-m1"]])
+@pytest.mark.parametrize("managers", sampled([[], ["i-m1"]], every=2))
 @pytest.mark.parametrize(("joins", "proxy"), [(False, None), (True, "rejected"), (True, "pending")])
 def test_a_faulty_worker_image_is_rolled_back_and_costs_no_node(world, managers, joins, proxy):
     world.old_managers, world.pool.joins, world.new = list(managers), joins, proxy

@@ -89,6 +89,7 @@ def test_autoscaled_pools_fit_any_load_and_stabilize_without_stopping_a_task(
 EVENTS = ["volume", "protect", "sampler fails", "node fails", "election", "load", "zones"]
 
 
+@pytest.mark.slow
 @settings(max_examples=settings().max_examples // 5)
 @given(
     autoscale=st.booleans(),

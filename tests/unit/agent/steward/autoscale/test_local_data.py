@@ -2,6 +2,7 @@
 
 import pytest
 
+from .....sampling import sampled
 from .played_pools import Fleet, PlayedPools
 
 VOLUME = ({"Type": "volume", "Source": "data", "Target": "/data"},)
@@ -45,7 +46,7 @@ def test_a_volume_created_during_a_scale_in_drain_cancels_the_scale_in():
     assert cluster.workers() == [node] and not cluster.deleted
 
 
-@pytest.mark.parametrize("trouble", ["connection refused", "timed out", "HTTP status 503"])
+@pytest.mark.parametrize("trouble", sampled(["connection refused", "timed out", "HTTP status 503"], every=3))
 def test_scale_in_does_not_assume_that_a_node_with_a_failed_sampler_has_no_volumes(trouble):
     cluster = idle()
     cluster.run(10)

@@ -15,7 +15,6 @@ from quorate.scaling.recorded_load import LoadPoint, RecordedService
 from quorate.scaling.replay import replay_service
 from quorate.scaling.scale_labels import read_rule
 
-from .....sampling import sampled
 from .played_services import LABELS, PlayedSwarm, service
 
 SECONDS = 2400
@@ -43,8 +42,9 @@ def follow(monkeypatch: pytest.MonkeyPatch, shape: str, noise: float = 0.0) -> l
     return [swarm.run(1) for _ in range(SECONDS)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("noise", [0.0, 0.08])
-@pytest.mark.parametrize("shape", sampled(SHAPES, every=6))
+@pytest.mark.parametrize("shape", SHAPES)
 def test_the_replica_count_reverses_direction_no_more_often_than_the_load(
     monkeypatch: pytest.MonkeyPatch, shape: str, noise: float
 ) -> None:

@@ -12,6 +12,7 @@ from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
 from quorate.swarm.state.snapshot import Requests
 
+from .....sampling import sampled
 from .played_pools import EPOCH, Fleet, PlayedPools
 
 
@@ -61,6 +62,7 @@ def test_scale_in_starts_after_ten_minutes_and_keeps_capacity_for_a_zone_loss() 
     assert not cluster.swarm.pending()
 
 
+@pytest.mark.slow
 def test_scale_in_removes_nodes_in_an_order_that_always_tolerates_a_zone_loss() -> None:
     """Two of eight nodes are unneeded. With only the first removed, losing zone c leaves a task pending."""
     cluster = PlayedPools(Fleet(zone_headroom=True), seed=88)
@@ -103,15 +105,18 @@ def protect_all(cluster: PlayedPools) -> None:
 
 @pytest.mark.parametrize(
     ("forbid", "expected"),
-    [
-        (lambda cluster: setattr(cluster.fleets["web"], "least", 6), "it is at its min of 6"),
-        (
-            lambda cluster: setattr(cluster.fleets["web"], "suspended", frozenset({"Terminate"})),
-            "Terminate process of",
-        ),
-        (protect_all, "all its instances are protected from scale-in"),
-        (lambda cluster: cluster.holds.update(web=PoolHold("ana", EPOCH + 9000)), "it is held by ana"),
-    ],
+    sampled(
+        [
+            (lambda cluster: setattr(cluster.fleets["web"], "least", 6), "it is at its min of 6"),
+            (
+                lambda cluster: setattr(cluster.fleets["web"], "suspended", frozenset({"Terminate"})),
+                "Terminate process of",
+            ),
+            (protect_all, "all its instances are protected from scale-in"),
+            (lambda cluster: cluster.holds.update(web=PoolHold("ana", EPOCH + 9000)), "it is held by ana"),
+        ],
+        every=2,
+    ),
     ids=["min", "suspended", "protected", "held"],
 )
 def test_scale_in_does_not_drain_a_node_that_auto_scaling_cannot_terminate(
@@ -143,6 +148,7 @@ def test_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
     assert cluster.swarm.nodes[terminating.id].availability == "pause", "it was draining all the time"
 
 
+@pytest.mark.slow
 def test_scale_in_and_scale_out_do_not_delay_each_other() -> None:
     """The scenario comes from the upstream report nomad#272."""
     cluster = PlayedPools(Fleet("gpu", 0, labels={"gpu": "yes"}, price=3), Fleet(desired=6))
@@ -172,7 +178,7 @@ def test_a_draining_node_that_is_needed_again_is_reactivated_instead_of_replaced
     assert "cancelled the removal" in cluster.said() and "it is needed again" in cluster.said()
 
 
-@pytest.mark.parametrize("availability", ["pause", "drain"])
+@pytest.mark.parametrize("availability", sampled(["pause", "drain"], every=2))
 def test_a_new_leader_cancels_the_scale_in_drain_of_its_predecessor(
     availability: str,
 ) -> None:
@@ -199,6 +205,7 @@ def test_an_instance_is_terminated_once_although_aws_still_lists_it_in_service()
     assert [call[2] for call in cluster.calls].count(instance) == 1
 
 
+@pytest.mark.slow
 def test_a_roll_halts_scale_in_only_in_its_own_pool() -> None:
     cluster = PlayedPools(Fleet("rolled", 3, unneeded=30), Fleet(desired=6, least=3, unneeded=30))
     cluster.swarm.deploy(
@@ -314,6 +321,7 @@ def test_scale_in_waits_for_deregistration_and_keeps_the_last_healthy_target() -
     assert "listener http, because it has no other healthy target" in cluster.said()
 
 
+@pytest.mark.slow
 def test_scale_in_moves_a_service_off_many_nodes_in_turn_without_downtime() -> None:
     cluster = PlayedPools(Fleet(desired=9, zones=("a",), unneeded=30))
     cluster.swarm.deploy("shop", 9)

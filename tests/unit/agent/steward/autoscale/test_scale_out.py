@@ -8,6 +8,7 @@ import pytest
 
 from quorate.contract.pool_scaling import PoolHold
 
+from .....sampling import sampled
 from .played_pools import BOOT_SECONDS, EPOCH, Fleet, PlayedPools
 
 
@@ -196,10 +197,13 @@ def test_a_leader_without_quorum_or_aws_access_reports_why_it_cannot_scale_out()
 
 @pytest.mark.parametrize(
     ("fault", "within", "expected"),
-    [
-        ({"fault": "no capacity"}, 45, "a launch failed: We currently do not have sufficient capacity"),
-        ({"fault": "no join"}, 630, "no new node has joined for 600 s"),
-    ],
+    sampled(
+        [
+            ({"fault": "no capacity"}, 45, "a launch failed: We currently do not have sufficient capacity"),
+            ({"fault": "no join"}, 630, "no new node has joined for 600 s"),
+        ],
+        every=2,
+    ),
     ids=["capacity", "broken image"],
 )
 def test_scale_out_falls_back_to_the_next_pool_when_launches_fail(
@@ -217,6 +221,7 @@ def test_scale_out_falls_back_to_the_next_pool_when_launches_fail(
     assert cluster.sizes() == {"big": 2, "small": 2}, "it is the last choice for five minutes"
 
 
+@pytest.mark.slow
 def test_the_only_pool_keeps_its_raised_size_until_aws_has_capacity_again() -> None:
     cluster = warmed_up(Fleet(fault="no capacity"))
     cluster.swarm.deploy("shop", 8, cpus=1)
@@ -257,6 +262,7 @@ def test_losing_a_zone_under_load_launches_nodes_in_the_other_zones() -> None:
     assert "scale-in is paused: zone b is unavailable" in cluster.scaler.notes
 
 
+@pytest.mark.slow
 def test_with_zone_headroom_a_lost_zone_causes_no_pending_task_or_scale_out() -> None:
     cluster = warmed_up(Fleet(desired=3, zone_headroom=True))
     cluster.swarm.deploy("shop", 8, cpus=1)

@@ -15,6 +15,7 @@ from quorate.swarm.rules.service_load import task_loads
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.start_first import moved_spec, replacing_spec, restored_spec, widened_spec
 
+from .....sampling import sampled
 from .played_services import TEMPLATE, PlayedSwarm, service
 
 
@@ -212,7 +213,7 @@ def test_a_service_without_load_samples_keeps_its_replica_count_and_is_reported(
     assert any("timed out" in note for note in swarm.scaler.notes)
 
 
-@pytest.mark.parametrize("answer", [None, "NaN", "+Inf", "-1", "1e300", "2.5", "many"])
+@pytest.mark.parametrize("answer", sampled([None, "NaN", "+Inf", "-1", "1e300", "2.5", "many"], every=3))
 def test_missing_or_invalid_load_samples_prevent_scale_out_and_limit_scale_in(
     swarm: PlayedSwarm, answer: str | None
 ) -> None:

@@ -25,7 +25,7 @@ def terminate(cluster):
     cluster.until(lambda: not cluster.host)
 
 
-@pytest.mark.parametrize("autoscale", [False, True])
+@pytest.mark.parametrize("autoscale", sampled([False, True], every=2))
 @pytest.mark.parametrize("loss", sampled(["death", "termination"], every=2))
 def test_a_pool_grows_until_it_has_a_node_in_a_durable_volumes_zone_and_then_shrinks(autoscale, loss):
     cluster = in_zone_a(autoscale=autoscale)
@@ -59,6 +59,7 @@ def test_an_operators_pool_size_is_kept_if_set_while_it_grows_for_a_durable_volu
     assert_recovers(cluster, 3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("most", sampled([1, 2], every=2))
 def test_a_pool_at_max_with_no_node_in_a_durable_volumes_zone_shrinks_back_and_warns(most):
     cluster = in_zone_a(most=most)

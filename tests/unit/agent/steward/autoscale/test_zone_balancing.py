@@ -33,7 +33,7 @@ def assert_stable(cluster):
     assert cluster.swarm.stopped == 0 and not cluster.deleted
 
 
-@pytest.mark.parametrize("autoscale", [False, True])
+@pytest.mark.parametrize("autoscale", sampled([False, True], every=2))
 def test_zone_balancing_drains_a_node_only_once_its_successor_is_ready(autoscale):
     cluster = after_outage(autoscale=autoscale)
     cluster.run(600, lambda: len(cluster.workers()) >= 6 or pytest.fail("capacity fell"))
@@ -78,7 +78,7 @@ def test_a_new_leader_finishes_the_zone_balancing_that_its_predecessor_began(mom
     assert_stable(cluster)
 
 
-@pytest.mark.parametrize("trouble", ["data", "stuck drain"])
+@pytest.mark.parametrize("trouble", sampled(["data", "stuck drain"], every=2))
 def test_failed_zone_balancing_restores_the_pool_size(trouble):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
@@ -92,7 +92,7 @@ def test_failed_zone_balancing_restores_the_pool_size(trouble):
     assert_stable(cluster)
 
 
-@pytest.mark.parametrize("fault", ["no capacity", "no join"])
+@pytest.mark.parametrize("fault", sampled(["no capacity", "no join"], every=2))
 def test_zone_balancing_removes_no_node_if_its_successor_never_joins(fault):
     cluster = after_outage(fault=fault)
     before = cluster.workers()
@@ -102,6 +102,7 @@ def test_zone_balancing_removes_no_node_if_its_successor_never_joins(fault):
     assert_stable(cluster)
 
 
+@pytest.mark.slow
 def test_zone_balancing_backs_off_while_auto_scaling_avoids_the_empty_zone():
     cluster = after_outage()
     cluster.zones_down.add("c")
@@ -110,7 +111,7 @@ def test_zone_balancing_backs_off_while_auto_scaling_avoids_the_empty_zone():
     assert_stable(cluster)
 
 
-@pytest.mark.parametrize("down", [False, True])
+@pytest.mark.parametrize("down", sampled([False, True], every=2))
 def test_zone_balancing_moves_nodes_out_of_a_zone_that_was_removed_from_the_pool(down):
     cluster = PlayedPools(Fleet(desired=6, autoscale=False))
     cluster.run(5)

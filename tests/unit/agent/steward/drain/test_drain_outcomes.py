@@ -9,6 +9,7 @@ from quorate.contract.requests import Request, read_request
 from quorate.swarm.state.services import SwarmService, Workload, fate_on_drain
 from quorate.swarm.state.start_first import is_aborted, moved_spec, restored_spec, widened_spec
 
+from .....sampling import sampled
 from .fake_cluster import VOLUME, DrainCluster, add_service, forecast, run_to_end
 
 
@@ -122,7 +123,7 @@ def test_a_rollback_leaves_a_users_halted_update_alone():
     assert service.version == version
 
 
-@pytest.mark.parametrize("polls", [0, 1, 2])
+@pytest.mark.parametrize("polls", sampled([0, 1, 2], every=3))
 def test_a_drain_times_out_instead_of_treating_a_node_with_unreadable_tasks_as_empty(polls):
     cluster = DrainCluster(1)
     cluster.ask("drain", "w1", seconds=5, at="1970-01-01T00:16:40Z")

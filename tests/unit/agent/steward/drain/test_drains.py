@@ -35,7 +35,7 @@ def test_a_drain_empties_its_nodes_without_reducing_running_tasks(seed: int) -> 
     assert set(cluster.swarm.available.values()) == {"active"}
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", sampled(range(20), every=5))
 def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
     cluster = DrainCluster(seed)
     cluster.ask("drain", "w1")
@@ -48,7 +48,7 @@ def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
     assert cluster.swarm.tasks_on("n-w1") == 0
 
 
-@pytest.mark.parametrize("passes", range(0, 16, 2))
+@pytest.mark.parametrize("passes", sampled(range(0, 16, 2), every=3))
 def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(passes: int) -> None:
     cluster = DrainCluster(passes)
     cluster.ask("drain", "w1", "w2")
@@ -226,7 +226,7 @@ def test_a_rebalance_spreads_every_service_without_reducing_running_tasks(seed: 
     assert unevenness(cluster) <= 1 < before
 
 
-@pytest.mark.parametrize("passes", range(1, 20, 3))
+@pytest.mark.parametrize("passes", sampled(range(1, 20, 3), every=3))
 def test_a_new_leader_removes_the_extra_replica_of_a_cancelled_rebalance(passes: int) -> None:
     cluster = crowded(passes)
     cluster.ask("level")
@@ -356,6 +356,7 @@ def test_tasks_that_cannot_move_stop_last_but_before_the_spot_interruption_deadl
     assert cluster.swarm.tasks_on("n-w1") == 0
 
 
+@pytest.mark.slow
 def test_a_new_leader_keeps_the_original_spot_interruption_deadline() -> None:
     cluster = DrainCluster(7)
     cluster.scene = replace(cluster.scene, spot=True)
@@ -373,7 +374,7 @@ def test_a_new_leader_keeps_the_original_spot_interruption_deadline() -> None:
     assert cluster.swarm.tasks_on("n-w1") == 0
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", sampled(range(10), every=5))
 def test_tasks_of_workers_that_terminate_together_move_only_to_remaining_workers(seed: int) -> None:
     cluster = DrainCluster(seed)
     before = {task.id for service in cluster.swarm.services.values() for task in service.tasks}
@@ -400,7 +401,7 @@ def test_a_terminating_instance_is_force_drained_after_the_configured_timeout() 
     assert cluster.swarm.available["n-w1"] == "drain"
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", sampled(range(10), every=5))
 def test_a_spot_interruption_during_a_rebalance_preserves_every_replica_count(seed: int) -> None:
     cluster = crowded(seed)
     cluster.scene = replace(cluster.scene, spot=True)

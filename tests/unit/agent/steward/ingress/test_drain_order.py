@@ -58,7 +58,8 @@ def test_a_drain_removes_the_ingress_label_deregisters_the_target_and_then_waits
     assert (cluster.lost, cluster.troubles) == ([], [])
 
 
-@pytest.mark.parametrize("kind", sampled(KINDS, every=3))
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", KINDS)
 def test_draining_and_undraining_each_worker_in_turn_loses_no_connection(kind: str) -> None:
     cluster = ServedCluster(**KINDS[kind])
     for name in ("w1", "w2", "w3"):
@@ -97,7 +98,7 @@ def test_the_deregistration_delay_does_not_count_against_the_drain_timeout() -> 
     assert (cluster.finish().state, cluster.lost) == ("done", [])
 
 
-@pytest.mark.parametrize("seconds", [1, 2, 5, 15, 100, 185])
+@pytest.mark.parametrize("seconds", sampled([1, 2, 5, 15, 100, 185], every=3))
 def test_a_new_leader_restores_the_ingress_label_and_target_of_a_cancelled_drain(seconds: int) -> None:
     cluster = ServedCluster()
     labels = dict(cluster.labels["n-w1"])
@@ -119,7 +120,7 @@ def test_a_drain_loses_no_connection_even_if_the_leader_changes_at_every_poll() 
     assert (cluster.finish().state, cluster.lost, set(cluster.balancer.targets)) == ("done", [], {"i-w3"})
 
 
-@pytest.mark.parametrize("seconds", [0, 1, 20])
+@pytest.mark.parametrize("seconds", sampled([0, 1, 20], every=2))
 def test_no_node_is_drained_or_restored_while_target_health_is_unknown(seconds: int) -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1")
@@ -186,7 +187,7 @@ def test_an_undrain_fails_with_a_reason_if_the_target_stays_unhealthy() -> None:
 # Instances that AWS terminates
 
 
-@pytest.mark.parametrize("drain_seconds", [60, 900])
+@pytest.mark.parametrize("drain_seconds", sampled([60, 900], every=2))
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_terminating_node_keeps_serving_until_its_target_is_deregistered(
     kind: str, drain_seconds: int
@@ -341,6 +342,7 @@ MUTANTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", MUTANTS)
 def test_the_ingress_tests_detect_lost_connections_under_each_broken_steward(mutant: str) -> None:
     cluster = ServedCluster(**KINDS["replicated proxy"])

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.snapshot import Snapshot
 
@@ -39,6 +41,7 @@ class ServedPools(PlayedPools):
         self.lost += [(self.now, instance) for instance in self.balancer.receivers() - listening.keys()]
 
 
+@pytest.mark.slow
 def test_scale_in_loses_no_connection_if_deregistration_exceeds_the_drain_timeout() -> None:
     cluster = ServedPools(Fleet(desired=5), delay=180)
     cluster.swarm.deploy("shop", 4, cpus=1)
@@ -47,6 +50,7 @@ def test_scale_in_loses_no_connection_if_deregistration_exceeds_the_drain_timeou
     assert cluster.balancer.target_states("") == {machine.id: "healthy" for machine in cluster.staying()}
 
 
+@pytest.mark.slow
 def test_a_node_whose_scale_in_is_cancelled_mid_deregistration_is_a_target_again() -> None:
     cluster = ServedPools(Fleet(desired=4), delay=180)
     cluster.swarm.deploy("shop", 4, cpus=1)

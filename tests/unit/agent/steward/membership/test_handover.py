@@ -14,6 +14,7 @@ from quorate.agent.steward.state.actions import Action, HandOver, Label, Promote
 from quorate.agent.steward.state.decision import Decision
 from quorate.swarm.state.snapshot import Node, Snapshot
 
+from .....sampling import sampled
 from ...scenes import changed, snapshot_of, whole
 
 START = datetime(2026, 5, 1, 12, 0, tzinfo=UTC)
@@ -79,7 +80,7 @@ def after_three_minutes(**more: Any) -> Scenario:
 
 @pytest.mark.parametrize(
     "blind",
-    [BLIND, {"groups_known": False}, ZONES],
+    sampled([BLIND, {"groups_known": False}, ZONES], every=3),
     ids=["no plan", "no complete groups", "no answer of ec2"],
 )
 def test_a_leader_without_aws_for_three_minutes_asks_once_if_other_managers_have_it(

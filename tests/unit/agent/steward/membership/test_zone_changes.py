@@ -28,6 +28,7 @@ from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.memory import Memory
 from quorate.layout.transitions import exposed_layout
 
+from .....sampling import sampled
 from ...scenes import ZONES, SceneHost, host, snapshot_of, whole
 
 LAYOUTS = [(1, 1, 1), (2, 2, 1), (2, 1, 1, 1), (1, 1, 1, 1, 1)]
@@ -138,7 +139,7 @@ class Move:
 
 
 @pytest.mark.parametrize("new", LAYOUTS, ids=str)
-@pytest.mark.parametrize("old", LAYOUTS, ids=str)
+@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=2), ids=str)
 def test_managers_are_replaced_one_at_a_time_until_the_layout_matches_the_plan(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
@@ -158,7 +159,7 @@ def test_managers_are_replaced_one_at_a_time_until_the_layout_matches_the_plan(
         assert move.stranded == []
 
 
-@pytest.mark.parametrize("old", LAYOUTS, ids=str)
+@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=2), ids=str)
 def test_old_managers_stay_while_the_new_zones_launch_no_instance(old: tuple[int, ...]) -> None:
     """The steward reports the reason, the time limit and how to roll back."""
     move = Move(over(old, 0), over(old, 5), 0)

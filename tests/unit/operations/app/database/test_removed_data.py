@@ -1,5 +1,7 @@
 """The data of a removed stack stays protected until one of its releases has succeeded."""
 
+import pytest
+
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
 from .....memory_swarm.cluster import service
@@ -15,6 +17,7 @@ def renamed(database):
     return {"pg": found["db"], "web": found["web"] | {"depends_on": ["pg"]}}
 
 
+@pytest.mark.slow
 def test_an_earlier_name_of_the_database_service_is_forgotten(shop):
     for release in (services(), renamed("main")):
         shop.given(release)

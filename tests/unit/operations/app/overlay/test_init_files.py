@@ -15,6 +15,7 @@ from quorate.operations.app.overlay.selection import select_files
 from quorate.operations.app.variables.resolve import resolve
 from quorate.operations.app.variables.store import StoredVariables
 
+from .....sampling import sampled
 from ..projects import write
 
 DOMAIN = "--domain=example.com"
@@ -107,7 +108,7 @@ def test_images_alone_need_an_application_option(run):
 
 
 @pytest.mark.parametrize(
-    "setting", ["image: 'web:${TAG:?}', ports: ['80:${PORT}']", "env_file: [.env, a/b.env]"]
+    "setting", sampled(["image: 'web:${TAG:?}', ports: ['80:${PORT}']", "env_file: [.env, a/b.env]"], every=2)
 )
 def test_missing_values_prevent_neither_a_plain_project_nor_an_application(run, setting):
     files = {"compose.yaml": f"services: {{web: {{build: ., {setting}}}}}"}
@@ -157,33 +158,36 @@ def mounting(root, folder, **options):
 
 @pytest.mark.parametrize(
     ("files", "data"),
-    [
-        ({"site/media/.gitignore": "*\n!.gitignore", "site/media/a.jpg": "a"}, ["media"]),
-        ({".gitignore": "site/media/*  \r\n"}, ["media"]),
-        ({"site/public/uploads/.keep": "", "site/tmp/storage/.keep": ""}, ["public/uploads"]),
-        ({"site/.gitignore": "media/*\n!media/default.jpg", "site/media/default.jpg": "a"}, ["media"]),
-        ({"site/.gitignore": "**/media/\n/data/\npublic/uploads/"}, ["data", "media", "public/uploads"]),
-        (
-            {"site/uploads/a.jpg": "a", "site/files/README.md": "a", "site/media/logo.png": "a"},
-            ["files", "uploads"],
-        ),
-        (
-            {
-                "site/data/uploads/.keep": "",
-                "compose.yaml": "services: {a: {image: mysql, volumes: [./site/data/db:/db]}}",
-            },
-            ["data/uploads"],
-        ),
-        (
-            {
-                "site/data/.keep": "",
-                "compose.yaml": "services: {a: {image: nginx, volumes: [./site/data:/data]}}",
-            },
-            ["data"],
-        ),
-        ({"site/pages/uploads/index.vue": "a"}, []),
-        ({"site/media/models.py": "a", "site/node_modules/a/data/.keep": ""}, []),
-    ],
+    sampled(
+        [
+            ({"site/media/.gitignore": "*\n!.gitignore", "site/media/a.jpg": "a"}, ["media"]),
+            ({".gitignore": "site/media/*  \r\n"}, ["media"]),
+            ({"site/public/uploads/.keep": "", "site/tmp/storage/.keep": ""}, ["public/uploads"]),
+            ({"site/.gitignore": "media/*\n!media/default.jpg", "site/media/default.jpg": "a"}, ["media"]),
+            ({"site/.gitignore": "**/media/\n/data/\npublic/uploads/"}, ["data", "media", "public/uploads"]),
+            (
+                {"site/uploads/a.jpg": "a", "site/files/README.md": "a", "site/media/logo.png": "a"},
+                ["files", "uploads"],
+            ),
+            (
+                {
+                    "site/data/uploads/.keep": "",
+                    "compose.yaml": "services: {a: {image: mysql, volumes: [./site/data/db:/db]}}",
+                },
+                ["data/uploads"],
+            ),
+            (
+                {
+                    "site/data/.keep": "",
+                    "compose.yaml": "services: {a: {image: nginx, volumes: [./site/data:/data]}}",
+                },
+                ["data"],
+            ),
+            ({"site/pages/uploads/index.vue": "a"}, []),
+            ({"site/media/models.py": "a", "site/node_modules/a/data/.keep": ""}, []),
+        ],
+        every=2,
+    ),
 )
 def test_data_in_a_dropped_mount_gets_one_volume_for_all_its_users(tmp_path, files, data):
     write(tmp_path, {"site/main.py": "a", **files})

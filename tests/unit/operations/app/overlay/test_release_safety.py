@@ -10,11 +10,13 @@ from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.update_order import choose_update_order
 from quorate.resources import resource_path
 
+from .....sampling import sampled
 from ..projects import draft_of, write
 
 NFS = {"driver_opts": {"type": "nfs", "o": "addr=efs.example", "device": ":/shop_uploads"}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", ["trial", "small"])
 def test_a_public_service_with_uploads_starts_its_new_task_first(tmp_path, real_compose, size):
     root = shutil.copytree(resource_path("examples/app"), tmp_path / "shop")
@@ -29,7 +31,7 @@ def test_a_public_service_with_uploads_starts_its_new_task_first(tmp_path, real_
     assert draft.services["web"]["deploy"]["update_config"]["order"] == "start-first"
 
 
-@pytest.mark.parametrize(("ignored", "warns"), [("", True), (".env", False)])
+@pytest.mark.parametrize(("ignored", "warns"), sampled([("", True), (".env", False)], every=2))
 def test_init_warns_before_a_release_would_push_the_dotenv(tmp_path, real_compose, capsys, ignored, warns):
     files = {"Dockerfile": "FROM scratch\nCOPY . .\nEXPOSE 80\n", ".env": "KEY=1", ".dockerignore": ignored}
     write(tmp_path / "shop", files)

@@ -92,6 +92,7 @@ def test_uploads_that_a_worker_shares_do_not_depend_on_one_node(tmp_path, path, 
     assert decide(tmp_path, model, TARGET, lambda _: None).storage["files"] == storage
 
 
+@pytest.mark.slow
 def test_the_example_gets_rds_and_efs_for_under_180_usd(tmp_path, capsys, real_compose):
     root = shutil.copytree(resource_path("examples/app"), tmp_path / "shop")
     command = [str(root), "--region=us-east-1", "--domain=example.com"]

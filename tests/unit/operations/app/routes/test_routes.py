@@ -12,6 +12,7 @@ from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
 from .....memory_swarm.cluster import service
 from .....routed_release import approve
+from .....sampling import sampled
 from .routed_site import HTTPS, site, web
 
 __all__ = ["site"]
@@ -137,6 +138,7 @@ def test_both_ports_are_routed_until_a_release_ends(site):
     assert site.destinations() == ["shop_web:3000"]
 
 
+@pytest.mark.slow
 def test_the_serving_task_and_its_route_survive_repeated_failed_releases(site):
     site.release("shop", web=web())
     for port in ("3000", "4000", "4000"):
@@ -154,7 +156,7 @@ def test_the_loser_of_a_race_for_a_host_is_refused_until_the_winner_gives_it_up(
         assert site.destinations() == ["blog_web:8000"]
 
 
-@pytest.mark.parametrize("error", [Failed, KeyboardInterrupt])
+@pytest.mark.parametrize("error", sampled([Failed, KeyboardInterrupt], every=2))
 def test_an_aborted_release_frees_its_host(site, error):
     with pytest.raises(error), site.routing(site.planned("shop", web=web("example.com"))):
         raise error

@@ -12,6 +12,7 @@ from quorate.operations.app.variables.store import StoredVariables, VariableStor
 from quorate.operations.app.variables.usage import released_mask
 
 from .....memory_swarm.cluster import IMAGE, service
+from .....sampling import sampled
 from ..projects import write
 
 RULES_2 = "x-quorate: {cluster: memory, stack: shop, project: ours, rules: 2}\n"
@@ -26,7 +27,7 @@ def stored(shop, env=None):
     return VariableStore(shop.table, find_application(env)).read()
 
 
-@pytest.mark.parametrize("mount", ["./$MOUNT:/a", "${MOUNT:-./a}:/a:ro"])
+@pytest.mark.parametrize("mount", sampled(["./$MOUNT:/a", "${MOUNT:-./a}:/a:ro"], every=2))
 def test_every_form_of_use_counts_and_a_literal_does_not(shop, tmp_path, mount):
     web = {
         "build": {"args": ["ARGUMENT"]},
@@ -173,6 +174,7 @@ def test_a_line_of_an_unquoted_key_is_not_taken_for_a_name(tmp_path):
     assert list(local_values([tmp_path / ".env"])) == ["KEY", "NEXT"]
 
 
+@pytest.mark.slow
 def test_the_first_rules_do_not_require_a_switch_of_the_last_release(shop, monkeypatch):
     with monkeypatch.context() as shell:
         for name, value in {"COMPOSE_PROFILES": "debug", "SUFFIX": "", "VERBOSE": "yes"}.items():

@@ -11,6 +11,7 @@ from quorate.operations.cluster.drill.measure import Measurement, Sample
 from quorate.operations.cluster.drill.prediction import predict
 from quorate.operations.cluster.drill.traffic import Outcome
 
+from .....sampling import sampled
 from .surveys import CUT_OFF, NODES, service, survey
 
 SHOP, BLOG = "https://shop.example.com/?token=secret", "https://blog.example.com/"
@@ -82,11 +83,14 @@ def test_a_url_may_recover_after_the_cluster_because_its_load_balancer_takes_tim
 
 @pytest.mark.parametrize(
     "shop",
-    [
-        lambda _at: "status 503",
-        lambda at: "status 503" if at > CUT else "",
-        lambda at: "hangs" if at > CUT and at % 1 else "",
-    ],
+    sampled(
+        [
+            lambda _at: "status 503",
+            lambda at: "status 503" if at > CUT else "",
+            lambda at: "hangs" if at > CUT and at % 1 else "",
+        ],
+        every=3,
+    ),
     ids=["always", "after the cut", "every other request"],
 )
 def test_a_drill_fails_if_one_url_keeps_failing_although_a_service_was_predicted_to_be_down(observe, shop):

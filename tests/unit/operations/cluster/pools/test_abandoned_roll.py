@@ -13,6 +13,7 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.pools import roll_heartbeat
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
 
+from .....sampling import sampled
 from .simulated_pool import NEW, ORIGINAL, World
 
 
@@ -46,7 +47,7 @@ def test_an_abandoned_roll_can_still_be_resumed(world, autoscaled, size):
     assert list(world.pool.members.values()) == [NEW] * size and world.table.record is None
 
 
-@pytest.mark.parametrize("pool", ["general", "batch"])
+@pytest.mark.parametrize("pool", sampled(["general", "batch"], every=2))
 def test_a_new_roll_discards_an_abandoned_roll_and_keeps_its_extra_nodes(world, pool):
     left_behind(world, pool, abandoned=True)
     world.pool.desired = 5

@@ -185,7 +185,7 @@ def test_repeated_rolls_to_a_bad_image_cost_a_pool_at_its_max_only_one_node(worl
     assert (world.pool.desired, list(world.pool.members)) == (4, ORIGINAL[1:])
 
 
-@pytest.mark.parametrize("largest", [4, 9])
+@pytest.mark.parametrize("largest", sampled([4, 9], every=2))
 @pytest.mark.parametrize("seconds", sampled(range(1, 12, 2), every=3))
 def test_a_resumed_roll_respects_the_limit_on_extra_nodes(world, seconds, largest):
     world.pool.largest = largest

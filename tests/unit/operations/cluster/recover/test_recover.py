@@ -30,6 +30,7 @@ from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud import Cloud
 
+from .....sampling import sampled
 from ....swarm.backup.samples import SEGMENT, entry, sample_state
 
 REGION = "us-east-1"
@@ -235,6 +236,7 @@ def test_quorum_recovery_checks_volumes_again_just_before_terminating_a_manager(
     assert cluster.existing() == [3, 4]
 
 
+@pytest.mark.slow
 def test_a_quorum_recovery_appears_in_the_event_history(cluster):
     events = []
     cluster.agents[3].journal.on_event = events.append
@@ -247,7 +249,9 @@ def test_a_quorum_recovery_appears_in_the_event_history(cluster):
     ]
 
 
-@pytest.mark.parametrize("schedulable", [False, True, None], ids=["drained", "schedulable", "no plan"])
+@pytest.mark.parametrize(
+    "schedulable", sampled([False, True, None], every=2), ids=["drained", "schedulable", "no plan"]
+)
 def test_quorum_recovery_warns_about_tasks_only_if_managers_may_run_some(
     cluster, capsys, monkeypatch, schedulable
 ):
