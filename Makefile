@@ -14,7 +14,7 @@ up: venv system  ## start a local cluster: five managers in three zones, and thr
 	@scripts/lab up
 
 down:            ## remove the local cluster
-	@if [ -x $(python) ]; then scripts/lab down; else echo "No lab is running: this checkout has not been set up."; fi
+	@if [ -x .venv/bin/quorate ]; then scripts/lab down; else echo "No lab is running: this checkout has not been set up."; fi
 
 unit := tests/unit tests/contract tests/compat
 pytest := $(python) -m pytest -q
@@ -35,7 +35,7 @@ test-lab: venv engines  ## tests on real engines, and the slow unit tests
 test-package: venv engines  ## install from a wheel and from a git URL, and use the result as a new user
 	@scripts/setup package && $(pytest) tests/package
 
-test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI
+test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
 
 test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from .installation import CHECKOUT, SYSTEM_PYTHON, Installation, install_into_venv, run, uv
+from ..pulumi_cli.command import copy_source
+from .installation import SYSTEM_PYTHON, Installation, install_into_venv, run, uv
 
 INSTALLATIONS = ("from_wheel", "from_git", "without_extras")
 
@@ -77,9 +78,3 @@ def nothing_is_written_into_an_installation(request):
 def in_venv(home, requirement):
     install_into_venv(home / "venv", requirement)
     return Installation(home / "venv", home / "venv/bin", home)
-
-
-def copy_source(target):
-    """Copy the working tree without using git, which a source archive does not have."""
-    ignored = [line.strip("/") for line in (CHECKOUT / ".gitignore").read_text().split()]
-    return shutil.copytree(CHECKOUT, target, ignore=shutil.ignore_patterns(".git", *ignored))

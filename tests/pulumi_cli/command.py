@@ -29,7 +29,7 @@ def set_up(*arguments: str) -> subprocess.CompletedProcess[str]:
 
 @cache
 def built_program() -> str:
-    """Build the CLI if necessary, and return its directory."""
+    """Build the CLI and its language host if necessary, and return their directory."""
     result = set_up("pulumi")
     assert result.returncode == 0, result.stderr
     return result.stdout.splitlines()[-1]
@@ -41,28 +41,49 @@ def copy_project(source: Path, directory: Path) -> None:
     for name in ("Pulumi.yaml", "__main__.py", "Pulumi.lab.yaml"):
         if (source / name).exists():
             shutil.copy(source / name, directory)
-    for name in ("infra", "requirements", "scripts", ".venv"):
+    for name in ("infra", "requirements", "scripts"):
         if (source / name).exists():
             (directory / name).symlink_to(source / name)
+    # Otherwise Pulumi would spend a minute on a new environment.
+    environment = source / ".venv"
+    (directory / ".venv").symlink_to(environment if environment.exists() else sys.prefix)
+
+
+def copy_source(target: Path) -> Path:
+    """Copy the files of a fresh clone without using git, which a source archive does not have."""
+    ignored = [line.strip("/") for line in (ROOT / ".gitignore").read_text().split()]
+    return shutil.copytree(ROOT, target, ignore=shutil.ignore_patterns(".git", *ignored))
+
+
+def installer_environment() -> dict[str, str]:
+    """Return the variables that give pip and uv this user's index and caches under another HOME."""
+    caches = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    defaults = {
+        "PIP_CONFIG_FILE": str(Path.home() / ".config/pip/pip.conf"),
+        "PIP_CACHE_DIR": str(caches / "pip"),
+        "UV_CACHE_DIR": str(caches / "uv"),
+        "PIP_COMPILE": "false",  # Compiling all of pulumi_aws takes longer than installing it.
+    }
+    inherited = re.compile(r"(PIP|UV|SSL_CERT)_\w+|(HTTPS|NO)_PROXY", re.IGNORECASE)
+    return defaults | {name: value for name, value in os.environ.items() if inherited.fullmatch(name)}
 
 
 class PulumiCli:
     """Runs `pulumi` for a copy of one project, with its own backend."""
 
     def __init__(self, source: Path, directory: Path, endpoint: str, nonce: str) -> None:
-        """Copy the project to a new directory and create a stack that uses the lab at `endpoint`."""
-        copy_project(source, directory)
+        """Copy the project to `directory`, unless it is there. Create a stack for the lab at `endpoint`."""
+        if source != directory:
+            copy_project(source, directory)
         program = built_program()
         self.directory, self._program = directory, f"{program}/pulumi"
-        self._environment = {
+        self._environment = installer_environment() | {
             "PATH": os.pathsep.join(
                 [
                     program,
                     str(ROOT / "scripts/lab-plugin"),
                     str(Path(sys.executable).parent),
                     os.environ["PATH"],
-                    # Last, so that Pulumi's official language host takes precedence if it is installed.
-                    str(ROOT / "tests/pulumi_cli"),
                 ]
             ),
             "HOME": str(directory),
@@ -148,7 +169,7 @@ class PulumiCli:
             env=self._environment | environment,
             capture_output=True,
             text=True,
-            timeout=300,
+            timeout=600,
             check=False,
         )
 

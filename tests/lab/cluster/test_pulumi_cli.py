@@ -1,4 +1,4 @@
-"""The Pulumi CLI provisions, updates and destroys a cluster on real engines."""
+"""The Pulumi CLI provisions, updates and destroys a cluster on real engines, from a fresh clone."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 
 from quorate_lab.lab import Lab
 
-from ...pulumi_cli.command import ROOT, PulumiCli
+from ...pulumi_cli.command import PulumiCli, copy_source
 from ..waiting import eventually
 from .conftest import Witness
 
@@ -20,11 +20,14 @@ WORKER = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 def pulumi(empty: Lab, tmp_path: Path) -> PulumiCli:
     """Returns the CLI for a stack of one manager and one worker, on a lab of its own."""
     empty.start()
-    cli = PulumiCli(ROOT, tmp_path / "project", empty.endpoint, empty.environment()["QUORATE_LAB_NONCE"])
+    clone = copy_source(tmp_path / "clone")
+    assert not (clone / ".venv").exists()
+    cli = PulumiCli(clone, clone, empty.endpoint, empty.environment()["QUORATE_LAB_NONCE"])
     cli.configure({f"quorate:{key}": value for key, value in {**ONE_MANAGER, "workers": [WORKER]}.items()})
     return cli
 
 
+@pytest.mark.timeout(1200)
 @pytest.mark.part("pulumi-cli")
 def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
     empty: Lab, pulumi: PulumiCli
@@ -38,6 +41,9 @@ def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
     pulumi.configure({"quorate:managers": 1})
     pulumi.up()
     nodes = eventually(lambda: nodes if len(nodes := witness.nodes()) == 2 else None)
+    # The clone's commands also run in the environment that Pulumi has created.
+    status = "scripts/cluster status --cluster quorate-lab --region us-east-1"
+    eventually(lambda: pulumi.run(f"if {status} >&2; then echo healthy; fi"), pause=3)
     pulumi("refresh", "--stack", "lab", "--yes", "--skip-preview")
     pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
 
@@ -49,3 +55,5 @@ def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
     pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
     assert witness.groups() == {}
     assert witness.instances() == []
+
+    pulumi.run("make venv && .venv/bin/pytest -q tests/unit/distribution/test_setup_script.py")
