@@ -17,14 +17,14 @@ from quorate_lab.lab import Lab
 
 from ..image.build.packages import served
 from ..lab.waiting import eventually
-from ..pulumi_cli.command import built_program
-from .installation import CHECKOUT, SYSTEM_PATH, install_into_venv
+from ..pulumi_cli.command import built_program, installer_environment
+from .installation import SYSTEM_PATH, Installation, install_into_venv
 from .lab_project import LabProject, lab_project, write_application
 from .tutorial import commands
 
 
 @pytest.mark.timeout(1800)
-def test_up_resumes_a_killed_update_and_down_leaves_nothing(from_wheel, tmp_path):
+def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, wheel, tmp_path):
     init, up = commands("aws", "Create the cluster")
     down, delete_data = commands("aws", "Remove the cluster")
     up += " --no-deploy"  # tests/lab/test_up.py deploys.
@@ -34,26 +34,14 @@ def test_up_resumes_a_killed_update_and_down_leaves_nothing(from_wheel, tmp_path
     (tmp_path / "github/repos/acme/shop").write_text(json.dumps(repository))
     with lab_project(from_wheel, tmp_path) as account, served(tmp_path / "github") as github:
         account.quorate("lab start")
-        lab, folder = Lab(account.root / ".lab"), shop.root / ".quorate"
-        environment = pulumi_environment(from_wheel, folder, tmp_path) | {"GITHUB_API_URL": github}
-        exports = shlex.split(account.quorate("lab env", env=environment))
-        environment |= dict(word.split("=", 1) for word in exports if "=" in word)
+        lab = Lab(account.root / ".lab")
+        environment = pulumi_environment(account) | {"GITHUB_API_URL": github}
 
         def run(command):
             return json.loads(shop.run(f"{command} --json", env=environment))
 
         run(f"{init.replace('eu-central-1', 'us-east-1')} --stack test --github acme/shop")
-        install_into_venv(folder / ".venv", "--requirements", "requirements.txt", cwd=folder)
-        stack = yaml.safe_load((file := folder / "Pulumi.test.yaml").read_text())
-        stack["config"] |= {
-            "quorate:protect": False,
-            "aws:endpoints": [dict.fromkeys(AWS_SERVICES, lab.endpoint)],
-        }
-        file.write_text(yaml.safe_dump(stack))
-        # test_ami_build.py covers the build. Lab nodes boot only the cloud's built-in image.
-        lab.aws.client("ssm").put_parameter(
-            Name="/quorate/shop-test/images/manager", Type="String", Value="ami-785db401"
-        )
+        prepare_project(shop.root / ".quorate", lab)
 
         kill_during_update(shop, f"{up} --yes", environment, lab)
         assert run(f"{up} --yes")["steps"] == ["create the cluster"]
@@ -62,6 +50,13 @@ def test_up_resumes_a_killed_update_and_down_leaves_nothing(from_wheel, tmp_path
         role = lab.aws.client("iam").get_role(RoleName="shop-test-github-deploy")["Role"]
         assert "Acme@11/Shop@22" in json.dumps(role["AssumeRolePolicyDocument"])
         assert role["Arn"] in (shop.root / ".github/workflows/quorate-deploy.yml").read_text()
+
+        changed = reinstall_with_another_policy(wheel, tmp_path / "changed")
+        assert run(f"{changed.commands}/{up} --yes")["steps"][1:] == [
+            "install requirements.txt into .venv",
+            "update the cluster",
+        ]
+        assert "FindVolumesAgain" in policies(lab, role["RoleName"])
 
         assert {item["kind"] for item in run(f"{down} --yes")["left"]} == {
             "backup bucket",
@@ -102,14 +97,45 @@ def kill_during_update(shop, command, environment, lab):
         os.killpg(json.loads(lock.read_text())["pid"], signal.SIGKILL)
 
 
-def pulumi_environment(installation, project, directory):
-    """Put the Pulumi CLI on PATH, with the tests' language host in the project's virtual environment."""
-    python = project / ".venv/bin/python"
-    command = shlex.join([str(python), "-P", str(CHECKOUT / "tests/pulumi_cli/language_host.py")])
-    host = directory / "pulumi-language-python"
-    host.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
-    host.chmod(0o755)
-    return {
-        "PATH": f"{installation.commands}:{built_program()}:{directory}:{SYSTEM_PATH}",
+def reinstall_with_another_policy(wheel, home):
+    """Install a Quorate of the same version, in which one policy statement has another name."""
+    install_into_venv(home / "venv", wheel)
+    (module,) = home.glob("venv/lib/*/site-packages/quorate/components/iam/deploy_policies.py")
+    text = module.read_text()
+    module.unlink()  # It is a hard link into uv's cache.
+    module.write_text(text.replace('"FindVolumes"', '"FindVolumesAgain"'))
+    return Installation(home / "venv", home / "venv/bin", home)
+
+
+def policies(lab, role):
+    iam = lab.aws.client("iam")
+    names = iam.list_role_policies(RoleName=role)["PolicyNames"]
+    return json.dumps(
+        [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in names]
+    )
+
+
+def prepare_project(folder, lab):
+    """Give the stack `test` an environment, the lab's endpoints and a published image."""
+    # uv is faster than Pulumi's pip, which tests/lab/cluster/test_pulumi_cli.py covers.
+    install_into_venv(folder / ".venv", "--requirements", "requirements.txt", cwd=folder)
+    file = folder / "Pulumi.test.yaml"
+    stack = yaml.safe_load(file.read_text())
+    stack["config"] |= {
+        "quorate:protect": False,
+        "aws:endpoints": [dict.fromkeys(AWS_SERVICES, lab.endpoint)],
+    }
+    file.write_text(yaml.safe_dump(stack))
+    # test_ami_build.py covers the build. Lab nodes boot only the cloud's built-in image.
+    parameter = stack["config"]["quorate:image"].removeprefix("resolve:ssm:")
+    lab.aws.client("ssm").put_parameter(Name=parameter, Type="String", Value="ami-785db401")
+
+
+def pulumi_environment(account):
+    """Put the Pulumi CLI on PATH, and select the lab."""
+    environment = installer_environment() | {
+        "PATH": f"{account.installation.commands}:{built_program()}:{SYSTEM_PATH}",
         "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
     }
+    exports = shlex.split(account.quorate("lab env", env=environment))
+    return environment | dict(word.split("=", 1) for word in exports if "=" in word)

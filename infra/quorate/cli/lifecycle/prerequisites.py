@@ -7,16 +7,15 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from quorate._version import __version__
 from quorate.cli.doctor import print_check, stack_checks
 from quorate.cli.lifecycle import common
+from quorate.cli.lifecycle.program import plan_update
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.cluster.access.session_manager import PLUGIN
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.domains import check_delegations
 from quorate.operations.github.repository import Repository, resolve_repository
-from quorate.operations.github.vendoring import outdated_files, vendored_version
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.lifecycle.node_images import image_parameters, unpublished
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack
@@ -69,9 +68,9 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
             checks.append(
                 Check("github", Status.UNKNOWN if isinstance(error, Unknown) else Status.FAILED, str(error))
             )
-    if settings and settings.github:
-        missing.vendored = outdated_files(project.root)
-    installs_this_version = bool(missing.vendored) or vendored_version(project.root) == __version__
+    program = plan_update(project.root, has_workflows=bool(settings and settings.github))
+    missing.vendored = program.files
+    missing.packages = program.installs
     unneeded: list[str] = []
     if not missing.images:
         unneeded += _FOR_IMAGES
@@ -81,24 +80,15 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
     for check in checks:
         if f"must have the role {SCALING_ROLE}" in check.message:
             missing.scaling_role = True
-        elif _is_fixed_by_installing(check, has_copy=installs_this_version):
-            missing.packages = True
         elif deploys and check.name == PLUGIN and check.status is Status.WARNING:
             remaining.append(replace(check, status=Status.FAILED))
-        elif check.name not in unneeded:
+        elif check.name not in unneeded and not program.fixes(check):
             remaining.append(check)
     _require(remaining)
     missing.warnings = [
         f"{check.name}: {check.message}" for check in remaining if check.status is Status.WARNING
     ]
     return missing
-
-
-def _is_fixed_by_installing(check: Check, *, has_copy: bool) -> bool:
-    """With `has_copy`, the requirements name the project's copy of this version when they are installed."""
-    if "pulumi install" in check.fix:
-        return has_copy or check.status is Status.FAILED
-    return has_copy and check.name == "requirements"
 
 
 def _check_branch(trusted: str, default: str) -> Iterator[Check]:

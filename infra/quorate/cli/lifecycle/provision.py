@@ -11,7 +11,6 @@ from dataclasses import asdict
 from functools import partial
 from pathlib import Path
 
-from quorate._version import __version__
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
 from quorate.cli.cost import cost_document, cost_lines
@@ -19,13 +18,13 @@ from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import Missing, check_aws
+from quorate.cli.lifecycle.program import ProgramUpdate, update_steps
 from quorate.cli.output import print_event
 from quorate.cli.terminal import BOLD, is_interactive, paint
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.pools.group_states import IN_SERVICE, group_states
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.github.repository import Repository
-from quorate.operations.github.vendoring import update_files
 from quorate.operations.github.workflows import ACCOUNT_VARIABLE
 from quorate.operations.image.amis import TAG_BUILD, ImageRegion
 from quorate.operations.init.repository import git_root
@@ -48,8 +47,9 @@ def provision(
         account.require_managed_by(state)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         steps = [
+            *update_steps(ProgramUpdate(missing.vendored, missing.packages), project.root, pulumi),
             *certificates.requests(),
-            *_preparations(missing, project, stack, account, pulumi),
+            *_preparations(missing, stack, account, pulumi),
             *_workflow_steps(project, account),
             *certificates.waits(),
         ]
@@ -136,13 +136,8 @@ def _obstacle(table: RequestTable) -> str:
 
 
 def _preparations(
-    missing: Missing, project: Project, stack: Stack, account: Account, pulumi: PulumiStack
+    missing: Missing, stack: Stack, account: Account, pulumi: PulumiStack
 ) -> Iterator[common.Step]:
-    if missing.vendored:
-        name = f"copy Quorate {__version__} into the project for the workflows, for you to commit"
-        yield name, partial(update_files, project.root, missing.vendored)
-    if missing.packages:
-        yield "complete the project's virtual environment", pulumi.install
     if missing.scaling_role:
         yield "create Auto Scaling's service-linked role", partial(_create_scaling_role, account)
     if repository := missing.repository_ids:

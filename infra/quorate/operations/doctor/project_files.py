@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 import sys
 from collections.abc import Generator, Iterator
 from dataclasses import replace
@@ -15,13 +14,17 @@ from urllib.parse import unquote
 from quorate._version import __version__
 from quorate.errors import QuorateError
 from quorate.operations.doctor.check import Check, Status
+from quorate.operations.doctor.program import CHECK, Environment, check_program
 from quorate.operations.doctor.stack_keys import check_stack_keys
 from quorate.operations.doctor.tools import PYTHON, check_tool, run_tool
+from quorate.operations.github.vendoring import is_later, vendored_version
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.variables import CONCERNS, own_variables, read_list, read_variables
 from quorate.operations.init.requirement import UNKNOWN_SOURCE
-from quorate.project import Stack, find_project
+from quorate.project import Stack
 from quorate.settings import Settings, SettingsRefused, config_namespace, parse
+
+INSTALL_VENV = "Install python3-venv"
 
 
 def namespace_of(stack: Stack) -> str:
@@ -71,20 +74,21 @@ def check_environment(root: Path) -> Iterator[Check]:
     """Check the project's virtual environment, or that Pulumi can create it."""
     if not (root / "requirements.txt").is_file():
         return
-    options = project.runtime_options if (project := find_project(root)) else {}
-    folder = str(options.get("virtualenv") or "")
-    toolchain = options.get("toolchain")
-    if not toolchain:
+    environment = Environment.of(root)
+    if not environment.toolchain:
         yield from _check_toolchain(root)
-    if folder and os.path.exists(root / folder / "bin/python"):  # noqa: PTH110 - never raises
-        yield _check_installation(root, folder)
+    if is_later(version := vendored_version(root)):
+        message = f"the project keeps its Quorate {version:.40}, which is later than this {__version__}"
+        yield Check("project version", Status.WARNING, message, "Install that version as your command")
+    if environment.exists:
+        yield check_program(environment)
         return
     python = os.environ.get("PULUMI_PYTHON_CMD") or PYTHON.name
     yield (found := check_tool(replace(PYTHON, name=python)))
-    uses_venv = folder and toolchain in (None, "pip")
-    if uses_venv and found.status is Status.OK and not run_tool([python, "-Ic", "import ensurepip"])[0]:
+    creates_venv = environment.uses_pip and found.status is Status.OK
+    if creates_venv and not run_tool([python, "-Ic", "import ensurepip"])[0]:
         message = f"{python} cannot create a virtual environment, because it has no ensurepip"
-        yield Check("virtual environment", Status.FAILED, message, "Install python3-venv")
+        yield Check(CHECK, Status.FAILED, message, INSTALL_VENV)
     text = (root / "requirements.txt").read_text(encoding="utf-8-sig", errors="replace")
     active = re.sub(r"#.*", "", text)
     fix = "Put Quorate's git URL or wheel in requirements.txt"
@@ -102,21 +106,6 @@ def pulumi_python() -> str:
     if check_tool(PYTHON).status is Status.OK and run_tool([PYTHON.name, "-Ic", "import ensurepip"])[0]:
         return PYTHON.name
     return sys.executable
-
-
-def _check_installation(root: Path, folder: str) -> Check:
-    """Pulumi installs the requirements only if `python` is missing, so it never repairs a failed attempt."""
-    name = "virtual environment"
-    python = root / folder / "bin/python"
-    script = "import importlib.metadata as m, pulumi, quorate._version as v; m.version('pulumi_aws'); "
-    succeeded, version = run_tool([str(python), "-Ic", script + "print(v.__version__)"])
-    if not succeeded:
-        fix = f"Run `rm -r {shlex.quote(folder)} && pulumi install`"
-        return Check(name, Status.FAILED, f"{folder} lacks Quorate or Pulumi's packages", fix)
-    if version != __version__:
-        message = f"{folder} has Quorate {version:.40}, but this command is {__version__}"
-        return Check(name, Status.WARNING, message, "Update requirements.txt, then run `pulumi install`")
-    return Check(name, Status.OK, f"{folder} has Quorate {version}")
 
 
 def _check_toolchain(root: Path) -> Iterator[Check]:

@@ -31,7 +31,11 @@ class Tool:
 
 
 PULUMI = Tool(
-    "pulumi", "version", (3,), "create a cluster", "Install it: https://www.pulumi.com/docs/install/"
+    "pulumi",
+    "version",
+    (3, 91),  # the first with `pulumi install`
+    "create a cluster",
+    "Install it: https://www.pulumi.com/docs/install/",
 )
 PYTHON = Tool(
     "python3",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from contextlib import suppress
 from importlib import metadata
 from pathlib import Path
 from urllib.parse import unquote
@@ -23,7 +24,7 @@ _BLOCK = re.compile(
 _ONLY_A_LOCAL_SOURCE = re.compile(
     r"(#.*\n|\n)*(?P<line>(?P<kind>-e|quorate-swarm @) (git\+)?file://(?P<path>\S+)\s*)"
 )
-"""Matches the file of a project that was created without --github, or by version 0.4.0."""
+"""Matches the file of a project that has no copy, as `init` wrote it."""
 
 
 def vendored_files() -> dict[str, bytes]:
@@ -38,11 +39,9 @@ def vendored_files() -> dict[str, bytes]:
 def outdated_files(project: Path) -> dict[str, bytes]:
     """Return the files that would make the project install this Quorate. A later version stays."""
     text = _read(project)
-    if (block := _BLOCK.search(text)) and _numbers(block["version"]) <= _numbers(__version__):
+    if (block := _BLOCK.search(text)) and not is_later(block["version"]):
         start, end = block.span()
-    elif (local := _ONLY_A_LOCAL_SOURCE.fullmatch(text)) and (
-        local["kind"] != "-e" or Path(unquote(local["path"])) == source_checkout()
-    ):
+    elif local := _local_source(text):
         start, end = local.span("line")
     else:
         return {}
@@ -59,6 +58,28 @@ def vendored_version(project: Path) -> str:
     """Return the version of the project's copy, or "" if it has none."""
     block = _BLOCK.search(_read(project))
     return block["version"] if block else ""
+
+
+def vendored_wheel(project: Path) -> bytes:
+    """Return the project's copy, or nothing if it has no readable one."""
+    if block := _BLOCK.search(_read(project)):
+        with suppress(OSError):
+            return (project / block["wheel"]).read_bytes()
+    return b""
+
+
+def local_source(project: Path) -> str:
+    """Return the requirement that a copy would replace, or ""."""
+    local = _local_source(_read(project))
+    return local["line"].strip() if local else ""
+
+
+def has_copy_or_local_source(project: Path) -> bool:
+    return bool(vendored_version(project) or local_source(project))
+
+
+def is_later(version: str, than: str = __version__) -> bool:
+    return _numbers(version) > _numbers(than)
 
 
 def update_files(project: Path, files: dict[str, bytes]) -> None:
@@ -87,6 +108,17 @@ def dependency_warning() -> str:
             "others. To match them, install Quorate as `quorate docs aws` describes"
         )
     return ""
+
+
+def _local_source(text: str) -> re.Match[str] | None:
+    local = _ONLY_A_LOCAL_SOURCE.fullmatch(text)
+    if local is None:
+        return None
+    path = Path(unquote(local["path"]))
+    if local["kind"] == "-e" and path != source_checkout():
+        return None
+    wheel = re.fullmatch(r"quorate_swarm-([\w.]+)-.*\.whl", path.name)
+    return None if wheel and is_later(wheel[1]) else local
 
 
 def _lock() -> str:

@@ -12,6 +12,7 @@ import tomllib
 import zipfile
 from base64 import urlsafe_b64encode
 from collections.abc import Iterator
+from functools import cache
 from importlib import metadata
 from pathlib import Path
 
@@ -27,15 +28,19 @@ _WHEEL_FILE = b"Wheel-Version: 1.0\nGenerator: quorate\nRoot-Is-Purelib: true\nT
 
 def build_wheel() -> bytes:
     """Return the same bytes for the same files. Git compresses the archive, and stores only its changes."""
+    return _pack(PACKAGE)
+
+
+@cache
+def _pack(package: Path) -> bytes:
     try:
         files = {
-            name: (path.read_bytes(), bool(path.stat().st_mode & stat.S_IXUSR)) for name, path in _files()
+            name: (path.read_bytes(), bool(path.stat().st_mode & stat.S_IXUSR))
+            for name, path in _files(package)
         }
         distribution = metadata.distribution("quorate-swarm")
     except (OSError, metadata.PackageNotFoundError) as error:
-        raise Failed(
-            f"cannot copy this installation for the workflows: {error}. Reinstall Quorate"
-        ) from error
+        raise Failed(f"cannot copy this installation into the project: {error}. Reinstall Quorate") from error
     for name in ("METADATA", "entry_points.txt", "licenses/LICENSE"):
         files[f"{_DIST_INFO}/{name}"] = ((distribution.read_text(name) or "").encode(), False)
     files[f"{_DIST_INFO}/WHEEL"] = (_WHEEL_FILE, False)
@@ -50,12 +55,23 @@ def build_wheel() -> bytes:
     return output.getvalue()
 
 
-def _files() -> Iterator[tuple[str, Path]]:
+def is_unpacked(wheel: bytes, package: Path) -> bool:
+    """Return whether the directory has exactly the files of the wheel's `quorate` package."""
+    try:
+        with zipfile.ZipFile(io.BytesIO(wheel)) as archive:
+            packed = {name: archive.read(name) for name in archive.namelist() if name.startswith("quorate/")}
+        return packed == {
+            f"quorate/{path.relative_to(package)}": path.read_bytes() for path in _walk(package)
+        }
+    except (OSError, zipfile.BadZipFile):
+        return False
+
+
+def _files(package: Path) -> Iterator[tuple[str, Path]]:
     if (checkout := source_checkout()) is None:
-        for package in ("quorate", "quorate_lab"):
-            yield from (
-                (str(path.relative_to(PACKAGE.parent)), path) for path in _walk(PACKAGE.parent / package)
-            )
+        site = package.parent
+        for name in ("quorate", "quorate_lab"):
+            yield from ((str(path.relative_to(site)), path) for path in _walk(site / name))
         return
     layout = tomllib.loads((checkout / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"][
         "wheel"
@@ -72,7 +88,9 @@ def _untracked(checkout: Path) -> set[Path]:
     """The wheel is committed elsewhere, so it must not contain a developer's private files."""
     if not (checkout / ".git").exists() or not shutil.which("git"):
         return set()
-    names = output_of(["git", "-C", checkout, "ls-files", "-z", "--others", "--exclude=.*"])
+    # The checkout may belong to another user. It is trusted, because its code is running.
+    git = ["git", "-c", f"safe.directory={checkout}", "-C", str(checkout)]
+    names = output_of([*git, "ls-files", "-z", "--others", "--exclude=.*"])
     return {checkout / name for name in names.split("\0")}
 
 

@@ -8,11 +8,14 @@ import os
 from functools import cache
 from pathlib import Path
 from unittest import mock
+from urllib.parse import quote
 
 import boto3
 import pytest
 
+from quorate import __version__
 from quorate.cli import init
+from quorate.resources import PACKAGE, source_checkout
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.timing import EbsTiming, Timing
 
@@ -66,6 +69,15 @@ class Operator:
         }
 
 
+def install_checkout():
+    """Give the project an environment that reports the running Quorate. test_program.py has real ones."""
+    Path("requirements.txt").write_text(f"-e {source_checkout().as_uri()}\n")
+    python = Path(".venv/bin/python")
+    python.parent.mkdir(parents=True)
+    python.write_text(f"#!/bin/sh\necho {__version__} {quote(str(PACKAGE))}\n")
+    python.chmod(0o755)
+
+
 @pytest.fixture
 def operator(tmp_path, monkeypatch, capsys):
     tools = {"pulumi": PULUMI, "packer": "echo Packer v1.6.6", "ssh": "echo 9.2", "python3": "echo 3.11.2"}
@@ -83,5 +95,6 @@ def operator(tmp_path, monkeypatch, capsys):
             monkeypatch.chdir(tmp_path / "shop")
             Path("preview.json").write_text("{}")
             Path("calls").touch()
+            install_checkout()
             capsys.readouterr()
             yield Operator(cloud)

@@ -1,6 +1,7 @@
 """`quorate up` shows every consequence before it asks, and deletes data only with `--allow`."""
 
 import json
+import shutil
 import signal
 import time
 from contextlib import suppress
@@ -188,8 +189,7 @@ def test_a_new_cluster_does_not_start_on_an_image_that_was_rolled_back(operator,
     else:
         operator.client("ec2").delete_tags(Resources=[bad], Tags=[{"Key": "quorate:withdrawn"}])
 
-    init.run([str(blog := Path.cwd().parent / "blog"), "--region=us-east-1", "--zones=use1-az1"])
-    monkeypatch.chdir(blog)
+    enter_second_project(monkeypatch)
     attempt("--yes")
 
     assert ImageRegion.of("us-east-1").published(PARAMETER, "blog-trial").current == good
@@ -293,6 +293,8 @@ def test_an_update_that_ends_after_ctrl_c_does_not_count_as_killed(operator, cap
 
 def enter_second_project(monkeypatch):
     init.run([str(blog := Path.cwd().parent / "blog"), "--region=us-east-1", "--zones=use1-az1"])
+    shutil.copy("requirements.txt", blog)
+    shutil.copytree(".venv", blog / ".venv")
     monkeypatch.chdir(blog)
     Path("preview.json").write_text("{}")
 

@@ -54,6 +54,7 @@ def test_a_local_path_or_an_older_copy_is_replaced_and_other_lines_stay(update, 
     "text",
     [
         "quorate-swarm @ git+https://git.example/q@1\n",
+        "quorate-swarm @ file:///quorate_swarm-99.0.0-py3-none-any.whl\n",
         "-e file:///another-package\n",
         "quorate-swarm @ file:///q\npulumi-random\n",
         "",
