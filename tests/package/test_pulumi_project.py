@@ -84,6 +84,24 @@ def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, 
         assert find_leftovers(audit) == ["parameter /quorate/shop-test/images/manager"]
 
 
+@pytest.mark.timeout(1800)
+def test_up_follows_a_reinstall_in_a_project_without_workflows(from_wheel, wheel, tmp_path):
+    shop = LabProject(from_wheel, tmp_path / "shop")
+    shop.root.mkdir()
+    with lab_project(from_wheel, tmp_path) as account:
+        account.quorate("lab start")
+        environment = pulumi_environment(account)
+        shop.quorate("init . --region us-east-1 --stack test", env=environment)
+        prepare_project(shop.root, Lab(account.root / ".lab"))
+        shop.quorate("up --yes", env=environment)
+
+        changed = reinstall_with_another_policy(wheel, tmp_path / "changed")
+        shop.run(f"{changed.commands}/quorate up --yes", env=environment)
+
+        policy = shop.run("pulumi stack output operatorPolicy --stack test", env=environment)
+        assert "FindVolumesAgain" in policy
+
+
 def kill_during_update(shop, command, environment, lab):
     """Kill `quorate up` and Pulumi while resources are being created, as a power failure would."""
     environment = shop.installation.environment | environment

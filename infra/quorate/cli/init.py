@@ -121,6 +121,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.cli.app.init import selection_warning
     from quorate.operations.app.application import OVERLAY_FILE
     from quorate.operations.app.compose_cli import is_utf_16
+    from quorate.operations.github.vendoring import dependency_warning, initial_files
     from quorate.operations.init import repository
     from quorate.operations.init.files import missing_files, render, stack_settings, write_files
     from quorate.operations.init.requirement import installed_requirement
@@ -129,18 +130,15 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     root = arguments.directory
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
     blueprint = _with_databases(blueprint, overlay, arguments.database)
-    requirement = installed_requirement()
-    files = render(blueprint, requirement.line)
-    warnings = [requirement.warning]
+    files = render(blueprint, installed_requirement().line)
+    warnings = []
     settings = stack_settings(blueprint, files)
-    vendored: dict[str, bytes] = {}
+    folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
+    copy = initial_files(root / folder, unlocked=files.pop(f"{folder}requirements.txt"))
+    vendored = {folder + name: content for name, content in copy.items()}
     if blueprint.repository:
-        from quorate.operations.github.vendoring import dependency_warning, vendored_files
-
-        vendored = {f"{PROJECT_FOLDER}/{name}": content for name, content in vendored_files().items()}
-        files = {name: text for name, text in files.items() if name not in vendored}
         files |= repository.workflows(root, blueprint)
-        warnings = [dependency_warning()]
+        warnings.append(dependency_warning())
     missing: dict[str, str | bytes] = {**missing_files(root, files), **missing_files(root, vendored)}
     ignore_files = repository.incomplete_ignore_files(root, overlay.selection) if overlay else []
     if overlay:

@@ -168,6 +168,23 @@ def test_a_second_init_adds_only_missing_files_and_keeps_the_compose_file(genera
     assert Path("mine/compose.yaml").read_text() == "mine"
 
 
+def test_a_new_project_gets_a_copy_of_quorate_and_the_locked_dependencies(generate):
+    generate(*TRIAL)
+
+    (wheel,) = Path("mine").glob("*.whl")
+    requirements = Path("mine/requirements.txt").read_text()
+    lock = resource_path("requirements/program.txt").read_text()
+    assert f"./{wheel.name} --hash=" in requirements
+    assert set(lock.splitlines()) < set(requirements.splitlines())
+
+
+def test_a_second_init_keeps_the_requirements_of_an_earlier_version(generate):
+    generate(*TRIAL)
+    Path("mine/requirements.txt").write_text("quorate-swarm @ file:///clone\n")
+
+    assert generate(*TRIAL, "--stack", "other")["created"] == ["Pulumi.other.yaml"]
+
+
 GIT = {"vcs_info": {"vcs": "git", "commit_id": "abc123", "requested_revision": "main"}}
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import re
 from contextlib import suppress
 from importlib import metadata
@@ -34,6 +35,16 @@ def vendored_files() -> dict[str, bytes]:
     lock = re.sub(r"^botocore(==(.*\\\n)*.*\n)", r"\g<0>botocore[crt]\1", _lock(), flags=re.M)
     text = f"{_BEGIN}./{WHEEL_NAME} --hash=sha256:{hashlib.sha256(wheel).hexdigest()}\n{lock}{_END}"
     return {WHEEL_NAME: wheel, _REQUIREMENTS: text.encode()}
+
+
+def initial_files(project: Path, unlocked: str) -> dict[str, bytes]:
+    """Return the files for `init`. An existing project keeps its own, which `quorate up` updates.
+
+    `unlocked` is the requirements.txt that earlier versions wrote for this installation.
+    """
+    if has_copy_or_local_source(project) or _read(project) == unlocked:
+        return {_REQUIREMENTS: read_limited(project / _REQUIREMENTS)}
+    return vendored_files()
 
 
 def outdated_files(project: Path) -> dict[str, bytes]:
@@ -127,11 +138,9 @@ def _lock() -> str:
 
 def _read(project: Path) -> str:
     file = project / _REQUIREMENTS
-    return (
-        read_limited(file).decode("utf-8-sig", errors="replace").replace("\r\n", "\n")
-        if file.is_file()
-        else ""
-    )
+    if not os.path.isfile(file):  # noqa: PTH113 - never raises
+        return ""
+    return read_limited(file).decode("utf-8-sig", errors="replace").replace("\r\n", "\n")
 
 
 def _numbers(version: str) -> list[int]:

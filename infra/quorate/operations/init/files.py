@@ -63,7 +63,7 @@ def missing_files(directory: Path, files: Mapping[str, _Content]) -> dict[str, _
     conflicts = [
         name
         for name in existing
-        if name not in OPTIONAL and not _holds(directory / name, files.get(name, ""))
+        if Path(name).name not in OPTIONAL and not _holds(directory / name, files.get(name, ""))
     ]
     if conflicts:
         raise Failed(
