@@ -37,23 +37,9 @@ not_in_nav: /maintainers/  # CONTRIBUTING.md links to these.
 nav:
   - index.md
   - start/choose.md
-  - Deploy an application:
-      - start/local.md
-      - start/aws.md
-      - apps/releases.md
-      - apps/compose.md
-      - apps/databases.md
-      - apps/builds.md
-      - apps/domains.md
-      - apps/dns.md
-      - apps/variables.md
-      - apps/outbound.md
-      - apps/commands.md
-      - apps/ci.md
-      - start/grow.md
-      - apps/site-down.md
   - Operate a cluster:
       - Set up:
+          - start/cluster.md
           - concepts/architecture.md
           - concepts/quorum.md
           - operations/checklist.md
@@ -84,6 +70,21 @@ nav:
           - operations/backup.md
           - operations/restore.md
           - operations/troubleshooting.md
+  - Deploy an application:
+      - start/local.md
+      - start/aws.md
+      - apps/releases.md
+      - apps/compose.md
+      - apps/databases.md
+      - apps/builds.md
+      - apps/domains.md
+      - apps/dns.md
+      - apps/variables.md
+      - apps/outbound.md
+      - apps/commands.md
+      - apps/ci.md
+      - start/grow.md
+      - apps/site-down.md
   - Reference:
       - reference/limits.md
       - reference/cli.md

@@ -19,6 +19,7 @@ PARTS = {
     "autoscaling-outages": "autoscaling during leader and zone failures",
     "backup": "backups under writes and faults, and recovery from a lost quorum",
     "boots": "boots under faults, and configuration changes on a running cluster",
+    "cluster-tutorial": "the tutorial 'Create a cluster' from a wheel, with Packer and the Pulumi CLI",
     "databases": "RDS and EFS through zone outages, an upgrade, a restore and moves",
     "debian-12": "tests marked `every_engine`, on Debian 12's Docker Engine",
     "debian-13": "tests marked `every_engine`, on Debian 13's Docker Engine",
@@ -77,6 +78,8 @@ PARTS = {
 }
 ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
 """These parts also run the tests marked `every_engine`, on the given Docker Engine."""
+OTHER_FOLDERS = {"cluster-tutorial": ["tests/package"]}
+"""The parts whose tests are outside pytest's `testpaths`."""
 WEEKLY = [name for name in PARTS if name != "debian-13"]
 """The parts that run by default. The others already run the cases of `debian-13` on its engine."""
 
@@ -95,6 +98,7 @@ def command(name):
         "-n4" if name == "official-provider" else "-n2",
         "--dist=worksteal",
         "--timeout=1800",
+        *OTHER_FOLDERS.get(name, ()),
     ]
 
 

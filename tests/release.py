@@ -52,6 +52,7 @@ STAGES = {
         "lab/app/test_django_story.py::test_ten_releases_two_failures_a_rollback_and_staging_drop_no_request",
         "lab/test_up.py",
     ),
+    "cluster-tutorial": long_tests("package/test_cluster_tutorial.py", workers=0),
     "operations": long_tests(
         "lab/cluster/test_operators.py::test_scale_killed_after_each_write_resumes_with_the_nodes_it_had_chosen",
         "lab/agent/test_drains_killed.py::test_a_drain_loses_no_task_when_the_steward_is_killed_after_each_step",

@@ -12,7 +12,7 @@ from quorate.errors import Failed, QuorateError
 from quorate_transcripts import CHECKOUT, pages, picture
 from quorate_transcripts.recorder import Result, record
 from quorate_transcripts.scenarios import SCENARIOS
-from quorate_transcripts.steps import Scenario, Show
+from quorate_transcripts.steps import SUMMARY, Scenario, Show
 
 RECORDINGS = CHECKOUT / ".transcripts"
 
@@ -41,6 +41,8 @@ def _publish(name: str, scenario: Scenario, results: list[Result]) -> None:
     transcripts: dict[str, list[Result]] = defaultdict(list)
     for step, result in zip(shown, results, strict=True):
         transcripts[step.transcript].append(replace(result, output=pages.shorten(result.output, step.omit)))
+        if step.summary:
+            transcripts[SUMMARY].append(replace(result, output=pages.summarize(result.output, step.summary)))
 
     if session := transcripts.pop(picture.TRANSCRIPT, None):
         picture.FILE.write_text(picture.draw(session))

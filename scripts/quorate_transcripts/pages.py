@@ -8,6 +8,7 @@ import textwrap
 from collections.abc import Mapping
 from pathlib import Path
 
+from quorate.errors import Failed
 from quorate_transcripts import CHECKOUT
 
 _BLOCK = re.compile(
@@ -25,6 +26,11 @@ def blocks(page: str) -> list[tuple[str, str]]:
     return [(block["name"], textwrap.dedent(block["body"])) for block in _BLOCK.finditer(page)]
 
 
+def commands(block: str) -> list[str]:
+    """Return the commands of a block, without their prompts and output."""
+    return re.findall(r"^\$ (.*)", block, re.MULTILINE)
+
+
 def rewrite(page: str, transcripts: Mapping[str, str]) -> str:
     """Return the page with these transcripts in their blocks. Other blocks are unchanged."""
 
@@ -35,6 +41,14 @@ def rewrite(page: str, transcripts: Mapping[str, str]) -> str:
         return page[block.start() : block.start("body")] + body + page[block.end("body") : block.end()]
 
     return _BLOCK.sub(fill, page)
+
+
+def summarize(output: str, keep: str) -> str:
+    """Return the lines that match `keep`. Raises Failed if there are none."""
+    lines = [line.rstrip() for line in output.splitlines() if re.search(keep, line)]
+    if not lines:
+        raise Failed(f"no line matches the summary {keep!r}. Correct it, and repeat with --saved:\n{output}")
+    return "".join(f"{line}\n" for line in lines)
 
 
 def shorten(output: str, omit: str | None) -> str:

@@ -19,6 +19,9 @@ from quorate_transcripts.steps import Run, Scenario, Show, Step, Wait
 ENGINE = "26.1"
 """The Docker Engine of the default node image."""
 WAIT_SECONDS = 400.0
+_OWN_COMMANDS = Path(sys.executable).parent
+_INHERITED = ("HOME", "XDG_CACHE_HOME", "PIP_", "UV_", "SSL_CERT_")
+"""Prefixes of the variables that locate caches and package indexes."""
 
 
 @dataclass(frozen=True)
@@ -30,11 +33,11 @@ class Result:
     started: float
 
 
-def record(scenario: Scenario) -> list[Result]:
-    """Return a result for each `Show`. Raises Failed if a step fails."""
+def record(scenario: Scenario, commands: Path = _OWN_COMMANDS) -> list[Result]:
+    """Return a result for each `Show`, using the Quorate in `commands`. Raises Failed if a step fails."""
     with tempfile.TemporaryDirectory(prefix="quorate-") as name:
         directory = Path(name).resolve()
-        shell = Shell(directory, _environment())
+        shell = Shell(directory, _environment(commands))
         try:
             return [result for step in scenario if (result := perform(step, shell, directory))]
         finally:
@@ -60,10 +63,10 @@ def perform(step: Step, shell: Shell, directory: Path) -> Result | None:
     return Result(step.command, output.replace(str(directory), "~"), started)
 
 
-def _environment() -> dict[str, str]:
+def _environment(commands: Path) -> dict[str, str]:
     """Return an environment without the user's AWS account or cluster, so that only the lab is reachable."""
-    path = [str(Path(sys.executable).parent), str(engine_root(ENGINE) / "usr/bin"), os.environ["PATH"]]
-    return {name: os.environ[name] for name in ("HOME", "XDG_CACHE_HOME") if name in os.environ} | {
+    path = [str(commands), str(engine_root(ENGINE) / "usr/bin"), os.environ["PATH"]]
+    return {name: value for name, value in os.environ.items() if name.startswith(_INHERITED)} | {
         "PATH": os.pathsep.join(path),
         "CHECKOUT": str(CHECKOUT),
         "QUORATE_LAB_ENGINE": ENGINE,
@@ -71,6 +74,7 @@ def _environment() -> dict[str, str]:
         "AWS_CONFIG_FILE": os.devnull,
         "AWS_SHARED_CREDENTIALS_FILE": os.devnull,
         "AWS_EC2_METADATA_DISABLED": "true",
+        "CHECKPOINT_DISABLE": "1",
         "AWS_PAGER": "",
         "LANG": "C.UTF-8",
         "TERM": "xterm-256color",

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+SUMMARY = "summary"
+"""The README's transcript, which shows only the result of each command."""
+
 
 @dataclass(frozen=True)
 class Run:
@@ -30,6 +33,7 @@ class Show:
         code: The exit code that it must return.
         omit: A regular expression. Each run of lines that contain a match is replaced with `...`.
         prefix: Hidden text before the command, such as `timeout 10`.
+        summary: A regular expression. The transcript SUMMARY also shows the command, with the matching lines.
     """
 
     transcript: str
@@ -37,6 +41,7 @@ class Show:
     code: int = 0
     omit: str | None = None
     prefix: str = ""
+    summary: str | None = None
 
 
 Step = Run | Wait | Show

@@ -206,7 +206,7 @@ def pages_of(entry) -> list[Path]:
 
 
 def test_the_navigation_has_three_parts_and_lists_each_page_once() -> None:
-    assert list(PARTS) == ["Deploy an application", "Operate a cluster", "Reference"]
+    assert list(PARTS) == ["Operate a cluster", "Deploy an application", "Reference"]
     manual = [page for page in (ROOT / "docs").rglob("*.md") if page.parent.name != "maintainers"]
     assert sorted(pages_of(NAVIGATION)) == sorted(manual)
 

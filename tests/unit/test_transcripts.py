@@ -2,17 +2,19 @@
 
 import os
 import re
+import shlex
 from collections import defaultdict
 from xml.etree import ElementTree
 
 import pytest
 
+from quorate.cli.main import parser
 from quorate.errors import Failed
 from quorate_transcripts import pages, picture
 from quorate_transcripts.recorder import perform
-from quorate_transcripts.scenarios import SCENARIOS
+from quorate_transcripts.scenarios import SCENARIOS, cluster
 from quorate_transcripts.shell import Shell
-from quorate_transcripts.steps import Run, Show
+from quorate_transcripts.steps import SUMMARY, Run, Show
 
 BLOCKS = [block for page in pages.all_pages() for block in pages.blocks(page.read_text())]
 RECORDED = defaultdict(list)
@@ -20,6 +22,8 @@ for scenario in SCENARIOS.values():
     for step in scenario:
         if isinstance(step, Show):
             RECORDED[step.transcript].append(step.command)
+            if step.summary:
+                RECORDED[SUMMARY].append(step.command)
 
 
 def test_every_marker_has_a_block_and_a_scenario_and_every_recording_is_shown():
@@ -31,9 +35,21 @@ def test_every_marker_has_a_block_and_a_scenario_and_every_recording_is_shown():
 
 @pytest.mark.parametrize(("name", "block"), BLOCKS, ids=[name for name, _ in BLOCKS])
 def test_a_transcript_shows_the_recorded_commands_and_their_output(name, block):
-    assert re.findall(r"^\$ (.*)", block, re.MULTILINE) == RECORDED[name]
+    assert pages.commands(block) == RECORDED[name]
     assert re.search(r"^(?!\$ |\.\.\.$).", block, re.MULTILINE), "no output. Run: make transcripts"
     assert "/tmp/quorate-" not in block
+
+
+def test_the_cluster_tutorial_runs_every_block_and_its_commands_parse():
+    page = cluster.PAGE.read_text()
+    assert page.count("```") == 2 * len(pages.blocks(page))
+    lines = [line.replace("quorum-layout", "quorate layout") for line in pages.commands(page)]
+    calls = [shlex.split(call) for line in lines for call in line.split(" && ")]
+    assert {call[0] for call in calls} == {"quorate", "pulumi", "cd"}
+    quorate = parser()
+    for program, *arguments in calls:
+        if program == "quorate":
+            quorate.parse_args(arguments)
 
 
 def test_the_picture_shows_the_recorded_commands_and_loads_nothing():
@@ -57,6 +73,12 @@ def test_rewriting_a_page_changes_only_the_recorded_blocks_and_keeps_their_inden
 
 def test_shortening_marks_each_run_of_omitted_lines():
     assert pages.shorten("a\n1\n2\nb \n3\n", r"\d") == "a\n...\nb\n...\n"
+
+
+def test_a_summary_has_the_matching_lines_and_is_never_empty():
+    assert pages.summarize("a\n1 \nb\n2\n", r"\d") == "1\n2\n"
+    with pytest.raises(Failed, match="no line matches"):
+        pages.summarize("a\n", r"\d")
 
 
 def test_the_recorder_keeps_shell_state_hides_its_directory_and_checks_exit_codes(tmp_path):

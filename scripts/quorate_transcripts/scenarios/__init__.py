@@ -1,9 +1,10 @@
 """The scenarios. Each starts its own lab, and takes a few minutes."""
 
-from quorate_transcripts.scenarios import application, operations, outage, projects, release
+from quorate_transcripts.scenarios import application, cluster, operations, outage, projects, release
 from quorate_transcripts.steps import Scenario
 
 SCENARIOS: dict[str, Scenario] = {
+    "cluster": cluster.CLUSTER,
     "release": release.RELEASE,
     "outage": outage.OUTAGE,
     "projects": projects.PROJECTS,
