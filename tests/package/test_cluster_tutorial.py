@@ -29,7 +29,10 @@ def test_the_tutorial_builds_operates_and_destroys_a_cluster(from_wheel):
     assert "Best: 2,2,1" in output("quorum-layout plan")
     for role in ("manager", "worker"):
         assert f"/quorate/images/{role}" in output("quorate image build")
-    assert "mine-prod: healthy" in output("quorate cluster status")
+    status = output("quorate cluster status")
+    assert "survives the loss of any one zone" in status
+    assert "3 of 3 nodes schedulable" in status
+    assert re.findall(r"^warning: ([^:]*)", status, re.MULTILINE) == ["alarms notify nobody"]
     assert len(re.findall(r"^ip-", output("quorate cluster nodes"), re.MULTILINE)) == 4
     assert "hello_web" in output("quorate cluster drain")
     assert "including 2 managers" in output("quorate cluster drill")

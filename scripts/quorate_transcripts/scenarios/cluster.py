@@ -31,7 +31,7 @@ _BEFORE: dict[str, Scenario] = {
         Wait("grep ssm_agent_url image.pkrvars.hcl"),
     ),
     "quorate doctor": (
-        Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH:$CHECKOUT/tests/pulumi_cli"'),
+        Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH"'),
     ),
     "quorate cluster status": (_HEALTHY,),
     "quorate cluster deploy": (
@@ -46,11 +46,11 @@ _PULUMI_SUMMARY = unless("^Updating", "^Destroying", r"^ +[-+~] \d+ \w+ed$")
 _OMIT = {
     "quorate init": unless("^Project", "  created", "^Cluster", "^Estimated"),
     "quorate doctor": unless("^ok: ", "^warning", " -> "),
-    "quorate image build": unless("pinned ", "building the", "/quorate/images"),
+    "quorate image build": unless("s  pinned ", "building the", "/quorate/images", "will boot"),
     "pulumi up": _PULUMI_SUMMARY,
     "pulumi config": _PULUMI_SUMMARY,
     "pulumi destroy": _PULUMI_SUMMARY,
-    "quorate cluster deploy": r"^cluster|Z  ",
+    "quorate cluster deploy": r"^cluster|Z  |will be created",
     "quorate cluster drill": r"^cluster|Z  ",
 }
 _README = {
