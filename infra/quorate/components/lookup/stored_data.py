@@ -10,7 +10,7 @@ import pulumi
 
 from quorate.components.lookup.invokes import Questions, wait_for_responses
 from quorate.components.lookup.records import stack_records
-from quorate.contract.cluster_names import CONTAINER_LOGS, ClusterNames
+from quorate.contract.cluster_names import CONTAINER_LOGS, TAG_CLUSTER, ClusterNames
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.contract.file_system import creation_token
 from quorate.contract.user_data import UNSET, UserData
@@ -32,20 +32,27 @@ def read_stored_data(settings: Settings, deployed: DeployedStack, template: User
         retains_files=removes_files and _is_retained(cluster),
         databases=tuple(record.get("databases", ())),
         has_logs=has_logs,
-        # Most stacks have no flow logs and need no permission for logs, so a failure is not reported.
-        has_flow_logs=settings.network is None and bool(_log_group(f"{cluster}-flow-logs", Questions())),
+        has_flow_logs=settings.network is None and _has_flow_logs(cluster),
         log_days=_log_days(cluster) if has_logs else 0,
         backup_days=deployed.backup_days,
         snapshot_days=deployed.snapshot_days,
     )
 
 
-def _is_retained(cluster: str) -> bool:
-    """Return whether the file system is known to have the tag that `efsRetain` adds."""
+def _is_retained(cluster: str) -> bool | None:
+    """Return whether the file system has the tag that `efsRetain` adds, or None if the lookup fails."""
     function = "aws:efs/getFileSystem:getFileSystem"
     request = Questions().ask("the file system", function, creationToken=creation_token(cluster))
-    file_system = wait_for_responses(request) or {}
+    file_system = wait_for_responses(request)
+    if file_system is None:
+        return None
     return TAG_DATA_OF in (file_system.get("tags") or {})
+
+
+def _has_flow_logs(cluster: str) -> bool:
+    # Most stacks have no flow logs and need no permission for logs, so a failure is not reported.
+    group = _log_group(f"{cluster}-flow-logs", Questions()) or {}
+    return TAG_CLUSTER in (group.get("tags") or {})
 
 
 def _log_days(cluster: str) -> float:

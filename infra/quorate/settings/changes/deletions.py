@@ -17,7 +17,8 @@ class StoredData:
     """The data that a deployed stack holds. A retention is 0 days if it is absent or unknown."""
 
     file_system: str = ""
-    retains_files: bool = False
+    retains_files: bool | None = False
+    """None if it is unknown."""
     databases: tuple[str, ...] = ()
     has_logs: bool = False
     has_flow_logs: bool = False
@@ -40,7 +41,12 @@ def deletion_warnings(settings: Settings, stored: StoredData) -> Iterator[str]:
 
 def _removals(settings: Settings, stored: StoredData) -> Iterator[str]:
     if stored.file_system and not settings.efs:
-        if stored.retains_files:
+        if stored.retains_files is None:
+            yield (
+                f"this update deletes the EFS file system {stored.file_system} with all its files, "
+                "unless the previous update had efsRetain"
+            )
+        elif stored.retains_files:
             yield f"this update detaches the EFS file system {stored.file_system}, and keeps its files"
         else:
             yield f"this update deletes the EFS file system {stored.file_system} with all its files"

@@ -47,3 +47,24 @@ def test_removing_a_key_names_the_data_that_is_deleted(account):
         assert data in lines
     assert "detaches" not in lines
     assert "swarm backups" not in lines
+
+
+def test_denied_lookups_neither_stop_the_update_nor_claim_a_certain_loss(account, request):
+    request.addfinalizer(account.cloud.faults.clear)
+    account.deny("logs:*")
+    account.deny("elasticfilesystem:*")
+
+    warnings = account.warned(**BARE)
+
+    assert "unless the previous update had efsRetain" in deletions(warnings)
+    assert any("could not check the retention of logs" in line for line in warnings)
+
+
+def test_a_log_group_without_the_clusters_tag_is_not_taken_for_its_flow_logs(account, request):
+    logs = account.aws("logs")
+    name = "quorate-lab-flow-logs"
+    tags = logs.list_tags_log_group(logGroupName=name)["tags"]
+    request.addfinalizer(lambda: logs.tag_log_group(logGroupName=name, tags=tags))
+    logs.untag_log_group(logGroupName=name, tags=list(tags))
+
+    assert "flow logs" not in deletions(account.warned(**BARE))
