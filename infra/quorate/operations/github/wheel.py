@@ -91,7 +91,10 @@ def _untracked(checkout: Path) -> set[Path]:
     # The checkout may belong to another user. It is trusted, because its code is running.
     git = ["git", "-c", f"safe.directory={checkout}", "-C", str(checkout)]
     names = output_of([*git, "ls-files", "-z", "--others", "--exclude=.*"])
-    return {checkout / name for name in names.split("\0")}
+    entries = names.split("\0")
+    # Git lists a nested repository as one directory.
+    nested = {path for name in entries if name.endswith("/") for path in _walk(checkout / name)}
+    return nested | {checkout / name for name in entries}
 
 
 def _walk(root: Path) -> Iterator[Path]:

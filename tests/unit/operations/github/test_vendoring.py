@@ -2,6 +2,8 @@
 
 import hashlib
 import io
+import shutil
+import subprocess
 import zipfile
 
 import pytest
@@ -11,7 +13,8 @@ from quorate.operations.github import vendoring, wheel
 from quorate.operations.github.wheel import WHEEL_NAME
 
 
-def test_the_wheel_has_the_packaged_files_and_every_requirement_has_a_hash():
+def test_the_wheel_has_the_packaged_files_and_every_requirement_has_a_hash(monkeypatch):
+    monkeypatch.setattr(vendoring, "build_wheel", wheel.build_wheel)
     files = vendoring.vendored_files()
     archive = zipfile.ZipFile(io.BytesIO(files[WHEEL_NAME]))
     assert {
@@ -72,3 +75,18 @@ def test_hidden_files_and_bytecode_of_an_installation_are_not_copied(tmp_path, m
     monkeypatch.setattr(wheel, "PACKAGE", tmp_path / "quorate")
     names = zipfile.ZipFile(io.BytesIO(wheel.build_wheel())).namelist()
     assert [name for name in names if name.startswith("quorate/")] == ["quorate/main.py"]
+
+
+def test_untracked_files_and_nested_repositories_of_a_checkout_are_not_copied(tmp_path, monkeypatch):
+    shutil.copy(wheel.source_checkout() / "pyproject.toml", tmp_path)
+    for repository in (tmp_path, tmp_path / "examples/mine"):
+        subprocess.run(["git", "init", "--quiet", repository], check=True)
+    for name in ("tracked", "key.pem", "mine/key.pem"):
+        (tmp_path / "examples" / name).touch()
+    subprocess.run(["git", "add", "examples/tracked"], cwd=tmp_path, check=True)
+    monkeypatch.setattr(wheel, "source_checkout", lambda: tmp_path)
+    monkeypatch.setattr(wheel, "PACKAGE", tmp_path / "infra/quorate")
+
+    names = zipfile.ZipFile(io.BytesIO(wheel.build_wheel())).namelist()
+
+    assert [name for name in names if name.startswith("quorate/")] == ["quorate/_data/examples/tracked"]
