@@ -177,9 +177,9 @@ def test_doctor_reports_all_local_problems_in_one_run(problems):
     ]
 
 
-def test_doctor_refuses_a_pulumi_that_has_no_install_command(problems):
+def test_doctor_warns_about_a_pulumi_that_has_no_install_command(problems):
     install("pulumi", "echo v3.90.1")
-    assert "failed pulumi: 3.90.1 is too old; 3.91 or later" in problems()
+    assert "warning pulumi: 3.90.1 is too old; 3.91 or later" in problems()
 
 
 def test_doctor_uses_the_aws_profile_of_the_stack(problems):

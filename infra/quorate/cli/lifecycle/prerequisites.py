@@ -15,6 +15,7 @@ from quorate.operations.cluster.access.session_manager import PLUGIN
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.domains import check_delegations
+from quorate.operations.doctor.tools import PULUMI_INSTALL
 from quorate.operations.github.repository import Repository, resolve_repository
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.lifecycle.node_images import image_parameters, unpublished
@@ -69,6 +70,8 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
                 Check("github", Status.UNKNOWN if isinstance(error, Unknown) else Status.FAILED, str(error))
             )
     program = plan_update(project.root, has_workflows=bool(settings and settings.github))
+    if any(check.name == PULUMI_INSTALL.name and check.status is Status.WARNING for check in checks):
+        program = replace(program, installs=False)
     missing.vendored = program.files
     missing.packages = program.installs
     unneeded: list[str] = []

@@ -7,6 +7,7 @@ A later version stays, and so does a source that the user maintains. The checks 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -83,9 +84,10 @@ def update_steps(update: ProgramUpdate, root: Path, pulumi: PulumiStack) -> Iter
 
 def _install(environment: Environment, pulumi: PulumiStack) -> None:
     wheel = vendoring.vendored_wheel(environment.root) if environment.uses_pip else b""
-    if wheel and environment.program():
-        # pip would keep an installed package of the same version.
-        output_of([environment.python, "-Im", "pip", "uninstall", "--yes", DISTRIBUTION])
+    if wheel and environment.exists:
+        # pip would keep a package of the same version, even one that an interruption has left incomplete.
+        with suppress(Failed):  # The environment may lack pip. The result is verified below.
+            output_of([environment.python, "-Im", "pip", "uninstall", "--yes", DISTRIBUTION])
     pulumi.install()
     program = environment.program()
     if program is None or (wheel and not is_unpacked(wheel, program.package)):

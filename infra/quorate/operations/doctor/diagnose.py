@@ -93,9 +93,12 @@ def diagnose_application(*, check_builder: bool) -> Iterator[Check]:
 
 def _check_tools() -> Iterator[Check]:
     for tool in tools.TOOLS:
-        yield (check := tools.check_tool(tool))
+        check = tools.check_tool(tool)
         if tool is tools.PULUMI and check.status is Status.OK:
+            yield tools.check_tool(tools.PULUMI_INSTALL)
             yield tools.check_pulumi_login()
+        else:
+            yield check
 
 
 def _configured_region() -> str | None:

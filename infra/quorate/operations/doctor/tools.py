@@ -7,7 +7,7 @@ import re
 import shutil
 import subprocess
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.operations.cluster.access import session_manager
 from quorate.operations.doctor.check import Check, Status
@@ -31,12 +31,12 @@ class Tool:
 
 
 PULUMI = Tool(
-    "pulumi",
-    "version",
-    (3, 91),  # the first with `pulumi install`
-    "create a cluster",
-    "Install it: https://www.pulumi.com/docs/install/",
+    "pulumi", "version", (3,), "create a cluster", "Install it: https://www.pulumi.com/docs/install/"
 )
+PULUMI_INSTALL = replace(
+    PULUMI, minimum=(3, 91), purpose="update the project's .venv", severity=Status.WARNING
+)
+"""The first Pulumi with `pulumi install`. An older one still creates a missing environment."""
 PYTHON = Tool(
     "python3",
     "--version",

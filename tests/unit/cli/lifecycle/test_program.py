@@ -29,6 +29,7 @@ def command(operator, tmp_path, monkeypatch):
     monkeypatch.setattr(wheel, "source_checkout", lambda: None)
     monkeypatch.setattr(wheel, "PACKAGE", package)
     monkeypatch.setattr(wheel, "_pack", wheel._pack.__wrapped__)  # The tests change the package.
+    monkeypatch.setattr(vendoring, "build_wheel", wheel.build_wheel)
     vendoring.update_files(Path.cwd(), vendoring.vendored_files())
 
     venv.create(".venv", clear=True, symlinks=True)
@@ -141,3 +142,37 @@ def test_a_colleagues_later_copy_is_installed_and_not_replaced(command, capsys):
 
     assert result["steps"] == [INSTALL, "update the cluster"]
     assert any("keeps its Quorate 99.0.0" in warning for warning in result["warnings"])
+
+
+def test_a_pulumi_without_the_install_command_only_warns(command, capsys):
+    script = Path("../pulumi")
+    script.write_text(script.read_text().replace("v3.274.1", "v3.90.1"))
+    write_package(SITE / "quorate", __version__, policy="other")
+
+    result = plan(capsys)
+
+    assert result["steps"] == []
+    assert any("files differ" in warning for warning in result["warnings"])
+
+
+def test_an_installation_that_leaves_the_old_files_stops_the_update(command):
+    write_package(SITE / "quorate", __version__, policy="other")
+    (SITE / "pip").unlink()
+    record_policies(install="true")
+
+    with pytest.raises(Failed, match="lacks the project's Quorate"):
+        up.run(["--yes", "--timeout=1"])
+
+    assert not Path("ran").exists()
+
+
+@pytest.mark.slow
+def test_up_repairs_an_interrupted_uninstallation(command):
+    subprocess.run(PIP, shell=True, check=True)
+    (SITE / "quorate/_version.py").unlink()
+    record_policies()
+
+    with pytest.raises(Failed, match="nodes are not ready"):
+        up.run(["--yes", "--timeout=1"])
+
+    assert Path("ran").read_text().splitlines() == ["preview old", "up old"]
