@@ -32,9 +32,10 @@ def connect(run: Run) -> None:
     exports = dict(word.split("=", 1) for word in shlex.split(command(run, "env")) if "=" in word)
     exports.pop("QUORATE_CLUSTER", None)
     inherited = {name: value for name, value in run.environment.items() if not name.startswith("AWS_")}
-    path = os.pathsep.join([pulumi, exports["PATH"], str(CHECKOUT / "tests/pulumi_cli")])
+    path = os.pathsep.join([pulumi, exports["PATH"]])
     run.environment = inherited | exports
     run.environment |= {"PATH": path, "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true"}
+    run.environment["PIP_COMPILE"] = "false"  # Compiling pulumi_aws takes a minute.
 
 
 def command(run: Run, *arguments: str) -> str:

@@ -14,7 +14,7 @@ from quorate_lab.clients import REGION
 from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 
-from ...package.installation import CHECKOUT, run
+from ...package.installation import run
 from ...package.tutorial import SAMPLE_SITE
 from ...pulumi_cli.command import built_program
 from ..cluster.conftest import Witness, folder
@@ -71,7 +71,7 @@ def test_the_eight_commands_of_the_https_tutorial_lead_to_a_verified_https_respo
 
 def operator_environment(lab, home):
     variables = lab.environment()
-    path = [Path(sys.executable).parent, built_program(), variables["PATH"], CHECKOUT / "tests/pulumi_cli"]
+    path = [Path(sys.executable).parent, built_program(), variables["PATH"]]
     return variables | {
         "PATH": os.pathsep.join(map(str, path)),
         "HOME": str(home),
