@@ -30,9 +30,7 @@ _BEFORE: dict[str, Scenario] = {
         Run(f'{_ACCOUNT} serve "$builder" &'),
         Wait("grep ssm_agent_url image.pkrvars.hcl"),
     ),
-    "quorate doctor": (
-        Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH"'),
-    ),
+    "quorate doctor": (Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH"'),),
     "quorate cluster status": (_HEALTHY,),
     "quorate cluster deploy": (
         Run("image=$(cd ../account && quorate lab image busybox)"),
