@@ -108,7 +108,7 @@ class RestoreClient(RequestTable):
 
     def image_tags(self, instances: Sequence[str]) -> dict[str, dict[str, str]]:
         """Return the tags of each instance's AMI. A shared or deregistered AMI has none."""
-        by_id = self._instances(region=None, ids=instances)
+        by_id = self._instances(None, instances)  # in the cluster's own region
         images = {instance: raw["ImageId"] for instance, raw in by_id.items() if "ImageId" in raw}
         if not images:
             return {}
