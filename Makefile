@@ -1,7 +1,7 @@
 # Each target sets up what it needs and may be repeated or interrupted at any moment.
 SHELL := /bin/bash
 .SHELLFLAGS := -o pipefail -c
-.PHONY: image bench-image up down soak test test-all test-release test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference transcripts venv system help
+.PHONY: ci image bench-image up down soak test test-all test-release test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference transcripts venv system help
 .DEFAULT_GOAL := help
 # Containers often set this, which makes every Python process recompile all its modules.
 unexport PYTHONDONTWRITEBYTECODE
@@ -37,6 +37,12 @@ test-package: venv engines  ## install from a wheel and from a git URL, and use 
 
 test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
+
+# The first four targets each use one core. Their packages are installed first, because apt cannot run twice.
+ci: venv engines
+	@scripts/setup tests && scripts/setup package && scripts/setup shellcheck
+	@$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint test-package docs test-pulumi
+	@$(MAKE) --no-print-directory test test-lab
 
 test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
 	@scripts/setup tests && $(python) tests/parts.py $(PART)
