@@ -147,7 +147,7 @@ def test_every_documented_file_path_exists(page: Path) -> None:
     text = re.sub(r"\]\([^)]*\)|https?://\S+", "", written_text(page))
     named = [found.rstrip("./") for found in re.findall(rf"(?<![\w./:$~-])((?:{tops})/[\w./*-]+)", text)]
     wrong = [path for path in named if path not in paths and not ("*" in path and any(ROOT.glob(path)))]
-    names = {Path(path).name for path in paths} | PROJECT_FILES
+    names = {path.rpartition("/")[2] for path in paths} | PROJECT_FILES
     wrong += [
         name for name in re.findall(r"`([\w-]+\.(?:py|md|sh|toml|yaml|yml|hcl))`", text) if name not in names
     ]

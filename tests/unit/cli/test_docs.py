@@ -51,6 +51,7 @@ def missing(citations):
     ]
 
 
+@pytest.mark.slow
 def test_every_topic_and_section_that_a_message_cites_exists():
     citations = re.findall(CITATION, messages())
     assert len(citations) > 50

@@ -17,6 +17,8 @@ from quorate_lab.cloud import Cloud, account_plan
 from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.faults import Fault
 
+from ...sampling import sampled
+
 VERSIONS = {
     "pulumi": "v3.274.1",
     "packer": "Packer v1.6.6",
@@ -189,24 +191,27 @@ def test_doctor_uses_the_aws_profile_of_the_stack(problems):
 
 @pytest.mark.parametrize(
     ("text", "expected"),
-    [
-        (
-            "  quorate:managers: 5",
-            "failed configuration: Pulumi.prod.yaml, line {line}: quorate:managers is also set on",
-        ),
-        ("  quorate:tags: {a: b, a: c}", "line {line}: a is also set on line {line}"),
-        (
-            "  efs: true",
-            "efs is ignored by Quorate -> If it is meant for the cluster, rename it to quorate:efs",
-        ),
-        ("  shop:efs: true", "rename it to quorate:efs"),
-        ("  qourate:backup: true", "rename it to quorate:backup"),
-        ("  Quorate:flowlogs: s3", "rename it to quorate:flowLogs"),
-        ("  quorate.efs: true", "rename it to quorate:efs"),
-        ("  quorate: {efs: true}", "Write each of its keys directly under `config:`"),
-        ("quorate:efs: true", "line {line}: quorate:efs is ignored by Quorate -> Move it directly under"),
-        ("  aws:defaultTags:\n    quorate:efs: true", "Move it directly under"),
-    ],
+    sampled(
+        [
+            (
+                "  quorate:managers: 5",
+                "failed configuration: Pulumi.prod.yaml, line {line}: quorate:managers is also set on",
+            ),
+            ("  quorate:tags: {a: b, a: c}", "line {line}: a is also set on line {line}"),
+            (
+                "  efs: true",
+                "efs is ignored by Quorate -> If it is meant for the cluster, rename it to quorate:efs",
+            ),
+            ("  shop:efs: true", "rename it to quorate:efs"),
+            ("  qourate:backup: true", "rename it to quorate:backup"),
+            ("  Quorate:flowlogs: s3", "rename it to quorate:flowLogs"),
+            ("  quorate.efs: true", "rename it to quorate:efs"),
+            ("  quorate: {efs: true}", "Write each of its keys directly under `config:`"),
+            ("quorate:efs: true", "line {line}: quorate:efs is ignored by Quorate -> Move it directly under"),
+            ("  aws:defaultTags:\n    quorate:efs: true", "Move it directly under"),
+        ],
+        every=2,
+    ),
 )
 def test_doctor_reports_duplicate_misplaced_and_misspelt_keys(problems, text, expected):
     stack = Path("Pulumi.prod.yaml")
@@ -252,6 +257,7 @@ def test_doctor_reports_an_incomplete_or_outdated_virtual_environment(problems, 
     assert expected in problems()
 
 
+@pytest.mark.slow
 def test_doctor_accepts_a_complete_virtual_environment(problems):
     Path(".venv/bin").mkdir(parents=True)
     install("shop/.venv/bin/python", f'exec {sys.executable} "$@"')

@@ -4,6 +4,7 @@ import json
 import re
 import shlex
 
+import pytest
 import yaml
 
 from quorate.cli import init
@@ -19,6 +20,7 @@ def stack_in(page):
     return yaml.safe_load(block)["config"]
 
 
+@pytest.mark.slow
 def test_the_stack_file_in_the_pulumi_guide_provisions_five_managers_and_a_pool():
     guide = (ROOT / "docs/guides/pulumi.md").read_text()
     # The mocks know only one region.

@@ -177,6 +177,7 @@ def test_explicitly_named_resources_are_unique_and_deleted_before_replacement(de
     assert max(Counter(names).values()) == 1
 
 
+@pytest.mark.slow
 def test_the_same_configuration_declares_the_same_resources(deploy: Any) -> None:
     def declared(stack: Any) -> dict[str, Any]:
         return {item.urn: item.inputs for item in stack.resources}

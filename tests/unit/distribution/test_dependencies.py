@@ -43,6 +43,7 @@ def test_the_lab_extra_adds_exactly_the_dependencies_that_the_lab_imports():
     assert imported("lab") - names(RUNTIME) == names(EXTRAS["lab"])
 
 
+@pytest.mark.slow
 def test_nodes_get_exactly_the_python_packages_that_the_agent_imports():
     assert imported(*(f"infra/quorate/{package}" for package in ON_NODES)) == names(GROUPS["agent"])
     assert "pydantic" not in locked("agent")

@@ -130,6 +130,7 @@ SIGNALS = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=2 * settings().max_examples)
 @given(
     signals=SIGNALS,

@@ -95,6 +95,7 @@ FRAGMENTS = st.sampled_from(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=4 * settings().max_examples)
 @given(st.sampled_from(KEYS) | st.text(), st.text() | st.lists(FRAGMENTS).map("".join))
 def test_any_scale_label_value_parses_or_gives_a_one_line_error(key: str, value: str) -> None:

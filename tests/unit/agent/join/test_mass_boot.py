@@ -196,7 +196,7 @@ class World:
 
 @pytest.mark.parametrize(
     ("launch_seconds", "leader_after"),
-    [(1, 0), (60, 0), pytest.param(60, 700, marks=pytest.mark.slow)],
+    [(1, 0), pytest.param(60, 0, marks=pytest.mark.slow), pytest.param(60, 700, marks=pytest.mark.slow)],
     ids=["at once", "within a minute", "without a leader for longer than the hook"],
 )
 def test_a_mass_boot_abandons_no_node_and_leaves_the_rate_limits_to_others(launch_seconds, leader_after):

@@ -21,6 +21,7 @@ def world():
         yield world
 
 
+@pytest.mark.slow
 def test_in_the_fault_model_partitioned_workers_cause_only_one_replacement(world):
     fleet = [instance for instance in world.cloud.instances.values() if "worker" in instance.group]
     world.do(do="wait", seconds=200)

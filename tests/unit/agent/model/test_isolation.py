@@ -109,6 +109,7 @@ def test_an_exception_in_one_steward_feature_skips_only_that_feature(
     assert warnings(world) == {feature: f"skipped {feature}: unexpected InjectedBug"}
 
 
+@pytest.mark.slow
 def test_a_drain_keeps_an_unmovable_service_running_and_moves_the_others(world, monkeypatch):
     moved_spec = apply.moved_spec
     monkeypatch.setattr(
@@ -162,6 +163,7 @@ def test_a_hung_manager_is_replaced_on_time_despite_occasional_failed_polls(worl
     assert failures
 
 
+@pytest.mark.slow
 def test_the_replacement_timer_for_a_hung_manager_restarts_after_a_long_outage(world):
     hung = follower(world)
     hung.powered = False

@@ -98,6 +98,7 @@ def test_a_manager_with_data_or_protection_that_aws_retains_is_not_terminated(st
     assert old.ended
 
 
+@pytest.mark.slow
 def test_a_warning_with_a_truncated_volume_list_still_has_its_suggested_command(start):
     world = start()
     old = instance(world, "leader")
@@ -115,6 +116,7 @@ def test_replace_terminates_a_retained_manager_only_with_consent_to_delete_its_d
     assert len(world.hosts) == 2
 
 
+@pytest.mark.slow
 def test_replace_terminates_a_retained_manager_whose_slot_was_removed(start):
     world = start((3,))
     old = instance(world, "manager-use1-az1-3")
@@ -125,7 +127,11 @@ def test_replace_terminates_a_retained_manager_whose_slot_was_removed(start):
     assert replace(world, old, delete_volumes=[]).state == "done" and old.ended
 
 
-@pytest.mark.parametrize("consent", [None, []], ids=["no consent", "consent of the failed roll"])
+@pytest.mark.parametrize(
+    "consent",
+    [pytest.param(None, marks=pytest.mark.slow), []],
+    ids=["no consent", "consent of the failed roll"],
+)
 def test_data_written_to_a_manager_that_awaits_its_successor_is_kept(start, consent):
     world = start()
     old = fail_roll(world, delete_volumes=consent)

@@ -371,7 +371,12 @@ def impatient(self: Boot, done: Callable[[], bool], trouble: str, **_: Any) -> N
     _retry_until(self, done, trouble)
 
 
-@pytest.mark.parametrize("rule", GIVEN)
+def rule_case(rule):
+    """The gates have the costliest scripts, and the steward's scenario files test them quickly."""
+    return pytest.param(rule, marks=pytest.mark.slow if rule.startswith("layout's gate") else ())
+
+
+@pytest.mark.parametrize("rule", [rule_case(rule) for rule in GIVEN])
 def test_an_agent_safety_rule_keeps_the_invariants_during_its_scripted_fault(rule: str) -> None:
     _, _, kind, events = GIVEN[rule]
     replay(kind, events)

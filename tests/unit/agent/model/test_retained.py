@@ -46,7 +46,11 @@ def test_managers_stopped_past_their_hook_timeout_return_and_are_then_replaced(
     assert not before & {node.instance for node in world.swarms["s1"].nodes.values()}
 
 
-@pytest.mark.parametrize("order", [("manager", "worker"), ("worker", "manager")], ids="-".join)
+@pytest.mark.parametrize(
+    "order",
+    [("manager", "worker"), pytest.param(("worker", "manager"), marks=pytest.mark.slow)],
+    ids="-".join,
+)
 def test_a_cluster_with_a_leader_can_be_destroyed_although_aws_retains_its_managers(
     world: World, order: tuple[str, ...]
 ) -> None:

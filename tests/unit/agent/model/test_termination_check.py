@@ -9,7 +9,10 @@ from .processes import Violation
 from .traces import replay
 
 
-@pytest.mark.parametrize(("event", "law"), [("write volume", "with its volume"), ("protect", "protected")])
+@pytest.mark.parametrize(
+    ("event", "law"),
+    [("write volume", "with its volume"), pytest.param("protect", "protected", marks=pytest.mark.slow)],
+)
 def test_the_termination_check_stops_a_new_leader_from_replacing_a_worker_with_data(monkeypatch, event, law):
     events = [
         {"do": "launch"},

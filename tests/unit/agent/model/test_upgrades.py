@@ -98,6 +98,7 @@ def test_a_roll_replaces_one_manager_at_a_time_with_the_leader_last(start, layou
     assert (report(world).manager_engines, report(world).old_managers) == ((NEW_ENGINE,), ())
 
 
+@pytest.mark.slow
 def test_a_roll_survives_a_killed_leader_and_pauses_for_a_lost_zone(start):
     world = start((2, 2, 1))
     world.do(do="roll managers")

@@ -204,6 +204,7 @@ def test_goroutine_dumps_of_an_old_engine_process_never_get_the_new_one_restarte
     assert manager.times("restart") == []
 
 
+@pytest.mark.slow
 def test_engine_restarts_back_off_to_one_an_hour_even_if_the_watchdog_restarts(manager):
     manager.run(120)
     manager.start_watchdog()

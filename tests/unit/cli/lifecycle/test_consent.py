@@ -177,7 +177,8 @@ def test_a_pool_that_is_removed_or_shrunk_needs_consent_unless_it_has_no_data(op
     assert destroyed(LocalMount(MountKind.VOLUME, "shop_db")) == [f"volume shop_db on {instance}"]
 
 
-@pytest.mark.parametrize("evidence", ["tag", pytest.param("labels", marks=slow)])
+@slow
+@pytest.mark.parametrize("evidence", ["tag", "labels"])
 def test_a_new_cluster_does_not_start_on_an_image_that_was_rolled_back(operator, monkeypatch, evidence):
     good = build(operator)
     image.run(["publish", ".images/ami-manager.json"])
@@ -195,6 +196,7 @@ def test_a_new_cluster_does_not_start_on_an_image_that_was_rolled_back(operator,
     assert ImageRegion.of("us-east-1").published(PARAMETER, "blog-trial").current == good
 
 
+@slow
 def test_up_lists_deletions_after_a_first_update_that_did_not_finish(operator, capsys):
     publish(operator)
     group = resource(GROUP, "manager-use1-az1-1")

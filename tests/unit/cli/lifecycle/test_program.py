@@ -104,6 +104,7 @@ def test_a_failed_installation_precedes_the_image_build(command, operator, capsy
     assert not Path("ran").exists()
 
 
+@pytest.mark.slow
 def test_the_plan_names_the_local_source_that_a_copy_replaces(command, capsys):
     source = "quorate-swarm @ git+file:///deleted/quorate@abc123"
     Path("requirements.txt").write_text(source)
@@ -117,7 +118,11 @@ def test_the_plan_names_the_local_source_that_a_copy_replaces(command, capsys):
 
 
 @pytest.mark.parametrize(
-    ("source", "version"), [("git+https://git.example/quorate@abc123", __version__), ("file:///q", "99.0.0")]
+    ("source", "version"),
+    [
+        ("git+https://git.example/quorate@abc123", __version__),
+        pytest.param("file:///q", "99.0.0", marks=pytest.mark.slow),
+    ],
 )
 def test_a_pinned_url_or_a_later_version_stays_with_a_warning(command, capsys, source, version):
     Path("requirements.txt").write_text(f"quorate-swarm @ {source}")

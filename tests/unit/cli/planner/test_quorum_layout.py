@@ -322,6 +322,7 @@ def test_the_planner_never_imports_a_module_from_the_working_directory(tmp_path)
     assert run_script("check", "2,2,1", cwd=tmp_path).returncode == 0
 
 
+@pytest.mark.slow
 def test_the_planner_script_uses_the_system_python_without_a_virtualenv(tmp_path):
     for part in ("scripts/quorum-layout", "infra/quorate"):
         source, target = ROOT / part, tmp_path / part

@@ -110,6 +110,7 @@ def test_workers_are_granted_only_aws_calls_that_the_agent_makes(deploy: Any) ->
     assert granted(deploy, "worker-general") < called()
 
 
+@pytest.mark.slow
 def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(deploy: Any) -> None:
     files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
     files = [file for file in files if file not in INGRESS_CHECK]

@@ -189,6 +189,7 @@ def test_egress_rules_open_only_their_ports_to_their_destinations(deploy: Any) -
     assert by_port[2049]["prefixListId"] == "pl-12345678"
 
 
+@pytest.mark.slow
 def test_reordering_egress_rules_changes_no_resource(deploy: Any) -> None:
     reordered = deploy(**{**EXTRA_KEYS, "egressRules": list(reversed(EXTRA_KEYS["egressRules"]))})
 

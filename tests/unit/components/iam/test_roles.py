@@ -207,6 +207,7 @@ def test_without_pools_every_policy_statement_still_has_a_resource(deploy: Any) 
     assert all(statement["Resource"] for document in documents for statement in document["Statement"])
 
 
+@pytest.mark.slow
 def test_the_largest_inline_policies_fit_the_iam_size_limit_for_a_role(deploy: Any) -> None:
     pools = [
         {"name": f"pool-with-a-name-that-is-long-{n:02}", "min": 0, "max": 1, "instanceTypes": ["t3.small"]}

@@ -21,7 +21,7 @@ def release(shop, storage, *options, services=WEB):
     return shop.release(services, "--allow=not-pinned", *options, volumes=volumes)
 
 
-@pytest.mark.parametrize("gone", ["mount", "stack", "cluster"])
+@pytest.mark.parametrize("gone", [pytest.param("mount", marks=pytest.mark.slow), "stack", "cluster"])
 def test_other_storage_needs_consent_when_no_service_mounts_the_files(shop, gone):
     if gone == "cluster":
         shop.table.write(FILE_SYSTEM_ITEM, document="fs.test", reattached="true")
@@ -75,13 +75,14 @@ def test_a_new_file_system_or_a_databases_volume_needs_no_consent(shop):
     ("volume", "placement"),
     [
         ({"x-quorate": {"storage": "pinned"}}, {}),
-        pytest.param({"driver": "local-persist"}, {}, id="plugin"),
-        (
+        pytest.param({"driver": "local-persist"}, {}, id="plugin", marks=pytest.mark.slow),
+        pytest.param(
             {
                 "name": "data-{{.Task.Slot}}",
                 "driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/{{.Task.Slot}}"},
             },
             {},
+            marks=pytest.mark.slow,
         ),
         ({"driver_opts": {"type": "nfs", "o": "addr=files", "device": ":/"}}, {"max_replicas_per_node": 1}),
     ],

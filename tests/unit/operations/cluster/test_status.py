@@ -138,6 +138,7 @@ def test_status_shows_fault_tolerance_if_the_leader_already_knows_of_a_lost_mana
     assert found.code == 1 and found.json()["tolerance"] and found.json()["stopped_managers"]
 
 
+@pytest.mark.slow
 def test_status_matches_managers_to_instances_by_slot_under_an_older_steward(cluster, voters, run):
     cluster.report([replace(voter, instance="") for voter in voters])
     assert run("status").code == 0

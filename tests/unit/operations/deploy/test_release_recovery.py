@@ -55,6 +55,7 @@ def test_a_volume_that_the_first_deployment_created_is_compared_by_its_age(clust
     assert deploy(cluster, file, "--check")["migrations"] == {"shop_migrate": "run"}
 
 
+@pytest.mark.slow
 def test_a_migration_of_an_earlier_release_runs_only_after_a_later_restore(cluster, register):
     register("vol-1", "snap-1")
     deploy(cluster, file := with_database(cluster, "data", DURABLE))
@@ -93,6 +94,7 @@ def test_a_refused_deployment_does_not_stop_a_server_that_it_mistakes_for_a_migr
     assert (refused["written"], cluster.engine.service("shop_migrate").replicas) == (False, 1)
 
 
+@pytest.mark.slow
 def test_a_deployment_that_has_changed_nothing_offers_no_older_release(cluster):
     def file(version):
         migrate = service("1", "sleep 4", **JOB)
@@ -144,6 +146,7 @@ def set_version(cluster, name, version):
     cluster.sleep(30)
 
 
+@pytest.mark.slow
 def test_a_release_that_swarm_has_partly_rolled_back_is_no_rollback_target(cluster):
     def file(version, script="exec sleep 100000"):
         web = service(version, script, deploy={"update_config": {"failure_action": "rollback"}})
@@ -172,6 +175,7 @@ def test_an_unfinished_release_that_was_partly_reverted_by_hand_is_no_rollback_t
     assert deploy(cluster, file("3"))["former_revision"] == 1
 
 
+@pytest.mark.slow
 def test_what_an_interrupted_older_client_has_left_is_no_rollback_target(cluster):
     deploy(cluster, release(cluster, "1", worker=service("1")))
     for name in ("shop_migrate", "shop_worker"):

@@ -15,6 +15,7 @@ from quorate.swarm.state.job_runs import run_spec
 
 from ....memory_swarm.cluster import CALLER, IMAGE, service
 from ....memory_swarm.steward import ECR, Steward
+from ....sampling import sampled
 from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
 
 FAILING_PROBE = {"Test": ["CMD-SHELL", "exit 1"], "Interval": 10**9}
@@ -58,12 +59,15 @@ def test_a_migration_that_its_own_health_check_stops_fails_with_the_masked_outpu
 
 @pytest.mark.parametrize(
     "migration",
-    [
-        {"image": f"{ECR}/late:1"},
-        {"deploy": NOWHERE},
-        {"command": ["sh", "-c", "exit 3"], "deploy": {"restart_policy": {"condition": "on-failure"}}},
-        {"command": ["sh", "-c", "exit 3"], "deploy": {"mode": "replicated-job"}},
-    ],
+    sampled(
+        [
+            {"image": f"{ECR}/late:1"},
+            {"deploy": NOWHERE},
+            {"command": ["sh", "-c", "exit 3"], "deploy": {"restart_policy": {"condition": "on-failure"}}},
+            {"command": ["sh", "-c", "exit 3"], "deploy": {"mode": "replicated-job"}},
+        ],
+        every=2,
+    ),
     ids=["image pushed later", "node added later", "retries", "job"],
 )
 def test_a_failed_migration_never_starts_by_itself(cluster, migration):
@@ -99,6 +103,7 @@ def test_the_steward_withdraws_the_migration_of_a_killed_deployment_once_its_loc
     assert cluster.runs("shop_migrate") == ["1 shutdown"]
 
 
+@pytest.mark.slow
 def test_a_migration_that_nothing_waits_for_any_more_stays_a_migration(cluster):
     deploy(cluster, release(cluster, "1"))
     deploy(cluster, cluster.file({"migrate": service("1", "true"), "web": service("2")}))
@@ -136,6 +141,7 @@ def test_a_migration_runs_again_on_a_new_volume_and_with_rerun(cluster):
     ]
 
 
+@pytest.mark.slow
 def test_a_migration_runs_again_if_its_database_gets_another_host_path_or_none(cluster):
     def reason(volumes, *options):
         file = release(cluster, "1", migration={"depends_on": ["db"]}, db=service(volumes=volumes))
@@ -177,6 +183,7 @@ def test_a_migration_runs_again_after_its_durable_volume_is_restored(cluster, mo
     assert cluster.runs("shop_migrate") == ["1 complete"] * 2
 
 
+@pytest.mark.slow
 def test_the_rollback_after_a_resumed_deployment_restores_the_previous_release(cluster):
     deploy(cluster, release(cluster, "1", worker=service("1")))
     # Only the log of deployments shows that this one did not finish: its migration is unchanged.

@@ -82,6 +82,7 @@ def test_a_large_stack_fails_if_an_unchanged_service_disappears_meanwhile(cluste
     assert result.code == 1 and "another client removed the service" in result.output
 
 
+@pytest.mark.slow
 def test_an_unchanged_service_that_keeps_crashing_is_monitored_again(cluster):
     policy = {"update_config": {"monitor": "60s", "failure_action": "continue"}}
     deploy(cluster, stack(1))

@@ -58,6 +58,7 @@ def test_every_systemd_entry_point_imports_using_only_the_code_bundled_in_the_im
     assert result.stdout.strip() == str(node / "quorate"), result.stderr
 
 
+@pytest.mark.slow
 def test_modules_imported_inside_agent_functions_are_bundled_in_the_image_too(node):
     imported = {
         statement.module

@@ -113,14 +113,20 @@ def test_a_new_agent_goes_to_the_managers_first(world):
 
 @pytest.mark.parametrize(
     "trouble",
-    [
-        {"writable": False},
-        {"resting": {"w1": "down"}},
-        {"pools": ()},
-        {"agent": "0.4.0", "services": None},
-        {"warnings": (skipped("service checks", Unknown("the engine timed out")),)},
-        *({"warnings": (ReportedWarning(code, "x", "x"),)} for code in ("drill", BELOW_COUNT, CRASH_LOOP)),
-    ],
+    sampled(
+        [
+            {"writable": False},
+            {"resting": {"w1": "down"}},
+            {"pools": ()},
+            {"agent": "0.4.0", "services": None},
+            {"warnings": (skipped("service checks", Unknown("the engine timed out")),)},
+            *(
+                {"warnings": (ReportedWarning(code, "x", "x"),)}
+                for code in ("drill", BELOW_COUNT, CRASH_LOOP)
+            ),
+        ],
+        every=2,
+    ),
 )
 def test_an_unhealthy_cluster_is_not_changed(world, trouble):
     report = world.table.report
@@ -134,6 +140,7 @@ def test_the_second_manager_is_not_touched_if_the_first_leaves_the_cluster_degra
     assert (world.upgrade().code, world.old_managers) == ("degraded", ["i-m2"])
 
 
+@pytest.mark.slow
 def test_a_service_that_fails_after_the_last_replacement_fails_the_run(world):
     report, failing = world.table.report, (ReportedWarning(CRASH_LOOP, "web", "web keeps failing"),)
     world.table.report = lambda: replace(
@@ -175,6 +182,7 @@ def test_a_node_that_gains_data_during_the_roll_is_skipped(world):
     assert list(world.upgrade().skipped) == world.old_workers() == ["i-w3"]
 
 
+@pytest.mark.slow
 def test_a_node_whose_task_outlasts_the_drain_is_skipped(world):
     busy = world.singleton("batch", drain="hold")
     assert world.upgrade().skipped[busy].code == "busy"

@@ -77,6 +77,7 @@ def test_a_service_scales_out_within_two_samples_of_a_load_increase(
     assert swarm.run(31, demand=2.8) == 5
 
 
+@pytest.mark.slow
 @given(
     shape=st.sampled_from(sorted(SHAPES)),
     minimum=st.integers(1, 6),

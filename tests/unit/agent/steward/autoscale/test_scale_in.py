@@ -160,6 +160,7 @@ def test_scale_in_and_scale_out_do_not_delay_each_other() -> None:
     assert cluster.until(lambda: cluster.sizes()["web"] == 4) <= 10
 
 
+@pytest.mark.slow
 def test_a_brief_load_spike_restarts_the_scale_in_timer() -> None:
     cluster = half_empty()
     cluster.run(500)
@@ -274,6 +275,7 @@ def test_scale_in_keeps_a_node_whose_drain_causes_downtime_and_names_the_service
     assert "1 node cannot be drained without downtime: mail, because it has one replica" in cluster.said()
 
 
+@pytest.mark.slow
 def test_scale_in_waits_for_a_deploy_without_restarting_its_timer() -> None:
     cluster = half_empty(tasks=6)
     cluster.swarm.apps["shop"].update = "updating"
@@ -283,6 +285,7 @@ def test_scale_in_waits_for_a_deploy_without_restarting_its_timer() -> None:
     cluster.until(lambda: cluster.calls, 40)
 
 
+@pytest.mark.slow
 def test_scale_in_is_cancelled_without_downtime_if_moved_tasks_do_not_start() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.swarm.apps["shop"].refused = True
@@ -291,6 +294,7 @@ def test_scale_in_is_cancelled_without_downtime_if_moved_tasks_do_not_start() ->
     assert cluster.swarm.stopped == 0 and ": timed out after 120 s" in cluster.said()
 
 
+@pytest.mark.slow
 def test_the_most_expensive_pool_scales_in_first_and_a_fixed_pool_never_does() -> None:
     one_zone = Fleet(zones=("a",))
     fleets = (

@@ -42,7 +42,8 @@ def test_a_pool_does_not_grow_if_the_replacement_node_is_in_the_durable_volumes_
     assert not cluster.calls
 
 
-@pytest.mark.parametrize("calls", sampled([1, 2, 3], every=3))
+@pytest.mark.slow
+@pytest.mark.parametrize("calls", [1, 2, 3])
 def test_a_new_leader_shrinks_a_pool_that_was_grown_to_reach_a_durable_volumes_zone(calls):
     cluster = in_zone_a()
     terminate(cluster)

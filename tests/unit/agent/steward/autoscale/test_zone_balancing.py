@@ -92,7 +92,8 @@ def test_failed_zone_balancing_restores_the_pool_size(trouble):
     assert_stable(cluster)
 
 
-@pytest.mark.parametrize("fault", sampled(["no capacity", "no join"], every=2))
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", ["no capacity", "no join"])
 def test_zone_balancing_removes_no_node_if_its_successor_never_joins(fault):
     cluster = after_outage(fault=fault)
     before = cluster.workers()

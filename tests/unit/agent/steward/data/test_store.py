@@ -45,6 +45,7 @@ def test_saving_volume_lists_with_a_stale_epoch_names_the_table_item_to_delete()
         InventoryStore(aws, "shop").save({}, epoch=1)
 
 
+@pytest.mark.slow
 @given(st.text() | JSON.map(lambda value: json.dumps({"schema": 1, "mounts": value, "nodes": value})))
 def test_any_stored_volume_list_is_parsed_or_raises_value_error(text):
     with suppress(ValueError):

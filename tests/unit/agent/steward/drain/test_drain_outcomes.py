@@ -13,7 +13,9 @@ from .....sampling import sampled
 from .fake_cluster import VOLUME, DrainCluster, add_service, forecast, run_to_end
 
 
-@pytest.mark.parametrize(("cancel", "code"), [(False, "timed-out"), (True, "cancelled")])
+@pytest.mark.parametrize(
+    ("cancel", "code"), [pytest.param(False, "timed-out", marks=pytest.mark.slow), (True, "cancelled")]
+)
 def test_a_drain_names_a_stuck_replacement_task_and_keeps_the_original_running(cancel, code):
     cluster = DrainCluster(1)
     service = add_service(cluster, 8, Placement={"Platforms": [{"OS": "linux"}]})

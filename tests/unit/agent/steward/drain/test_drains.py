@@ -335,6 +335,7 @@ def test_a_stale_drain_deadline_label_is_ignored_on_a_spot_interruption() -> Non
     leave(cluster, "w2", seconds=20.0, interrupted=True)
 
 
+@pytest.mark.slow
 def test_tasks_that_cannot_move_stop_last_but_before_the_spot_interruption_deadline() -> None:
     cluster = DrainCluster(6)
     cluster.scene = replace(cluster.scene, spot=True)

@@ -104,6 +104,7 @@ def test_an_interrupted_step_removes_its_extra_replica_at_once(cluster, event):
     assert cluster.web.replicas == 2
 
 
+@pytest.mark.slow
 def test_a_task_that_cannot_start_elsewhere_is_tried_again_only_after_an_hour(cluster):
     cluster.web.hangs = True
     assert cluster.run(3500, step=50) == (1, 2)

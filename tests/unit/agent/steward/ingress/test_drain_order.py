@@ -92,6 +92,7 @@ def test_a_lingering_health_check_task_delays_deregistration_by_less_than_a_minu
     assert cluster.lost == []
 
 
+@pytest.mark.slow
 def test_the_deregistration_delay_does_not_count_against_the_drain_timeout() -> None:
     cluster = ServedCluster(delay=600)
     cluster.ask("drain", "w1", seconds=30.0)
@@ -161,6 +162,7 @@ def test_draining_the_last_healthy_target_requires_the_interrupt_option() -> Non
     assert cluster.finish().state == "done"
 
 
+@pytest.mark.slow
 def test_an_old_load_balancer_target_stays_until_the_new_one_is_healthy() -> None:
     cluster = ServedCluster(workers=1)
     cluster.launch("w2")

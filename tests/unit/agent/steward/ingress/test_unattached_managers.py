@@ -57,6 +57,7 @@ def test_an_unhealthy_target_does_not_wait_for_its_successor(cluster):
     cluster.until(lambda: cluster.balancer.state("i-b1") == "draining", 40)
 
 
+@pytest.mark.slow
 def test_the_only_target_keeps_serving_while_its_unhealthy_successor_is_replaced(cluster):
     promote_successor(cluster)
     cluster.broken.add("i-b2")
@@ -66,6 +67,7 @@ def test_the_only_target_keeps_serving_while_its_unhealthy_successor_is_replaced
     assert (cluster.balancer.receivers(), cluster.lost) == ({"i-b1"}, [])
 
 
+@pytest.mark.slow
 def test_the_only_target_keeps_serving_while_its_unhealthy_successor_reconnects(cluster):
     promote_successor(cluster)
     cluster.broken.add("i-b2")

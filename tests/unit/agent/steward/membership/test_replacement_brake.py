@@ -78,7 +78,7 @@ def test_marking_an_instance_unhealthy_is_repeated_if_it_had_no_effect():
 
 
 @pytest.mark.parametrize("new_leader", [False, True])
-@pytest.mark.parametrize("unresponsive", [2, 12])
+@pytest.mark.parametrize("unresponsive", [2, pytest.param(12, marks=pytest.mark.slow)])
 def test_the_next_worker_replacement_waits_for_a_ready_successor(unresponsive, new_leader):
     fleet = Fleet(12)
     assert fleet.replaced_after(**down(unresponsive)) == ["w1"]

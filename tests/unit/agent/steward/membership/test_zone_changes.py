@@ -139,7 +139,7 @@ class Move:
 
 
 @pytest.mark.parametrize("new", LAYOUTS, ids=str)
-@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=2), ids=str)
+@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=4), ids=str)
 def test_managers_are_replaced_one_at_a_time_until_the_layout_matches_the_plan(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
@@ -159,7 +159,7 @@ def test_managers_are_replaced_one_at_a_time_until_the_layout_matches_the_plan(
         assert move.stranded == []
 
 
-@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=2), ids=str)
+@pytest.mark.parametrize("old", sampled([(layout,) for layout in LAYOUTS], every=4), ids=str)
 def test_old_managers_stay_while_the_new_zones_launch_no_instance(old: tuple[int, ...]) -> None:
     """The steward reports the reason, the time limit and how to roll back."""
     move = Move(over(old, 0), over(old, 5), 0)
@@ -181,6 +181,7 @@ def safe_layouts(draw: st.DrawFn) -> tuple[int, ...]:
     return (*counts, *[0] * (PLACES - 6))
 
 
+@pytest.mark.slow
 @example(old=over((1, 1, 0, 2, 0, 1), 0), new=over((0, 1, 0, 1, 0, 1), 0), seed=0, boots=[]).via(
     "the one that may go first leads, and waits until its successor can take over"
 )

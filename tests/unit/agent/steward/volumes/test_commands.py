@@ -153,7 +153,7 @@ def is_read(call):
     return call.startswith(("describe", "get", "batch"))
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS)
+@pytest.mark.parametrize("scenario", sampled(SCENARIOS, every=4))
 def test_a_volume_command_that_is_killed_at_any_step_completes_when_repeated(scenario, monkeypatch):
     """After the kill, the leader alternately runs on for a while, or is replaced at once."""
     points = distinct_kill_points(scenario, monkeypatch)

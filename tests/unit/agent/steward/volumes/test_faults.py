@@ -84,7 +84,7 @@ def test_durable_volumes_lose_no_write_under_random_faults_and_every_task_recove
     )
 
 
-@pytest.mark.parametrize("fault", sampled(CALL_FAULTS, every=3))
+@pytest.mark.parametrize("fault", sampled(CALL_FAULTS, every=len(CALL_FAULTS)))
 def test_creating_and_reattaching_a_durable_volume_survive_a_fault_at_any_aws_call(fault):
     def create_and_move(failing_call):
         world = World(tick=0.5)

@@ -41,6 +41,7 @@ def test_only_a_task_on_a_node_that_is_down_is_not_awaited(shop, state, waits):
     assert shop.run("scale", "worker=0", "--timeout=20s").code == int(waits)
 
 
+@pytest.mark.slow
 def test_scaling_to_zero_also_waits_for_the_task_that_a_release_replaced(shop):
     shop.given({"worker": service("2", deploy={"update_config": {"order": "start-first"}})})
     assert len(running(shop)) == 2

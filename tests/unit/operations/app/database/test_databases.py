@@ -230,6 +230,7 @@ def test_a_missing_instance_or_another_version_cannot_be_allowed(shop):
     assert_refused(shop.release(services(), CONSENT), "database-unsupported")
 
 
+@pytest.mark.slow
 def test_deleting_only_the_database_line_moves_to_a_container_with_consent(shop):
     shop.given(services())
     edited = services()

@@ -26,6 +26,7 @@ def test_an_earlier_name_of_the_database_service_is_forgotten(shop):
     assert shop.run("deploy").code == 0
 
 
+@pytest.mark.slow
 def test_a_failed_release_does_not_let_a_container_replace_the_database(shop):
     other = {"stats": services("")["db"]}
     shop.given(services() | other)
@@ -62,6 +63,7 @@ def test_a_release_without_a_database_does_not_let_a_container_replace_it(shop):
     assert_refused(shop.release(services("")))
 
 
+@pytest.mark.slow
 def test_a_repeated_release_forgets_the_earlier_name(shop):
     def interrupt(method, path):
         if method == "DELETE" and record["ID"] in path:

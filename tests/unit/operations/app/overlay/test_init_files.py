@@ -72,6 +72,7 @@ def test_a_syntax_error_names_its_file(run):
         run({**LAYERS, "b.yaml": "services:\n\tapp: {}"}, DOMAIN, "-f", "compose.yaml", "-f", "b.yaml")
 
 
+@pytest.mark.slow
 def test_stored_variables_replace_dotenv_for_a_file_in_a_subdirectory(run):
     compose = "services: {app: {build: .., env_file: ../.env, command: $KEY}}"
     run({"ops/stack.yml": compose, ".env": "KEY=laptop"}, "-f", "ops/stack.yml")
@@ -186,7 +187,7 @@ def mounting(root, folder, **options):
             ({"site/pages/uploads/index.vue": "a"}, []),
             ({"site/media/models.py": "a", "site/node_modules/a/data/.keep": ""}, []),
         ],
-        every=2,
+        every=4,
     ),
 )
 def test_data_in_a_dropped_mount_gets_one_volume_for_all_its_users(tmp_path, files, data):

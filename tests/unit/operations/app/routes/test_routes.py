@@ -148,6 +148,7 @@ def test_the_serving_task_and_its_route_survive_repeated_failed_releases(site):
         assert site.destinations() == [f"shop_web:{port}", "shop_web:8000"]
 
 
+@pytest.mark.slow
 def test_the_loser_of_a_race_for_a_host_is_refused_until_the_winner_gives_it_up(site):
     shop, blog = (site.planned(stack, web=web("example.com")) for stack in ("shop", "blog"))
     with site.routing(shop), pytest.raises(Failed, match="belongs to the stack shop"), site.routing(blog):

@@ -87,7 +87,7 @@ def test_a_node_is_kept_if_a_volume_appears_during_its_drain(world, run):
     assert_restored(world)
 
 
-@pytest.mark.parametrize("command", ["roll", "scale"])
+@pytest.mark.parametrize("command", [pytest.param("roll", marks=pytest.mark.slow), "scale"])
 def test_nodes_with_replicated_data_are_removed_one_at_a_time_while_it_is_healthy(world, command):
     service, running = add_service(world, 4), []
     world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
@@ -125,7 +125,7 @@ def test_nodes_that_get_replicas_during_their_drain_are_terminated_one_at_a_time
     assert running == [4, 4]
 
 
-@pytest.mark.parametrize("largest", [4, 9])
+@pytest.mark.parametrize("largest", [pytest.param(4, marks=pytest.mark.slow), 9])
 def test_a_roll_dry_run_names_every_obstacle_and_the_suggested_retry_works(world, largest):
     world.pool.largest = largest
     add_service(world, RestartPolicy={"Condition": "none"}).tasks[0].node = "n-w4"
@@ -175,6 +175,7 @@ def test_a_failed_drain_restores_the_pool_size_and_a_retry_succeeds(world):
     assert_rolled(world)
 
 
+@pytest.mark.slow
 def test_repeated_rolls_to_a_bad_image_cost_a_pool_at_its_max_only_one_node(world):
     world.pool.largest, world.pool.joins = 4, False
     with pytest.raises(Failed, match="Already terminated: i-w1,"):
