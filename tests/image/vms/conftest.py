@@ -9,6 +9,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 import pytest
@@ -26,6 +27,8 @@ from quorate_lab.pulumi_engine import Run
 from quorate_lab.vms.fleet import Fleet, Vm
 from quorate_lab.vms.qemu import VmSpec
 from quorate_lab.vms.traffic import Flow
+
+from ..journals import logs_kept
 
 CONFIG = {
     "quorate:managers": "3",
@@ -128,7 +131,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     if os.geteuid() != 0:
         pytest.fail("these tests make a network namespace and taps: run them as root")
     names = Names.of(tmp_path_factory.mktemp("vms"))
-    with Cloud() as cloud, Fleet(names, cloud, image_of, FaultyMetadataService) as fleet:
+    with Cloud() as cloud, Fleet(names, cloud, image_of, FaultyMetadataService) as fleet, logs_kept(fleet):
         run = Run(
             source_checkout(),
             "lab",
@@ -139,7 +142,6 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
         )
         run.up()
         yield Site(cloud, fleet, run)
-        fleet.save_logs(BuildPaths().top / "vm-logs")
 
 
 def nodes(vm: Vm) -> dict[str, dict[str, str]]:
@@ -168,6 +170,16 @@ def whole(vm: Vm, members: int = 3) -> dict[str, dict[str, str]]:
         and (row["state"], row["availability"]) == ("ready", "active")
     ]
     return seen if len(healthy) == len(seen) == members else {}
+
+
+def leader(site: Site) -> Vm:
+    rows = wait_for(partial(whole, site.managers()[0]), "three managers")
+    (address,) = [row["address"] for row in rows.values() if row["leader"] == "true"]
+    return manager_at(site, address)
+
+
+def manager_at(site: Site, address: str) -> Vm:
+    return next(vm for vm in site.managers() if vm.plug.address == address)
 
 
 @pytest.fixture(scope="session")

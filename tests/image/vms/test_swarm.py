@@ -20,7 +20,7 @@ from quorate_lab.vms.console import Console
 from quorate_lab.vms.fleet import AWS_PORT, Vm
 from quorate_lab.vms.traffic import Flow, strangers
 
-from .conftest import Site, nodes, wait_for, whole
+from .conftest import Site, leader, manager_at, nodes, wait_for, whole
 
 PORT = 8080
 LOOPBACK_PORTS = {("tcp", "127.0.0.1:22"), ("tcp", "127.0.0.1:9323")}
@@ -30,12 +30,6 @@ SAMPLER = ("tcp", 9377)
 DHCP = ("udp", 68)
 
 
-def leader(site: Site) -> Vm:
-    rows = wait_for(partial(whole, site.managers()[0]), "three managers")
-    (address,) = [row["address"] for row in rows.values() if row["leader"] == "true"]
-    return manager_at(site, address)
-
-
 def cluster_id(vm: Vm) -> str:
     """Return the cluster ID from the VM's engine. It is empty while the leader is slow to respond."""
     return vm.qemu.console.run("docker info --format '{{.Swarm.Cluster.ID}}'").strip()
@@ -43,10 +37,6 @@ def cluster_id(vm: Vm) -> str:
 
 def has_steward(shell: Console) -> bool:
     return shell.attempt("systemctl is-active quorate-steward")[0] == 0
-
-
-def manager_at(site: Site, address: str) -> Vm:
-    return next(vm for vm in site.managers() if vm.plug.address == address)
 
 
 def test_three_manager_vms_form_one_swarm_unattended(swarm: Site) -> None:

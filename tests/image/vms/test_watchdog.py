@@ -1,12 +1,11 @@
 """The watchdog works from inside its unit's sandbox, on the image's kernel and engine."""
 
 import time
-from contextlib import contextmanager
 from functools import partial
 from itertools import pairwise
 
-from .conftest import nodes, wait_for, whole
-from .test_swarm import leader
+from .conftest import leader, nodes, wait_for
+from .frozen_engine import follower_killed, has_blocked_write, is_frozen
 
 MAX_GAP_SECONDS = 30
 OVERRIDE = "/run/systemd/system/quorate-watchdog.service.d"
@@ -16,28 +15,8 @@ def journal(shell):
     return shell.run("journalctl -b -u quorate-watchdog --no-pager -o cat")
 
 
-@contextmanager
-def follower_removed(swarm, survivor):
-    """Kill a follower while the leader's send buffer is full, and delay its successor during the block.
-
-    The successor is not awaited: `leader` waits for three managers at the start of each test.
-    """
-    shell, autoscaling = survivor.qemu.console, swarm.client("autoscaling")
-    victim = next(vm for vm in swarm.managers() if vm is not survivor)
-    launch = {"AutoScalingGroupName": victim.view.group, "ScalingProcesses": ["Launch"]}
-    # The engine dials again, with a buffer that one large write fills.
-    shell.run("sysctl -w 'net.ipv4.tcp_wmem=4096 16384 32768' && head -c 400000 /dev/urandom >/run/large")
-    shell.run(f"ss -K dst {victim.plug.address}:2377 && sleep 10")
-    wait_for(partial(whole, survivor), "three managers")
-    autoscaling.suspend_processes(**launch)
-    # Sending starts before the next heartbeat can fail, after which the leader would send only probes.
-    drop = f"INPUT -s {victim.plug.address} -j DROP"
-    shell.run(f"iptables -I {drop} && docker config create large-$RANDOM /run/large", 300)
-    victim.qemu.power_off()
-    swarm.client("ec2").terminate_instances(InstanceIds=[victim.view.id])
-    yield victim
-    shell.run(f"iptables -D {drop}")
-    autoscaling.resume_processes(**launch)
+def terminate(swarm, vm):
+    swarm.client("ec2").terminate_instances(InstanceIds=[vm.view.id])
 
 
 def test_writes_continue_when_an_unresponsive_manager_is_removed_from_the_swarm(swarm):
@@ -48,7 +27,8 @@ def test_writes_continue_when_an_unresponsive_manager_is_removed_from_the_swarm(
     shell.run(f"echo '{loop}' >/run/writer && systemd-run --unit writer bash /run/writer")
     wait_for(lambda: shell.attempt("test -s /run/writes")[0] == 0, "the first write")
 
-    with follower_removed(swarm, survivor) as victim:
+    with follower_killed(swarm, survivor) as victim:
+        terminate(swarm, victim)
         wait_for(lambda: (rows := nodes(survivor)) and victim.plug.address not in rows, "the removal", 300)
         time.sleep(1.5 * MAX_GAP_SECONDS)
         times = list(map(int, shell.run("cat /run/writes; date +%s; systemctl stop writer").split()))
@@ -68,7 +48,11 @@ def test_the_watchdog_dumps_the_goroutines_of_a_frozen_engine_and_restarts_it(sw
     shell.run(f"mkdir -p {OVERRIDE} && printf '[Service]\\nCapabilityBoundingSet=\\n' >{OVERRIDE}/test.conf")
     shell.run("systemctl daemon-reload && systemctl restart quorate-watchdog", 300)
 
-    with follower_removed(swarm, survivor):
+    with follower_killed(swarm, survivor) as victim:
+        wait_for(partial(has_blocked_write, shell), "a full send buffer", 300)
+        terminate(swarm, victim)
+        wait_for(partial(is_frozen, shell), "a frozen engine", 300)
+
         wait_for(lambda: "restarting Docker" in journal(shell), "the restart", 600)
         shell.run(f"rm -r {OVERRIDE} && systemctl daemon-reload", 300)
         wait_for(lambda: shell.attempt("cat /run/docker.pid")[1] != engine and nodes(survivor), "a leader")

@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TypeVar
 
-from quorate.operations.image.build_paths import BuildPaths
 from quorate.resources import resource_path, source_checkout
 from quorate_lab.clients import CREDENTIALS, REGION
 from quorate_lab.cloud import Cloud
@@ -29,6 +28,7 @@ from ...lab import engine_api
 from ...lab.docker_cli import docker
 from ...lab.example_stacks import running_tasks
 from ...lab.waiting import eventually
+from ..journals import logs_kept
 from ..vms.conftest import PATIENCE, boot_of
 
 T = TypeVar("T")
@@ -169,7 +169,7 @@ def vm_cluster(folder: Path, workers: int, **keys: object) -> Iterator[VmCluster
     """Yield a cluster once the steward has activated every node. `keys` are stack configuration values."""
     names = Names.of(folder)
     with Cloud() as cloud, Fleet(names, cloud, _spec_of, filtered=True) as fleet, ExitStack() as stack:
-        stack.callback(fleet.save_logs, BuildPaths().top / "vm-logs")
+        stack.enter_context(logs_kept(fleet))
         where = {"state_path": folder / "state.json", "endpoint": cloud.endpoint, "nonce": cloud.nonce}
         outputs = Run(source_checkout(), "lab", _config(workers, keys), **where).up()
         wait(lambda: len(fleet.vms()) == workers + keys.get("managers", 1))
