@@ -9,9 +9,9 @@ import pytest
 from quorate import __version__
 from quorate.operations.app.application import find_application
 
-from ..released_fields import released_fields
 from .record_application import stack_file
 from .recorded_repository import recorded_repository
+from .test_released_documents import released_fields
 
 RECORDINGS = sorted(Path(__file__).with_name("applications").iterdir())
 
