@@ -39,9 +39,11 @@ test-pulumi: venv engines  ## create, change and destroy a cluster with the real
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
 
 # The first four targets each use one core. Their packages are installed first, because apt cannot run twice.
+# Without --assume-old, make would start the longest target last.
 ci: venv engines
 	@scripts/setup tests && scripts/setup package && scripts/setup shellcheck
-	@$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint test-package docs test-pulumi
+	@$(MAKE) --no-print-directory --jobs 2 --output-sync=target --assume-old=venv --assume-old=engines \
+	test-package lint docs test-pulumi
 	@$(MAKE) --no-print-directory test test-lab
 
 test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
