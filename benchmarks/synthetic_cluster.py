@@ -171,6 +171,7 @@ class SyntheticEngine:
         documents = {
             "version": {"ApiVersion": "1.41"},
             "swarm": {"ID": "cluster", "JoinTokens": {"Worker": "token"}},
+            "info": {"Swarm": {"RemoteManagers": []}},
             "nodes": [node(number) for number in range(nodes)],
             "networks": [ingress | {"IPAM": {"Config": [{"Subnet": "10.128.0.0/16"}]}}],
             object_id("node", 0): node(0),

@@ -20,6 +20,7 @@ class MembershipCode(StrEnum):
     TERMINATING = "terminating"
     RETAINED = "retained"
     PROMOTION_FAILED = "promotion-failed"
+    ORPHANED_VOTER = "orphaned-voter"
     PROMOTED_WORKER = "promoted-worker"
     JOIN_INTERRUPTED = "join-interrupted"
     LAUNCH_HOOK_PENDING = "launch-hook-pending"

@@ -18,6 +18,7 @@ from quorate.agent.steward.state.actions import (
     Demote,
     Drain,
     EndRetained,
+    Evict,
     HandOver,
     Heartbeat,
     Label,
@@ -103,6 +104,7 @@ class Scene:
     spot: bool = False  # pool "general" runs on spot capacity
     spot_known: bool = True
     drain_seconds: int = 900
+    orphans: tuple[str, ...] = ()  # voters without a node
 
 
 def whole(layout: Sequence[int] = (2, 2, 1), workers: int = 2) -> Scene:
@@ -188,6 +190,7 @@ def snapshot_of(scene: Scene) -> Snapshot:
         cluster_id="cluster",
         nodes=nodes,
         unconfirmed=frozenset(f"n-{name}" for name in scene.unconfirmed),
+        orphaned_voters={node: number for number, node in enumerate(scene.orphans, 1)},
         plan=plan_of(scene) if scene.plan_known else None,
         groups=_groups(scene) if scene.groups_known else None,
         zones=_zones(scene),
@@ -291,7 +294,7 @@ def words(action: Action) -> str:
         case Label(node, labels, availability):
             place = f"{labels.get('quorate.slot') or labels.get('quorate.pool')} {labels['quorate.zone']}"
             text = f"label {node} {place}{f' {availability}' if availability else ''}"
-        case Promote(node) | Demote(node) | Drain(node) | Remove(node):
+        case Promote(node) | Demote(node) | Drain(node) | Remove(node) | Evict(node):
             text = f"{type(action).__name__.lower()} {node}"
         case HandOver(node, at):
             text = f"hand over {node} at {at}"

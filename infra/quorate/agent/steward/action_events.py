@@ -18,6 +18,7 @@ from quorate.swarm.state.snapshot import Node, Requests, Snapshot
 RECORDED: dict[type, tuple[EventKind, str]] = {
     actions.Promote: (EventKind.MEMBERSHIP, "promote"),
     actions.Demote: (EventKind.MEMBERSHIP, "demote"),
+    actions.Evict: (EventKind.MEMBERSHIP, "evict"),
     actions.Remove: (EventKind.MEMBERSHIP, "remove"),
     actions.HandOver: (EventKind.LEADER, "hand-over"),
     actions.MarkUnhealthy: (EventKind.REPLACEMENT, "replace"),
@@ -38,6 +39,7 @@ EXPLANATIONS: dict[str, str] = {
     Code.TERMINATING: "Auto Scaling is terminating the instance",
     Code.RETAINED: "its termination hook timed out",
     Code.PROMOTION_FAILED: "the node did not join Raft",
+    Code.ORPHANED_VOTER: "the node was removed, but was still a Raft member",
     Code.PROMOTED_WORKER: "a worker was promoted manually",
     Code.JOIN_INTERRUPTED: "the node did not finish joining",
     Code.AWS_UNREACHABLE: "the leader cannot reach AWS",

@@ -40,6 +40,7 @@ from quorate.agent.steward.state.actions import (
     EndInstance,
     EndRetained,
     EnterIngress,
+    Evict,
     Explained,
     ExtendHeartbeatPeriod,
     ForceSnapshots,
@@ -153,6 +154,8 @@ class Applier:
     leadership: Leadership
     clock: Callable[[], float] = time.monotonic
     done: list[str] = field(default_factory=list)
+    remove_member: Callable[[int], None] | None = None
+    """Removes the member with this Raft ID."""
 
     def __post_init__(self) -> None:
         self._retries = Isolation(self.clock)
@@ -215,6 +218,9 @@ class Applier:
         elif isinstance(action, ServiceAction):
             service = snapshot.workload.service(action.service)
             update_service(self.engine, service, _spec_for(action, service))
+        elif isinstance(action, Evict):
+            assert self.remove_member is not None
+            self.remove_member(action.raft_id)
         elif isinstance(action, ForceSnapshots):
             self.engine.update_swarm(snapshot.swarm_spec.with_forced_snapshots())
         elif isinstance(action, RestoreSnapshots):

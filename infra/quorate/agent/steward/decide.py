@@ -39,6 +39,7 @@ from quorate.agent.steward.membership.managers import (
     promote_steady_node,
 )
 from quorate.agent.steward.membership.mixed_engines import manage_snapshots
+from quorate.agent.steward.membership.orphaned_voters import evict_orphaned_voter
 from quorate.agent.steward.membership.pause_departing import pause_departing_managers
 from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remove_gone_nodes
 from quorate.agent.steward.membership.replace_unresponsive import replace_unresponsive_instance
@@ -106,6 +107,8 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
     # A dead member counts toward the quorum size but cannot vote. Remove it before its replacement increases
     # the quorum size further.
     demote_gone_member(view, draft)
+    with draft.isolated("evicting voters without a node"):
+        evict_orphaned_voter(view, draft)
 
     # Demote a live member once it is redundant and before the next promotion, so that the cluster never has
     # more than one extra member.

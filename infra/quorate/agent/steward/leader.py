@@ -30,6 +30,7 @@ from quorate.agent.steward.jobs.logins import RunLogins
 from quorate.agent.steward.jobs.scheduler import JobScheduler
 from quorate.agent.steward.membership.check_voters import VoterCheck
 from quorate.agent.steward.membership.handover import Silence, consider_handover
+from quorate.agent.steward.membership.orphaned_voters import OrphanWatch
 from quorate.agent.steward.membership.remove_dead_nodes import ENDED_SECONDS
 from quorate.agent.steward.monitoring.health import LeaderPass
 from quorate.agent.steward.monitoring.monitor import Monitor
@@ -64,6 +65,7 @@ from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confi
 from quorate.agent.steward.task_history import TaskHistory
 from quorate.agent.steward.volumes.background import BackgroundMover
 from quorate.contract.plan import Plan
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -72,6 +74,7 @@ from quorate.swarm.cloud.inventory_store import InventoryStore
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.job_store import JobStore
 from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
+from quorate.swarm.docker.raft_members import remove_member
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.snapshot import Node, Snapshot
 
@@ -102,12 +105,17 @@ class Leader:
         voters = VoterCheck(environment.root_certificate, time.monotonic, last_proof=self._engine.last_proof)
         self._observer = Observer(user_data, identity, self._engine, aws, metadata, voters)
         leadership = Leadership(self._engine, CoordinationTable(aws, user_data.table), journal)
-        self._applier = Applier(user_data, self._engine, aws, self._observer, journal, leadership)
+        root = environment.root_certificate
+        raft_address = f"{identity.address}:{MANAGER_PORT}"
+        self._orphans = OrphanWatch(self._engine, raft_address, root, time.monotonic)
+        evict = partial(remove_member, raft_address, root)
+        self._applier = Applier(
+            user_data, self._engine, aws, self._observer, journal, leadership, remove_member=evict
+        )
         self._reporter = Reporter(leadership, journal)
         self._logins = LoginRenewal(self._engine, aws, ServiceEvents(docker), journal)
         self._pins = PinKeeper(StackEngine(docker), ServiceEvents(docker), journal, time.monotonic)
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
-        root = environment.root_certificate
         reader = StackEngine(docker)
         self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
         self._deployments = DeploymentWatch(self._engine, reader, journal, time.monotonic, time.time)
@@ -187,6 +195,8 @@ class Leader:
         """Run both stages on one poll, and wait until the next poll is due."""
         snapshot = self._observer.with_current_replicas(self._inventories.attach(snapshot))
         self._isolation.run("durable volumes", partial(self._volumes.follow, snapshot))
+        self._isolation.run("the check of Raft members", partial(self._orphans.refresh, snapshot))
+        snapshot = self._orphans.attach(snapshot)
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
         done = list(self._applier.applied)

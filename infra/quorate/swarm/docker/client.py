@@ -138,6 +138,11 @@ class Engine:
             error=swarm.get("Error", ""),
         )
 
+    def raft_peers(self) -> dict[str, str]:
+        """Return the Raft members' `ip:port` by node ID, as the leader last sent them to this engine."""
+        swarm = self._ask("engine info", lambda api: api.info()).get("Swarm", {})
+        return {peer["NodeID"]: peer["Addr"] for peer in swarm.get("RemoteManagers") or () if peer["NodeID"]}
+
     def init(self, address: str, overlay_cidr: str, timeout: float = 30.0) -> str:
         """Create a swarm with this node as its drained manager; return the node's id."""
         listen = f"{address}:{MANAGER_PORT}"

@@ -39,15 +39,16 @@ MORE = 0x80  # set in every byte of a varint except the last
 
 
 def call(
-    address: str, root: Path, method: str, message: bytes, *, as_node: bool = False
+    address: str, root: Path, method: str, message: bytes, *, as_node: bool = False, forward: bool = True
 ) -> tuple[int, bytes]:
     """Call `Service/Method` at `ip:port`, and return the gRPC status and the response. Raises Unknown.
 
     `root` is the swarm's CA certificate. `as_node` authenticates with the node certificate next to it.
+    With `forward=False`, a follower refuses the call instead of forwarding it to the leader.
     """
     try:
         with _connect(address, root, as_node=as_node) as stream:
-            return _exchange(stream, method, message)
+            return _exchange(stream, method, message, forward=forward)
     except (OSError, ValueError, H2Error) as error:
         raise Unknown(f"{address}: {str(error) or type(error).__name__}") from error
 
@@ -73,11 +74,13 @@ def read_integer(message: bytes, *path: int) -> int:
 def read_bytes(message: bytes, *path: int) -> bytes:
     """Return the string or message at a path of field numbers, or b"". Raises ValueError if malformed."""
     for wanted in path:
-        found = (
-            content for number, kind, _, content in _fields(message) if (number, kind) == (wanted, BYTES)
-        )
-        message = next(found, b"")
+        message = next(read_repeated(message, wanted), b"")
     return message
+
+
+def read_repeated(message: bytes, wanted: int) -> Iterator[bytes]:
+    """Yield each string or message with this field number. Raises ValueError if malformed."""
+    return (content for number, kind, _, content in _fields(message) if (number, kind) == (wanted, BYTES))
 
 
 def _fields(message: bytes) -> Iterator[tuple[int, int, int, bytes]]:
@@ -113,7 +116,7 @@ def _connect(address: str, root: Path, *, as_node: bool) -> socket.socket:
     return connect_to_manager(tls, host, int(port), SECONDS)
 
 
-def _exchange(stream: socket.socket, method: str, message: bytes) -> tuple[int, bytes]:
+def _exchange(stream: socket.socket, method: str, message: bytes, *, forward: bool) -> tuple[int, bytes]:
     headers = {
         ":method": "POST",
         ":scheme": "https",
@@ -122,6 +125,8 @@ def _exchange(stream: socket.socket, method: str, message: bytes) -> tuple[int, 
         "content-type": "application/grpc",
         "te": "trailers",
     }
+    if not forward:
+        headers["redirect"] = "none"  # SwarmKit forwards a call only once, and marks it with this header.
     connection = H2Connection()
     body = b""
     connection.initiate_connection()

@@ -320,6 +320,8 @@ class Snapshot:
     """Set while a drill may be the reason why nodes are silent."""
     spreading: frozenset[str] = frozenset()
     """The IDs of the services that `autoRebalance` may move in this pass."""
+    orphaned_voters: Mapping[str, int | None] = field(default_factory=dict)
+    """The IDs of removed nodes that are still Raft members, with their Raft IDs if this pass read them."""
 
     @property
     def own_node(self) -> Node | None:

@@ -56,6 +56,10 @@ class Events:
                 group.desired = group.largest = 0
         self._world.destroyed = not any(group.largest for group in groups)
 
+    def orphan_voter(self) -> None:
+        """Let a node join Raft after its removal."""
+        self._world.cluster().orphans["late"] = 2**62
+
     def wait(self, seconds: float) -> None:
         self._world.pass_by(seconds)
 

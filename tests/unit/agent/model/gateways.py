@@ -17,7 +17,7 @@ from quorate.agent.join import boot, ingress_network, init_claim, joining, launc
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.steward import failures, follower, leader, observe
-from quorate.agent.steward.membership import check_voters
+from quorate.agent.steward.membership import check_voters, orphaned_voters
 from quorate.agent.steward.membership import handover_probe as handover_witness
 from quorate.agent.steward.membership import managers as promote_and_demote
 from quorate.agent.steward.observe import Observer
@@ -226,6 +226,21 @@ def _stored_version(world: World, manager: str, root: Path, key: str, kind: str)
     raise Unknown(f"{manager}: timed out")
 
 
+def _orphans(world: World, address: str, root: Path) -> dict[str, int]:
+    host = world.hosts[root.parent.name]
+    swarm = world.swarms[host.swarm]
+    assert address == f"{host.address}:2377"
+    if swarm.leader != host.node:
+        raise Unknown("this manager is not the leader")
+    return swarm.orphans
+
+
+def _remove_member(world: World, address: str, root: Path, raft_id: int) -> None:
+    orphans = _orphans(world, address, root)
+    (node,) = (node for node in orphans if orphans[node] == raft_id)
+    del orphans[node]
+
+
 class InstantThread:
     """A fake thread that runs its target synchronously in `start`."""
 
@@ -325,6 +340,8 @@ def installed(world: World) -> ExitStack:
             stored_version=partial(_stored_version, world),
             Thread=InstantThread,
         )
+        use(orphaned_voters, read_raft_ids=partial(_orphans, world))
+        use(leader, remove_member=partial(_remove_member, world))
         use(failures, _describe_unexpected=partial(_report_unexpected, world))
         use(init_claim, secrets=SimpleNamespace(token_hex=nonce))
         use(dissolve_without_leader, Aws=aws)

@@ -112,8 +112,15 @@ class Host:
                 "ControlAvailable": active and self.manages,
                 "Cluster": {"ID": self.swarm} if active and self.manages else None,
                 "Error": "",
+                "RemoteManagers": self._peers() if active else None,
             }
         }
+
+    def _peers(self) -> list[dict[str, str]]:
+        swarm = self.world.swarms[self.swarm]
+        addresses = {node.id: node.address for node in swarm.members()}
+        addresses |= dict.fromkeys(swarm.orphans, "192.0.2.1")
+        return [{"NodeID": node, "Addr": f"{address}:2377"} for node, address in addresses.items()]
 
     def _led(self) -> tuple[Swarm, dict[str, Node], str | None]:
         """Return the swarm, its nodes and its leader, which is None for a stale, partitioned leader."""

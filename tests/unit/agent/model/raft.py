@@ -99,6 +99,8 @@ class Swarm:
     """The config of the proofs of leadership."""
     ingress: str | None = "10.128.0.0/24"
     """The subnet of its ingress network, which also serves as that network's ID."""
+    orphans: dict[str, int] = field(default_factory=dict)
+    """The Raft IDs of members without a node, by node ID."""
 
     @property
     def frozen(self) -> bool:
@@ -115,7 +117,7 @@ class Swarm:
 
     @property
     def majority(self) -> int:
-        return len(self.members()) // 2 + 1
+        return (len(self.members()) + len(self.orphans)) // 2 + 1
 
     def add(self, instance: str, address: str, engine: str = OLD_ENGINE) -> Node:
         self.born += 1

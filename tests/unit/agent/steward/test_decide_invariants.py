@@ -19,6 +19,7 @@ from quorate.agent.steward.state.actions import (
     CompleteHook,
     Demote,
     Drain,
+    Evict,
     Label,
     MarkUnhealthy,
     Promote,
@@ -102,6 +103,10 @@ class World(RuleBasedStateMachine):
                 self.scene = replace(self.scene, desired={**self.scene.desired, line.assignment: 0})
 
     @rule()
+    def removed_node_joins_raft(self) -> None:
+        self.scene = replace(self.scene, orphans=("n-late",))
+
+    @rule()
     def deregistration_completes(self) -> None:
         for line in self._others():
             if line.lifecycle == "Terminating":
@@ -164,7 +169,7 @@ class World(RuleBasedStateMachine):
         self._count_polls()
         decision = decide(snapshot_of(self.scene), self.memory)
         self.memory = decision.memory
-        changes = [a for a in decision.actions if isinstance(a, Promote | Demote)]
+        changes = [a for a in decision.actions if isinstance(a, Promote | Demote | Evict)]
         assert len(changes) <= 1
         for action in decision.actions:
             self._check(action, self.scene)
@@ -203,7 +208,7 @@ class World(RuleBasedStateMachine):
             self.fit_polls[line.name] = self.fit_polls.get(line.name, 0) + 1 if fit else 0
             self.gone_polls[line.name] = self.gone_polls.get(line.name, 0) + 1 if gone else 0
 
-    def _check(self, action: Action, scene: Scene) -> None:
+    def _check(self, action: Action, scene: Scene) -> None:  # noqa: PLR0912, PLR0915 - one case per action
         match action:
             case Promote(node):
                 line = self._line(node, scene)
@@ -229,6 +234,10 @@ class World(RuleBasedStateMachine):
                 assert others >= majority(self._members() - 1)
                 if line.reach == "reachable":
                     assert any(o.reach == "reachable" for o in self._holders(line, scene))
+            case Evict(node):
+                assert node in scene.orphans
+                assert not any((o.role == "manager") != (o.reach is not None) for o in scene.hosts.values())
+                assert self._reachable() >= majority(self._members())
             case Remove(node):
                 line = self._line(node, scene)
                 assert line.reach is None
@@ -279,6 +288,8 @@ class World(RuleBasedStateMachine):
                 self._set(self._line(node, self.scene).name, role="worker")
             case Drain(node):
                 self._set(self._line(node, self.scene).name, availability="drain")
+            case Evict():
+                self.scene = replace(self.scene, orphans=())
             case Remove(node):
                 self._set(self._line(node, self.scene).name, node=None, role="worker")
             case CompleteHook(_, instance):

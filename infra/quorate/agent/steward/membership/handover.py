@@ -17,7 +17,7 @@ from datetime import datetime, timedelta
 
 from quorate import timestamps
 from quorate.agent.steward.membership.demotion_grace import may_run_tasks
-from quorate.agent.steward.state.actions import Demote, ExtendHeartbeatPeriod, HandOver, Label, Promote
+from quorate.agent.steward.state.actions import Demote, Evict, ExtendHeartbeatPeriod, HandOver, Label, Promote
 from quorate.agent.steward.state.decision import Decision, Note, Tone
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION, LABEL_HANDED_OVER
@@ -110,7 +110,7 @@ def consider_handover(
 def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | None:
     """Return the reason that prevents the leader from stepping down now, or None."""
     changing = any(node.role_changing for node in snapshot.nodes)
-    if changing or any(isinstance(action, Promote | Demote) for action in decision.actions):
+    if changing or any(isinstance(action, Promote | Demote | Evict) for action in decision.actions):
         return "another membership change is in progress"
     members = [node for node in snapshot.nodes if node.reachability is not None]
     if len(members) < MIN_MEMBERS:

@@ -20,7 +20,8 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
 
     A stuck promotion blocks all other changes, and Swarm cannot demote a node that has not joined Raft
     (SwarmKit's controlapi/node.go, UpdateNode). Its instance is therefore replaced and the node removed.
-    Swarm rejects the removal if the node has joined in the meantime.
+    Swarm rejects the removal if the node has joined in the meantime. A node that joins after its removal
+    is left to `orphaned_voters.py`.
 
     A demotion completes only when the remaining members form a majority. If one of them has died, the
     demotion is rolled back so that the dead member can be removed first.

@@ -34,7 +34,8 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     """Return the metrics that need no further reads."""
     voters = [node for node in latest.snapshot.nodes if node.reachability is not None]
     unreachable = [node for node in voters if not node.reachable]
-    margin = tolerated_nodes(len(voters)) - len(unreachable)
+    orphans = len(latest.snapshot.orphaned_voters)
+    margin = tolerated_nodes(len(voters) + orphans) - len(unreachable) - orphans
     by_zone = Counter(node.labels.get(LABEL_ZONE) for node in voters if node.reachable)
     # A manager without a zone label could be in the largest zone.
     unlabelled = by_zone.pop(None, 0)

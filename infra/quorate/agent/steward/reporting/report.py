@@ -196,17 +196,7 @@ def compose(
         reader=READER,
         survive=plan.survive,
         planned=dict(sorted(slots_by_zone.items())),
-        managers=tuple(
-            ReportedManager(
-                node.hostname_or_id,
-                node.labels.get(LABEL_SLOT, ""),
-                node.labels.get(LABEL_ZONE, ""),
-                node.reachable,
-                node.instance or "",
-            )
-            for node in sorted(nodes, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
-            if node.member
-        ),
+        managers=_managers(snapshot),
         pools=tuple(pools),
         resting=dict(sorted(resting)[:MAX_NAMES]),
         notes=shortened_texts(note.text for note in decision.notes),
@@ -223,6 +213,23 @@ def compose(
         runs_jobs=True,
         limits_jobs=True,
     )
+
+
+def _managers(snapshot: Snapshot) -> tuple[ReportedManager, ...]:
+    """List voters without a node as unreachable managers, so that readers of any version count them."""
+    managers = [
+        ReportedManager(
+            node.hostname_or_id,
+            node.labels.get(LABEL_SLOT, ""),
+            node.labels.get(LABEL_ZONE, ""),
+            node.reachable,
+            node.instance or "",
+        )
+        for node in sorted(snapshot.nodes, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
+        if node.member
+    ]
+    orphans = [ReportedManager(node, "", "", reachable=False) for node in sorted(snapshot.orphaned_voters)]
+    return (*managers, *orphans)
 
 
 def _schedulable(report: Report) -> set[str]:

@@ -19,6 +19,8 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
             return f"label {node}: {named}"
         case actions.Promote(node) | actions.Demote(node) | actions.Drain(node) | actions.Remove(node):
             return f"{type(action).__name__.lower()} {node}"
+        case actions.Evict(node, _):
+            return f"evict {node} from Raft"
         case actions.Pause(node, _):
             return f"pause {node}"
         case actions.Activate(node):

@@ -44,6 +44,14 @@ class Demote(Explained):
 
 
 @dataclass(frozen=True)
+class Evict(Explained):
+    """Remove a Raft member whose node no longer exists."""
+
+    node: str
+    raft_id: int
+
+
+@dataclass(frozen=True)
 class Drain(Explained):
     """Set a node's availability to drain, so that Swarm reschedules its tasks."""
 
@@ -288,6 +296,7 @@ ServiceAction = MoveService | WidenService | RestoreService
 SwarmAction = (
     NodeAction
     | ServiceAction
+    | Evict
     | ForceSnapshots
     | RestoreSnapshots
     | ExtendHeartbeatPeriod

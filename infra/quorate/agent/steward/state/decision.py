@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import Any, Literal
 
 from quorate.agent.steward.failures import skipped
-from quorate.agent.steward.state.actions import Action, Demote, ForceSnapshots, Promote
+from quorate.agent.steward.state.actions import Action, Demote, Evict, ForceSnapshots, Promote
 from quorate.agent.steward.state.memory import Memory, Since
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.timers import DEFAULT_TIMERS, Timers
@@ -40,7 +40,7 @@ IDLE_SECONDS = 15.0  # poll interval when nothing is in progress
 
 @dataclass(frozen=True)
 class Decision:
-    """The result of `decide`. It contains at most one Promote, Demote or HandOver.
+    """The result of `decide`. It contains at most one Promote, Demote, Evict or HandOver.
 
     `look_again` is the number of seconds until the next poll.
     """
@@ -84,9 +84,9 @@ class Draft:
 
     @property
     def may_change_membership(self) -> bool:
-        """Whether a Promote or Demote may be added. Only one change is in progress at a time."""
+        """Whether a Promote, Demote or Evict may be added. Only one change is in progress at a time."""
         return self.membership_stable and not any(
-            isinstance(action, Promote | Demote) for action in self.actions
+            isinstance(action, Promote | Demote | Evict) for action in self.actions
         )
 
     @property
