@@ -195,7 +195,6 @@ class Leader:
         """Run both stages on one poll, and wait until the next poll is due."""
         snapshot = self._observer.with_current_replicas(self._inventories.attach(snapshot))
         self._isolation.run("durable volumes", partial(self._volumes.follow, snapshot))
-        self._isolation.run("the check of Raft members", partial(self._orphans.refresh, snapshot))
         snapshot = self._orphans.attach(snapshot)
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
@@ -241,6 +240,8 @@ class Leader:
         self._isolation.run("deployments", self._deployments.step)
         self._isolation.run("removed jobs", lambda: self._removed_jobs.step(snapshot.nodes))
         self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
+        if self._orphans.is_due:
+            self._isolation.run("the check of Raft members", lambda: self._orphans.refresh(snapshot, draft))
         draft.notes += self._logins.notes
         draft.warnings += self._scheduler.warnings
         draft.warnings += (*self._pins.warnings, *self._jobs.warnings, *self._isolation.warnings)
@@ -253,6 +254,7 @@ class Leader:
         draft.notes = list(decision.notes)
         self._pending.expect(action.node for action in decision.actions if isinstance(action, Promote))
         self._applier.apply(snapshot, decision)
+        self._orphans.record(decision.actions, self._applier.applied)
         draft.warnings += self._applier.warnings
         return with_workload and not any(isinstance(action, HandOver) for action in decision.actions)
 

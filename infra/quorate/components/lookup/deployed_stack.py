@@ -69,7 +69,9 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         else planned
     )
     silent = (
-        frozenset(manager.slot for manager in report.managers if not manager.reachable) if report else None
+        frozenset(manager.slot or manager.name for manager in report.managers if not manager.reachable)
+        if report
+        else None
     )
     return DeployedStack(
         cluster=cluster,

@@ -321,7 +321,7 @@ class Snapshot:
     spreading: frozenset[str] = frozenset()
     """The IDs of the services that `autoRebalance` may move in this pass."""
     orphaned_voters: Mapping[str, int | None] = field(default_factory=dict)
-    """The IDs of removed nodes that are still Raft members, with their Raft IDs if this pass read them."""
+    """The IDs of removed nodes that are still Raft members, with the Raft IDs of those to evict."""
 
     @property
     def own_node(self) -> Node | None:

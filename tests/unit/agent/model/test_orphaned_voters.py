@@ -6,11 +6,14 @@ from unittest.mock import Mock
 
 import pytest
 
+from quorate.agent.steward import leader
 from quorate.agent.steward.membership import orphaned_voters
 from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
+from quorate.agent.steward.reporting.report import Reporter
 from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.contract.metrics import Metric
 from quorate.errors import Failed, Unknown
+from quorate.swarm.docker.client import Engine
 
 from ..scenes import changed, snapshot_of, whole
 from . import gateways
@@ -41,6 +44,7 @@ def test_a_voter_without_a_node_is_evicted():
 @pytest.mark.parametrize("call", ["_orphans", "_remove_member"])
 def test_a_failing_eviction_is_unhealthy_and_does_not_block_a_replacement(monkeypatch, call):
     monkeypatch.setattr(gateways, call, Mock(side_effect=Failed("refused")))
+    monkeypatch.setattr(orphaned_voters, "_CHECK_SECONDS", 0.0)  # as if every pass were slow
     with closing(World((2, 2, 1), workers=0)) as world:
         add_orphan(world)
         assert "unhealthy: late is unreachable" in "".join(shown(status(world)))
@@ -48,6 +52,41 @@ def test_a_failing_eviction_is_unhealthy_and_does_not_block_a_replacement(monkey
         world.do(do="end in order", where=follower.instance)
         world.do(do="expect whole")
         assert follower.id not in world.cluster().nodes
+
+
+def record_reports(monkeypatch):
+    """Return a list that receives the snapshot and the decision of each pass."""
+    passes = []
+    publish = Reporter.report
+
+    def record(self, snapshot, decision, troubles):
+        passes.append((snapshot, decision))
+        return publish(self, snapshot, decision, troubles)
+
+    monkeypatch.setattr(Reporter, "report", record)
+    return passes
+
+
+def test_an_evicted_voter_is_not_counted_by_later_passes(monkeypatch):
+    passes = record_reports(monkeypatch)
+    with closing(World((1, 1, 1), workers=0)) as world:
+        add_orphan(world)
+    assert sum(bool(snapshot.orphaned_voters) for snapshot, _ in passes) == 1
+
+
+def test_a_failing_read_of_the_peers_follows_the_repair_and_stays_reported(monkeypatch):
+    passes = record_reports(monkeypatch)
+    calls = Mock()
+    calls.peers.side_effect = Unknown("engine info: timed out")
+    calls.repair.side_effect = leader.decide_membership
+    monkeypatch.setattr(Engine, "raft_peers", calls.peers)
+    monkeypatch.setattr(leader, "decide_membership", calls.repair)
+    with closing(World((1, 1, 1), workers=0)) as world:
+        world.do(do="launch")
+        world.do(do="expect whole")
+    warned = {"engine info" in str(decision.warnings) for _, decision in passes}
+    first_call, _, _ = calls.mock_calls[0]
+    assert (first_call, warned) == ("repair", {True})
 
 
 def findings(monkeypatch, reads, raft_ids):
@@ -59,15 +98,15 @@ def findings(monkeypatch, reads, raft_ids):
     watch = orphaned_voters.OrphanWatch(engine, ADDRESS, Path("unused"), lambda: 60 * len(found))
     for peers in reads:
         engine.raft_peers.return_value = peers
-        watch.refresh(snapshot)
+        watch.refresh(snapshot, Mock())
         found.append(watch.attach(snapshot).orphaned_voters)
     return found
 
 
-def test_an_eviction_needs_two_reads_and_leaves_the_next_pass_free(monkeypatch):
-    peers = {"n-a1": ADDRESS, "late": ""}
-    found = findings(monkeypatch, [peers, peers, peers, {}, peers], {"n-a1": 1, "late": 2, "new": 3})
-    assert found == [{}, {"late": 2}, {"late": None}, {"late": None}, {"late": 2}]
+def test_an_eviction_needs_two_reads_and_spares_members_with_a_node(monkeypatch):
+    peers = {"n-a1": ADDRESS, "n-b1": "", "late": ""}
+    found = findings(monkeypatch, [peers, peers, {}], {"n-a1": 1, "late": 2, "new": 3, "n-b1": 4})
+    assert found == [{}, {"late": 2}, {"late": 2}]
 
 
 def test_a_stale_peer_that_has_left_raft_is_ignored(monkeypatch):

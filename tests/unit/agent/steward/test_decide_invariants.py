@@ -69,7 +69,7 @@ class World(RuleBasedStateMachine):
         return sum(line.reach == "reachable" for line in self.scene.hosts.values())
 
     def _members(self) -> int:
-        return sum(line.reach is not None for line in self.scene.hosts.values())
+        return sum(line.reach is not None for line in self.scene.hosts.values()) + len(self.scene.orphans)
 
     def _keeps_leader_without(self, line: SceneHost) -> bool:
         return line.reach != "reachable" or self._reachable() - 1 >= majority(self._members())
@@ -104,7 +104,8 @@ class World(RuleBasedStateMachine):
 
     @rule()
     def removed_node_joins_raft(self) -> None:
-        self.scene = replace(self.scene, orphans=("n-late",))
+        if self._reachable() >= majority(self._members() + 1):
+            self.scene = replace(self.scene, orphans=("n-late",))
 
     @rule()
     def deregistration_completes(self) -> None:

@@ -62,6 +62,14 @@ def test_an_unsafe_change_to_a_deployed_stack_is_refused_before_declaring_resour
     assert expected in message and recorded.resources == []
 
 
+def test_a_refusal_names_an_unreachable_voter_that_has_no_slot(refusal, deployed):
+    report = json.loads(deployed._documents["report"])
+    report["managers"].append({"name": "late", "slot": "", "zone": "", "reachable": False})
+    deployed._documents["report"] = json.dumps(report)
+    message, _ = refusal(answers=deployed, managers=1, survive="none")
+    assert "with late unreachable" in message
+
+
 def test_a_renamed_stack_is_refused_with_the_command_that_keeps_its_cluster(
     refusal: Any, deployed: Any
 ) -> None:

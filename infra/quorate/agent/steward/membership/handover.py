@@ -117,7 +117,8 @@ def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | No
         return f"a handover requires {MIN_MEMBERS} managers, but the cluster has {len(members)}"
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
     leads = any(node.reachable and node.id == snapshot.node_id for node in members)
-    verdict = may_remove(len(members), sum(node.reachable for node in members), leads)
+    voters = len(members) + len(snapshot.orphaned_voters)
+    verdict = may_remove(voters, sum(node.reachable for node in members), leads)
     return _recent_handover(snapshot.nodes, now) if verdict.allowed else verdict.reason
 
 

@@ -10,16 +10,16 @@ has therefore been removed for good.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from quorate.agent.steward.state.actions import Evict
+from quorate.agent.steward.state.actions import Action, Evict
 from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.quorum import verdict_on_eviction
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.errors import Unknown
-from quorate.layout import may_remove
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.raft_members import read_raft_ids
 from quorate.swarm.state.snapshot import Snapshot
@@ -36,18 +36,17 @@ class OrphanWatch:
     root: Path
     clock: Callable[[], float]
     _due: float = float("-inf")
-    _skip_pass: bool = False
+    _eviction_failed: bool = False
     _suspects: set[str] = field(default_factory=set)
     _orphans: dict[str, int | None] = field(default_factory=dict)
 
-    def refresh(self, snapshot: Snapshot) -> None:
-        """Read the members if that is due. An error keeps the earlier findings."""
-        if self._skip_pass:
-            # Even if passes are slow, the one after an attempted eviction is free for another change.
-            self._skip_pass = False
-            return
-        if self.clock() < self._due:
-            return
+    @property
+    def is_due(self) -> bool:
+        """Whether to refresh. The pass after a failed eviction stays free for another change."""
+        return self.clock() >= self._due and not self._eviction_failed
+
+    def refresh(self, snapshot: Snapshot, draft: Draft) -> None:
+        """Read the members for the next pass. An error keeps the earlier findings."""
         self._due = self.clock() + _CHECK_SECONDS
         peers = self.engine.raft_peers()
         if snapshot.node_id not in peers:
@@ -63,24 +62,32 @@ class OrphanWatch:
             )
         raft_ids = read_raft_ids(self.address, self.root)
         self._orphans = {node: raft_ids[node] for node in self._orphans if node in raft_ids}
-        self._skip_pass = True
+        if self._orphans:
+            draft.poll_within(0.3)
 
     def attach(self, snapshot: Snapshot) -> Snapshot:
-        """Add the findings. Only one pass gets the Raft IDs, so a failing eviction blocks no other change."""
-        orphans = self._orphans
-        self._orphans = dict.fromkeys(orphans)
-        return replace(snapshot, orphaned_voters=orphans)
+        """Add the findings."""
+        return replace(snapshot, orphaned_voters=dict(self._orphans))
+
+    def record(self, decided: Sequence[Action], applied: Sequence[Action]) -> None:
+        """Forget an evicted voter. After a failure, withhold the Raft IDs until the next refresh."""
+        self._eviction_failed = False
+        for action in decided:
+            if not isinstance(action, Evict):
+                continue
+            if action in applied:
+                del self._orphans[action.node]
+            else:
+                self._orphans = dict.fromkeys(self._orphans)
+                self._eviction_failed = True
 
 
 def evict_orphaned_voter(view: ClusterView, draft: Draft) -> None:
     """Evict one voter that has no node."""
-    orphans = view.snapshot.orphaned_voters
-    voters = len(orphans) + sum(node.reachability is not None for node in view.members)
-    reachable = sum(node.reachable for node in view.members)
-    for node, raft_id in sorted(orphans.items()):
+    for node, raft_id in sorted(view.snapshot.orphaned_voters.items()):
         draft.poll_within(2.0)
         problem = f"removed node {node} still counts toward the quorum"
-        verdict = may_remove(voters, reachable, False)
+        verdict = verdict_on_eviction(view)
         if not verdict.allowed:
             draft.refuses(node, f"{problem}, and is not evicted: {verdict.reason}", Code.QUORUM_AT_RISK)
         elif raft_id is not None and draft.may_change_membership:

@@ -77,6 +77,7 @@ def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str
         verdicts = (verdict_on_demotion(view, node, zone_rule=False) for node in nodes if node.member)
         return next((verdict.reason for verdict in verdicts if not verdict.allowed), "")
     problems = [f"{slot.name} has no healthy manager" for slot in view.empty_slots]
+    problems += [f"{orphan} is unreachable" for orphan in sorted(view.snapshot.orphaned_voters)]
     for node in view.members:
         if not node.reachable or view.ended(node):
             problems.append(f"{node.hostname_or_id} is unreachable")

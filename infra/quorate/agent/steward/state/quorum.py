@@ -27,11 +27,17 @@ def verdict_on_promotion(view: ClusterView, node: Node) -> Verdict:
     return may_promote(members, reachable, _by_zone(view, view.zone_of(node)))
 
 
+def verdict_on_eviction(view: ClusterView) -> Verdict:
+    """Check whether the cluster can remove a voter that has no node."""
+    members, reachable = _counts(view)
+    return may_remove(members, reachable, target_reachable=False)
+
+
 def goal_holds(view: ClusterView) -> bool:
     """Return whether the cluster meets its survival goal, or False if unknown."""
     raft = _raft(view)
     by_zone = _by_zone(view, view.zone_of(raft[0])) if raft else None
-    return by_zone is not None and holds(len(raft), by_zone.reachable, by_zone.goal)
+    return by_zone is not None and holds(sum(by_zone.members), by_zone.reachable, by_zone.goal)
 
 
 def _raft(view: ClusterView) -> list[Node]:
@@ -40,9 +46,9 @@ def _raft(view: ClusterView) -> list[Node]:
 
 
 def _counts(view: ClusterView) -> tuple[int, int]:
-    """Return the total and reachable member counts."""
+    """Return the total and reachable member counts. A voter without a node is unreachable."""
     raft = _raft(view)
-    return len(raft), sum(node.reachable for node in raft)
+    return len(raft) + len(view.snapshot.orphaned_voters), sum(node.reachable for node in raft)
 
 
 def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
@@ -54,6 +60,7 @@ def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
     if zone is None or zone not in zones or None in member_zones:
         return None
     members = Counter(member_zones)
+    members[zone] += len(view.snapshot.orphaned_voters)  # They never vote, so their zone does not matter.
     reachable = Counter(view.zone_of(node) for node in raft if node.reachable)
     return ZoneView(
         members=tuple(members[zone_id] for zone_id in zones),

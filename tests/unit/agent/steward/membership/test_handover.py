@@ -245,3 +245,12 @@ def test_a_leader_with_aws_access_never_hands_over_leadership() -> None:
     decided = Decision(actions=(PublishToken(),))
     same = consider_handover(snapshot, decided, Silence(-900.0, "x"), unlisted=False, now=START, nonce="y")
     assert same == (decided, None)
+
+
+def test_a_voter_without_a_node_counts_against_a_handover():
+    scenario = after_three_minutes(layout=(2, 1, 1))
+    scenario.poll(after=180)
+    scenario.answer("n-b1")
+    decision = scenario.poll({**BLIND, "orphans": ["late"], "hosts": {"c1": {"reach": "unreachable"}}})
+    assert "2 of 4 remaining members are reachable" in note_text(decision)
+    assert not decision.actions
