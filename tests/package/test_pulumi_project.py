@@ -22,6 +22,8 @@ from .installation import SYSTEM_PATH, Installation, install_into_venv
 from .lab_project import LabProject, lab_project, write_application
 from .tutorial import commands
 
+ADDED_ACTION = "ssm:GetParameterHistory"
+
 
 @pytest.mark.timeout(1800)
 def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, wheel, tmp_path):
@@ -56,7 +58,7 @@ def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, 
             "install requirements.txt into .venv",
             "update the cluster",
         ]
-        assert "FindVolumesAgain" in policies(lab, role["RoleName"])
+        assert ADDED_ACTION in policies(lab, role["RoleName"])
 
         assert {item["kind"] for item in run(f"{down} --yes")["left"]} == {
             "backup bucket",
@@ -99,7 +101,7 @@ def test_up_follows_a_reinstall_in_a_project_without_workflows(from_wheel, wheel
         shop.run(f"{changed.commands}/quorate up --yes", env=environment)
 
         policy = shop.run("pulumi stack output operatorPolicy --stack test", env=environment)
-        assert "FindVolumesAgain" in policy
+        assert ADDED_ACTION in policy
 
 
 def kill_during_update(shop, command, environment, lab):
@@ -116,12 +118,13 @@ def kill_during_update(shop, command, environment, lab):
 
 
 def reinstall_with_another_policy(wheel, home):
-    """Install a Quorate of the same version, in which one policy statement has another name."""
+    """Install a Quorate of the same version, whose deployment policies allow one more action."""
     install_into_venv(home / "venv", wheel)
     (module,) = home.glob("venv/lib/*/site-packages/quorate/components/iam/deploy_policies.py")
     text = module.read_text()
     module.unlink()  # It is a hard link into uv's cache.
-    module.write_text(text.replace('"FindVolumes"', '"FindVolumesAgain"'))
+    action = '"ssm:GetParametersByPath"'
+    module.write_text(text.replace(action, f'{action}, "{ADDED_ACTION}"'))
     return Installation(home / "venv", home / "venv/bin", home)
 
 
