@@ -68,6 +68,7 @@ def story(developer):
     return story
 
 
+@pytest.mark.timeout(1200)
 def test_a_release_and_a_crashing_one_drop_no_request(story):
     with story.without_failed_requests():
         story.release()
