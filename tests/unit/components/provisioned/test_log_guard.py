@@ -57,7 +57,7 @@ def test_logs_can_be_removed_only_after_the_last_node_that_ships_container_logs(
     assert f"tasks on {last} could not stop" in line
 
     replace(account, {last})
-    assert account.warned(**KEYS) == []
+    assert account.warned(**KEYS) == ["this update deletes the cluster's log groups with all their events"]
 
 
 def test_logs_that_no_node_has_used_yet_can_be_removed_at_once(account):
