@@ -65,7 +65,7 @@ def test_logs_that_no_node_has_used_yet_can_be_removed_at_once(account):
     three_instances(account)
     account.warned("up", **KEYS, logs=True)
 
-    assert account.warned(**KEYS) == []
+    assert account.warned(**KEYS) == ["this update deletes the cluster's log groups with all their events"]
 
 
 def test_awslogs_nodes_keep_their_endpoint_and_policies_until_they_are_replaced(account):
