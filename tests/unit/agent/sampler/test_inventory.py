@@ -136,5 +136,7 @@ def test_the_sampler_reads_the_list_of_kept_volumes_from_where_a_restore_writes_
     monkeypatch.setattr(sampler, "read_environment", lambda: environment)
     monkeypatch.setattr(sampler, "InventoryReader", reader)
     monkeypatch.setattr(sampler, "SampleServer", Mock(side_effect=OSError("stop before serving")))
+    # This thread would outlive the test, and its sleeps would advance the simulated clocks of later tests.
+    monkeypatch.setattr(sampler.UnreadyTasks, "run", lambda _: None)
     sampler.main()
     assert reader.call_args.kwargs["kept"] == tmp_path / DIRECTORY
