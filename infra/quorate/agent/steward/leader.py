@@ -102,12 +102,14 @@ class Leader:
         docker = environment.docker
         self._engine = Engine(docker)
         aws = Aws(user_data.region, metadata.endpoint)
-        voters = VoterCheck(environment.root_certificate, time.monotonic, last_proof=self._engine.last_proof)
-        self._observer = Observer(user_data, identity, self._engine, aws, metadata, voters)
-        leadership = Leadership(self._engine, CoordinationTable(aws, user_data.table), journal)
         root = environment.root_certificate
         raft_address = f"{identity.address}:{MANAGER_PORT}"
         self._orphans = OrphanWatch(self._engine, raft_address, root, time.monotonic)
+        voters = VoterCheck(
+            root, time.monotonic, last_proof=self._engine.last_proof, count_orphans=self._orphans.count
+        )
+        self._observer = Observer(user_data, identity, self._engine, aws, metadata, voters)
+        leadership = Leadership(self._engine, CoordinationTable(aws, user_data.table), journal)
         evict = partial(remove_member, raft_address, root)
         self._applier = Applier(
             user_data, self._engine, aws, self._observer, journal, leadership, remove_member=evict

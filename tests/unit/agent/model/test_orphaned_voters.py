@@ -7,9 +7,10 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.agent.steward import leader
-from quorate.agent.steward.membership import orphaned_voters
+from quorate.agent.steward.membership import check_voters, orphaned_voters
 from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
 from quorate.agent.steward.reporting.report import Reporter
+from quorate.agent.steward.state.actions import Evict
 from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.contract.metrics import Metric
 from quorate.errors import Failed, Unknown
@@ -52,6 +53,24 @@ def test_a_failing_eviction_is_unhealthy_and_does_not_block_a_replacement(monkey
         world.do(do="end in order", where=follower.instance)
         world.do(do="expect whole")
         assert follower.id not in world.cluster().nodes
+
+
+def test_a_failing_probe_of_a_working_voter_does_not_block_the_eviction(monkeypatch):
+    with closing(World((1, 1, 1), workers=0)) as world, monkeypatch.context() as patch:
+        world.do(do="launch")
+        world.do(do="expect whole")
+        follower = next(node for node in world.cluster().members() if node.id != world.cluster().leader)
+
+        def probe(addresses, *_):
+            if addresses == [f"{follower.address}:2377"]:
+                raise Unknown("timed out")
+
+        patch.setattr(check_voters, "has_node", probe)
+        world.pass_by(120)
+        assert not all(manager.reachable for manager in report(world).managers)
+        world.do(do="orphan voter")
+        world.pass_by(60)
+        assert not world.cluster().orphans, report(world).notes
 
 
 def record_reports(monkeypatch):
@@ -111,6 +130,23 @@ def test_an_eviction_needs_two_reads_and_spares_members_with_a_node(monkeypatch)
 
 def test_a_stale_peer_that_has_left_raft_is_ignored(monkeypatch):
     assert findings(monkeypatch, [{"n-a1": ADDRESS, "late": ""}] * 2, {"n-a1": 1}) == [{}, {}]
+
+
+@pytest.mark.parametrize("raft_ids", [{}, {"late": 2}], ids=["left", "evicted"])
+def test_a_failed_read_does_not_turn_a_former_member_into_a_voter(monkeypatch, raft_ids):
+    monkeypatch.setattr(orphaned_voters, "read_raft_ids", Mock(side_effect=[raft_ids, Unknown("timed out")]))
+    snapshot = snapshot_of(whole())
+    engine = Mock(raft_peers=lambda: {"n-a1": ADDRESS, "late": ""})
+    watch = orphaned_voters.OrphanWatch(engine, ADDRESS, Path("unused"), lambda: 0)
+    watch.refresh(snapshot, Mock())
+    watch.refresh(snapshot, Mock())
+    evictions = [Evict(node, raft_id) for node, raft_id in raft_ids.items()]
+    watch.record(evictions, evictions)
+
+    with pytest.raises(Unknown):
+        watch.refresh(snapshot, Mock())
+
+    assert watch.attach(snapshot).orphaned_voters == {}
 
 
 def test_the_members_are_not_listed_if_that_would_change_the_leaders_address(monkeypatch):

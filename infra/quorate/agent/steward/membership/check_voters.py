@@ -85,6 +85,7 @@ class VoterCheck:
     clock: Callable[[], float] = time.monotonic
     _voters: dict[str, _Voter] = field(default_factory=dict)
     last_proof: Callable[[], Proof | None] = lambda: None
+    count_orphans: Callable[[], int] = lambda: 0
 
     def check(self, nodes: Sequence[Node], leader_id: str) -> CheckedNodes:
         """Probe the voters that are due, and return the nodes with corrected reachability."""
@@ -105,7 +106,7 @@ class VoterCheck:
         members = [node for node in nodes if node.reachability is not None]
         problems = []
         responding = sum(node.reachable for node in members) - len(silent)
-        if silent and responding < quorum(len(members)):
+        if silent and responding < quorum(len(members) + self.count_orphans()):
             # A Raft leader steps down without a majority. This node is still the leader, so the probes must
             # be at fault. Heartbeats need no log, so that is no evidence for a voter with another engine.
             problems.append(f"voters: probes failed, using Swarm's reachability: {failed[silent[0].id]}")

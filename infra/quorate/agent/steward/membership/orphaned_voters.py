@@ -38,12 +38,17 @@ class OrphanWatch:
     _due: float = float("-inf")
     _eviction_failed: bool = False
     _suspects: set[str] = field(default_factory=set)
+    _departed: set[str] = field(default_factory=set)
+    """Suspects that have left Raft. The engine lists them until it receives the members again."""
     _orphans: dict[str, int | None] = field(default_factory=dict)
 
     @property
     def is_due(self) -> bool:
         """Whether to refresh. The pass after a failed eviction stays free for another change."""
         return self.clock() >= self._due and not self._eviction_failed
+
+    def count(self) -> int:
+        return len(self._orphans)
 
     def refresh(self, snapshot: Snapshot, draft: Draft) -> None:
         """Read the members for the next pass. An error keeps the earlier findings."""
@@ -52,16 +57,18 @@ class OrphanWatch:
         if snapshot.node_id not in peers:
             return  # The engine has not received the members yet.
         missing = peers.keys() - {node.id for node in snapshot.nodes}
-        self._orphans = dict.fromkeys(missing & self._suspects)
+        missing_twice = missing & self._suspects
+        self._orphans = dict.fromkeys(missing_twice - self._departed)
         self._suspects = missing
-        if not self._orphans:
+        if not missing_twice:
             return
         if peers[snapshot.node_id] != self.address:
             raise Unknown(
                 f"this manager's Raft address is {peers[snapshot.node_id]}, expected {self.address}"
             )
         raft_ids = read_raft_ids(self.address, self.root)
-        self._orphans = {node: raft_ids[node] for node in self._orphans if node in raft_ids}
+        self._orphans = {node: raft_ids[node] for node in missing_twice if node in raft_ids}
+        self._departed = missing_twice - raft_ids.keys()
         if self._orphans:
             draft.poll_within(0.3)
 
@@ -77,6 +84,7 @@ class OrphanWatch:
                 continue
             if action in applied:
                 del self._orphans[action.node]
+                self._departed.add(action.node)
             else:
                 self._orphans = dict.fromkeys(self._orphans)
                 self._eviction_failed = True

@@ -99,7 +99,9 @@ def describe_tolerance(view: ClusterView) -> str:
 
 
 def _tolerance(view: ClusterView, nodes: Sequence[Node]) -> LiveTolerance:
-    return live_tolerance([Member(node.id, view.zone_of(node) or "", node.reachable) for node in nodes])
+    members = [Member(node.id, view.zone_of(node) or "", node.reachable) for node in nodes]
+    members += [Member(orphan, "", reachable=False) for orphan in view.snapshot.orphaned_voters]
+    return live_tolerance(members)
 
 
 def _exposure(view: ClusterView, nodes: Sequence[Node]) -> Iterator[str]:

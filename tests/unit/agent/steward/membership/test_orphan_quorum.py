@@ -4,8 +4,9 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.requests.check_managers import why_degraded
+from quorate.agent.steward.requests.check_managers import describe_tolerance, why_degraded
 from quorate.agent.steward.state.memory import Memory
+from quorate.agent.steward.state.quorum import goal_holds
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import ROLL_MANAGERS
 
@@ -42,8 +43,26 @@ def test_an_eviction_needs_a_quorum_that_counts_the_orphan():
     assert changes((1, 1, 1), {"c1": UNREACHABLE}, {"late": 7}) == set()
 
 
+def test_an_eviction_overlaps_no_other_membership_change():
+    assert changes((2, 2, 1), {}, {"late": 7, "later": 8}) == {"evict late"}
+    assert changes((2, 2, 1), {"c1": {"reach": None}}, {"late": 7}) == set()
+
+
+def view_with(orphans):
+    snapshot = snapshot_of(changed(whole(), {"orphans": orphans}))
+    return ClusterView(snapshot, snapshot.plan, snapshot.groups)
+
+
+def test_the_survival_goal_counts_the_orphan():
+    assert goal_holds(view_with([]))
+    assert not goal_holds(view_with(["late"]))
+
+
+def test_a_manager_roll_reports_the_lower_tolerance():
+    assert describe_tolerance(view_with(["late"])).startswith("1 of 5 managers may fail, but not zone")
+
+
 def test_a_manager_roll_pauses():
-    snapshot = snapshot_of(changed(whole(), {"orphans": ["late"]}))
-    view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
+    view = view_with(["late"])
     request = SimpleNamespace(kind=ROLL_MANAGERS)
     assert why_degraded(view, request, view.assignment_of["i-b1"]) == "late is unreachable"
