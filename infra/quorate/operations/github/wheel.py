@@ -76,25 +76,25 @@ def _files(package: Path) -> Iterator[tuple[str, Path]]:
     layout = tomllib.loads((checkout / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"][
         "wheel"
     ]
-    untracked = _untracked(checkout)
+    tracked = _tracked(checkout)
     for source, target in (layout["sources"] | layout["force-include"]).items():
         for included in (*layout["only-include"], *layout["force-include"]):
             for path in _walk(checkout / included) if Path(included).is_relative_to(source) else ():
-                if path not in untracked:
+                if tracked is None or path in tracked:
                     yield str(target / path.relative_to(checkout / source)), path
 
 
-def _untracked(checkout: Path) -> set[Path]:
-    """The wheel is committed elsewhere, so it must not contain a developer's private files."""
+def _tracked(checkout: Path) -> set[Path] | None:
+    """Return the files that Git tracks, or None without Git.
+
+    The wheel is committed elsewhere, so it must not contain a developer's private files.
+    """
     if not (checkout / ".git").exists() or not shutil.which("git"):
-        return set()
+        return None
     # The checkout may belong to another user. It is trusted, because its code is running.
     git = ["git", "-c", f"safe.directory={checkout}", "-C", str(checkout)]
-    names = output_of([*git, "ls-files", "-z", "--others", "--exclude=.*"])
-    entries = names.split("\0")
-    # Git lists a nested repository as one directory.
-    nested = {path for name in entries if name.endswith("/") for path in _walk(checkout / name)}
-    return nested | {checkout / name for name in entries}
+    names = output_of([*git, "ls-files", "-z"])
+    return {checkout / name for name in names.split("\0")}
 
 
 def _walk(root: Path) -> Iterator[Path]:

@@ -81,7 +81,11 @@ def test_untracked_files_and_nested_repositories_of_a_checkout_are_not_copied(tm
     shutil.copy(wheel.source_checkout() / "pyproject.toml", tmp_path)
     for repository in (tmp_path, tmp_path / "examples/mine"):
         subprocess.run(["git", "init", "--quiet", repository], check=True)
-    for name in ("tracked", "key.pem", "mine/key.pem"):
+    subprocess.run(["git", "init", "--quiet", tmp_path / "examples/staged"], check=True)
+    # `git add --all` stages a nested repository as such a link.
+    link = f"160000,{'1' * 40},examples/staged"
+    subprocess.run(["git", "update-index", "--add", "--cacheinfo", link], cwd=tmp_path, check=True)
+    for name in ("tracked", "key.pem", "key.pem\r", "mine/key.pem", "staged/key.pem"):
         (tmp_path / "examples" / name).touch()
     subprocess.run(["git", "add", "examples/tracked"], cwd=tmp_path, check=True)
     monkeypatch.setattr(wheel, "source_checkout", lambda: tmp_path)
