@@ -33,6 +33,12 @@ class ProgramUpdate:
     files: dict[str, bytes] = field(default_factory=dict)
     installs: bool = False
 
+    def precedes_preview(self, root: Path) -> bool:
+        """A preview creates a missing environment, which would keep the Quorate that the files replace."""
+        environment = Environment.of(root)
+        is_missing = environment.uses_pip and not environment.exists
+        return self.installs or (bool(self.files) and is_missing)
+
     def fixes(self, check: Check) -> bool:
         if check.name == "requirements":
             return bool(self.files)

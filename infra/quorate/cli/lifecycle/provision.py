@@ -46,8 +46,9 @@ def provision(
         state = pulumi.state()
         account.require_managed_by(state)
         certificates = CertificateSteps(stack, account, arguments.timeout)
+        program = ProgramUpdate(missing.vendored, missing.packages)
         steps = [
-            *update_steps(ProgramUpdate(missing.vendored, missing.packages), project.root, pulumi),
+            *update_steps(program, project.root, pulumi),
             *certificates.requests(),
             *_preparations(missing, stack, account, pulumi),
             *_workflow_steps(project, account),
@@ -61,7 +62,9 @@ def provision(
         elif databases := state.outputs.get("databases"):
             # An interrupted `down` deletes instances, and leaves the outputs.
             review.require_restores(account, common.settings_of(stack, skip_encrypted=True), databases)
-        if state.resources and (missing.images or missing.packages or certificates.missing):
+        if state.resources and (
+            missing.images or program.precedes_preview(project.root) or certificates.missing
+        ):
             review.warnings.append("the update can be previewed only after the steps before it")
         elif state.resources:
             review.add_preview(account, pulumi.preview())

@@ -160,6 +160,21 @@ def test_a_pulumi_without_the_install_command_only_warns(command, capsys):
     assert any("files differ" in warning for warning in result["warnings"])
 
 
+def test_an_older_pulumi_does_not_create_the_environment_from_the_former_copy(command):
+    Path(".venv/bin/python").unlink()
+    (command / "policy.py").write_text("new")
+    record_policies()
+    script = Path("../pulumi")
+    unpack = f"{sys.executable} -m zipfile --extract ./*.whl {SITE}"
+    create = f"case $1 in preview | up) [ -e {POLICY} ] || {unpack} ;; esac"
+    script.write_text(script.read_text().replace("v3.274.1", "v3.90.1").replace("\n", f"\n{create}\n", 1))
+
+    with pytest.raises(Failed, match="nodes are not ready"):
+        up.run(["--yes", "--timeout=1"])
+
+    assert Path("ran").read_text().splitlines() == ["preview new", "up new"]
+
+
 def test_an_installation_that_leaves_the_old_files_stops_the_update(command):
     write_package(SITE / "quorate", __version__, policy="other")
     (SITE / "pip").unlink()
