@@ -58,7 +58,7 @@ def follower_killed(swarm, survivor):
 
 @contextmanager
 def _smallest_send_buffers(shell):
-    """Give new connections a send buffer that heartbeats alone can fill.
+    """Give new connections the smallest send buffer, so that little traffic fills it.
 
     A large write is not enough: after one unanswered entry, Raft sends the follower no further entries.
     With segmentation offload, one packet of 64 KiB would be accepted whatever the size of the buffer.
