@@ -12,7 +12,7 @@ from itertools import count, pairwise
 
 from quorate.errors import QuorateError
 from quorate.swarm.backup.archive import WAL
-from quorate.swarm.backup.wal import last_entry
+from quorate.swarm.backup.wal import STATE_RECORD, _newest_first, last_entry
 from quorate.swarm.docker.local_socket import UnixHTTPConnection
 from quorate_lab.status import CERTIFICATE
 
@@ -44,20 +44,24 @@ def write(engine, size, timeout=TIMEOUT_SECONDS):
     return confirmed
 
 
-def _last_entries(lab):
-    """Return the term and index of the last entry in each running manager's Raft log."""
+def _raft_logs(lab):
+    """Return the directory of each running manager's Raft log."""
     managers = [host.instance_id for host in lab.hosts() if host.role == "manager" and host.docker_host]
     swarms = [(lab.names.hosts / instance / CERTIFICATE).parents[1] for instance in managers]
-    return [last_entry(swarm / WAL) for swarm in swarms]
+    return [swarm / WAL for swarm in swarms]
 
 
 def log_indexes(lab):
-    return [index for _, index in _last_entries(lab)]
+    return [index for _, index in map(last_entry, _raft_logs(lab))]
 
 
 def raft_term(lab):
-    """Return the current leader's term, which grows by one with each election, won or not."""
-    return max((term for term, _ in _last_entries(lab)), default=0)
+    """Return the highest term of any running manager, which grows by one with each election, won or not.
+
+    That includes a manager behind a partition, so that its elections there do not excuse a later gap.
+    """
+    states = (next(_newest_first(log, STATE_RECORD), (0, 0, 0)) for log in _raft_logs(lab))
+    return max((term for term, _, _ in states), default=0)
 
 
 class WriteStream:
@@ -120,22 +124,24 @@ class WriteStream:
 
 
 @contextmanager
-def steady_writes(lab, leader_fails=False):
+def steady_writes(lab, leader_fails=False, manager_returns=False):
     """Write until the block has ended and writes succeed. Fail if none succeeded for MAX_GAP_SECONDS.
 
     With `leader_fails`, allow for each lost election: a follower that lacks the last write cannot win.
+    `manager_returns` does the same. Swarm has no pre-vote, so a returning manager can depose the leader.
     """
+    may_elect = leader_fails or manager_returns
     stream, stop = WriteStream(lab), threading.Event()
     thread = threading.Thread(target=stream.run, args=(stop,))
     thread.start()
     try:
         yield stream
         ended = time.monotonic()
-        deadline = ended + (PATIENCE if leader_fails else MAX_GAP_SECONDS)
+        deadline = ended + (PATIENCE if may_elect else MAX_GAP_SECONDS)
         while not (stream.resumed_after(ended) and stream.large_writes) and time.monotonic() < deadline:
             time.sleep(0.1)
         gap = stream.longest_gap()
-        unexplained = stream.longest_gap_without_lost_elections() if leader_fails else gap
+        unexplained = stream.longest_gap_without_lost_elections() if may_elect else gap
     finally:
         stop.set()
         thread.join()

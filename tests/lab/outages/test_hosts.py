@@ -40,7 +40,7 @@ def test_a_powered_off_leader_is_succeeded_and_later_reboots_from_its_own_disk(f
     assert five.lab.host(old).state == "off"
     assert eventually(lambda: next((h for h, _ in five.heads() if h not in {"", old}), None))
 
-    with steady_writes(five.lab):
+    with steady_writes(five.lab, manager_returns=True):
         assert lab(five, "host", "start", host.name).stdout == f"host {host.name} boots\n"
         assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is already on\n"
         five.wait_recovered()

@@ -35,7 +35,7 @@ def test_a_partitioned_leader_is_succeeded_and_a_lost_worker_is_replaced_once(
     assert five.changes_refused(five.lab.host(old).docker_host, "a node") == {"a node"}
     assert five.changes_refused(five.lab.host(new).docker_host, "a node") == set()
 
-    with steady_writes(five.lab):
+    with steady_writes(five.lab, manager_returns=True):
         five.lab.switches.zone_up(cut)
         five.wait_recovered()
     assert five.cluster_ids() == clusters
