@@ -106,7 +106,7 @@ class Leader:
         raft_address = f"{identity.address}:{MANAGER_PORT}"
         self._orphans = OrphanWatch(self._engine, raft_address, root, time.monotonic)
         voters = VoterCheck(
-            root, time.monotonic, last_proof=self._engine.last_proof, count_orphans=self._orphans.count
+            root, time.monotonic, last_proof=self._engine.last_proof, orphaned_voters=self._orphans.node_ids
         )
         self._observer = Observer(user_data, identity, self._engine, aws, metadata, voters)
         leadership = Leadership(self._engine, CoordinationTable(aws, user_data.table), journal)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -85,6 +85,18 @@ class Node:
         """The names that identify the node: hostname, instance ID, slot and node ID."""
         found = (self.id, self.hostname, self.instance, self.labels.get(LABEL_SLOT))
         return frozenset(name for name in found if name)
+
+
+def raft_members(nodes: Iterable[Node], orphaned_voters: Iterable[str]) -> list[Node]:
+    """Return Raft's members, and the nodes that are being promoted. Use this for all quorum arithmetic.
+
+    The node list omits a voter whose node was removed. It appears here as an unreachable manager.
+    """
+    orphans = [
+        Node(node_id, address="", role="manager", state="down", reachability="unreachable")
+        for node_id in sorted(orphaned_voters)
+    ]
+    return [node for node in nodes if node.member] + orphans
 
 
 @dataclass(frozen=True)
@@ -322,6 +334,15 @@ class Snapshot:
     """The IDs of the services that `autoRebalance` may move in this pass."""
     orphaned_voters: Mapping[str, int | None] = field(default_factory=dict)
     """The IDs of removed nodes that are still Raft members, with the Raft IDs of those to evict."""
+
+    @property
+    def raft_members(self) -> list[Node]:
+        return raft_members(self.nodes, self.orphaned_voters)
+
+    @property
+    def voters(self) -> list[Node]:
+        """The members that count toward the quorum. A promoted node does so once it has joined."""
+        return [node for node in self.raft_members if node.reachability is not None]
 
     @property
     def own_node(self) -> Node | None:

@@ -28,7 +28,7 @@ from quorate.layout import quorum
 from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.docker.stored_version import stored_version
 from quorate.swarm.state.proof import Proof
-from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.snapshot import Node, raft_members
 
 CHECK_SECONDS = 60.0  # probe interval for a healthy voter
 CATCH_UP_SECONDS = 0.25  # minimum probe interval for a voter that is behind
@@ -85,7 +85,7 @@ class VoterCheck:
     clock: Callable[[], float] = time.monotonic
     _voters: dict[str, _Voter] = field(default_factory=dict)
     last_proof: Callable[[], Proof | None] = lambda: None
-    count_orphans: Callable[[], int] = lambda: 0
+    orphaned_voters: Callable[[], Sequence[str]] = tuple
 
     def check(self, nodes: Sequence[Node], leader_id: str) -> CheckedNodes:
         """Probe the voters that are due, and return the nodes with corrected reachability."""
@@ -103,10 +103,11 @@ class VoterCheck:
                 failed[name] = reason
         unconfirmed = {name for name, voter in self._voters.items() if not voter.confirmed} - failed.keys()
         silent = [node for node in others if node.id in failed and not self._voters[node.id].missing]
-        members = [node for node in nodes if node.reachability is not None]
+        members = raft_members(nodes, self.orphaned_voters())
+        voters = [node for node in members if node.reachability is not None]
         problems = []
-        responding = sum(node.reachable for node in members) - len(silent)
-        if silent and responding < quorum(len(members) + self.count_orphans()):
+        responding = sum(node.reachable for node in voters) - len(silent)
+        if silent and responding < quorum(len(voters)):
             # A Raft leader steps down without a majority. This node is still the leader, so the probes must
             # be at fault. Heartbeats need no log, so that is no evidence for a voter with another engine.
             problems.append(f"voters: probes failed, using Swarm's reachability: {failed[silent[0].id]}")

@@ -112,13 +112,12 @@ def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | No
     changing = any(node.role_changing for node in snapshot.nodes)
     if changing or any(isinstance(action, Promote | Demote | Evict) for action in decision.actions):
         return "another membership change is in progress"
-    members = [node for node in snapshot.nodes if node.reachability is not None]
+    members = snapshot.voters
     if len(members) < MIN_MEMBERS:
         return f"a handover requires {MIN_MEMBERS} managers, but the cluster has {len(members)}"
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
     leads = any(node.reachable and node.id == snapshot.node_id for node in members)
-    voters = len(members) + len(snapshot.orphaned_voters)
-    verdict = may_remove(voters, sum(node.reachable for node in members), leads)
+    verdict = may_remove(len(members), sum(node.reachable for node in members), leads)
     return _recent_handover(snapshot.nodes, now) if verdict.allowed else verdict.reason
 
 

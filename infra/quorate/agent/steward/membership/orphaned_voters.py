@@ -47,8 +47,8 @@ class OrphanWatch:
         """Whether to refresh. The pass after a failed eviction stays free for another change."""
         return self.clock() >= self._due and not self._eviction_failed
 
-    def count(self) -> int:
-        return len(self._orphans)
+    def node_ids(self) -> list[str]:
+        return list(self._orphans)
 
     def refresh(self, snapshot: Snapshot, draft: Draft) -> None:
         """Read the members for the next pass. An error keeps the earlier findings."""

@@ -32,10 +32,9 @@ class LeaderPass:
 
 def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     """Return the metrics that need no further reads."""
-    voters = [node for node in latest.snapshot.nodes if node.reachability is not None]
+    voters = latest.snapshot.voters
     unreachable = [node for node in voters if not node.reachable]
-    orphans = len(latest.snapshot.orphaned_voters)
-    margin = tolerated_nodes(len(voters) + orphans) - len(unreachable) - orphans
+    margin = tolerated_nodes(len(voters)) - len(unreachable)
     by_zone = Counter(node.labels.get(LABEL_ZONE) for node in voters if node.reachable)
     # A manager without a zone label could be in the largest zone.
     unlabelled = by_zone.pop(None, 0)

@@ -217,7 +217,7 @@ def compose(
 
 def _managers(snapshot: Snapshot) -> tuple[ReportedManager, ...]:
     """List voters without a node as unreachable managers, so that readers of any version count them."""
-    managers = [
+    return tuple(
         ReportedManager(
             node.hostname_or_id,
             node.labels.get(LABEL_SLOT, ""),
@@ -225,11 +225,8 @@ def _managers(snapshot: Snapshot) -> tuple[ReportedManager, ...]:
             node.reachable,
             node.instance or "",
         )
-        for node in sorted(snapshot.nodes, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
-        if node.member
-    ]
-    orphans = [ReportedManager(node, "", "", reachable=False) for node in sorted(snapshot.orphaned_voters)]
-    return (*managers, *orphans)
+        for node in sorted(snapshot.raft_members, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
+    )
 
 
 def _schedulable(report: Report) -> set[str]:

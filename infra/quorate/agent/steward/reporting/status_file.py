@@ -35,7 +35,7 @@ class StatusFile:
         self, snapshot: Snapshot, decision: Decision, done: list[str], troubles: list[str], epoch: int | None
     ) -> None:
         """Record the observations, actions and notes of the leader's last pass."""
-        members = [node for node in snapshot.nodes if node.member]
+        members = snapshot.raft_members
         spread = Counter(node.labels.get(LABEL_ZONE, "unknown") for node in members)
         self._write(
             {

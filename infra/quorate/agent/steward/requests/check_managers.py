@@ -77,8 +77,7 @@ def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str
         verdicts = (verdict_on_demotion(view, node, zone_rule=False) for node in nodes if node.member)
         return next((verdict.reason for verdict in verdicts if not verdict.allowed), "")
     problems = [f"{slot.name} has no healthy manager" for slot in view.empty_slots]
-    problems += [f"{orphan} is unreachable" for orphan in sorted(view.snapshot.orphaned_voters)]
-    for node in view.members:
+    for node in view.snapshot.raft_members:
         if not node.reachable or view.ended(node):
             problems.append(f"{node.hostname_or_id} is unreachable")
         elif node.role_changing or view.departing(node):
@@ -90,7 +89,7 @@ def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str
 
 def describe_tolerance(view: ClusterView) -> str:
     """Say which further failures the quorum survives."""
-    tolerance = _tolerance(view, view.members)
+    tolerance = _tolerance(view)
     if tolerance.tolerates is None or not tolerance.tolerates.nodes:
         return "no manager may fail"
     fatal = ", ".join(failure.name for failure in tolerance.fatal if failure.kind == "zone")
@@ -98,19 +97,19 @@ def describe_tolerance(view: ClusterView) -> str:
     return f"{tolerance.tolerates.nodes} of {len(view.members)} managers may fail, {zones}"
 
 
-def _tolerance(view: ClusterView, nodes: Sequence[Node]) -> LiveTolerance:
+def _tolerance(view: ClusterView, successors: Sequence[Node] = ()) -> LiveTolerance:
+    nodes = [*view.snapshot.raft_members, *successors]
     members = [Member(node.id, view.zone_of(node) or "", node.reachable) for node in nodes]
-    members += [Member(orphan, "", reachable=False) for orphan in view.snapshot.orphaned_voters]
     return live_tolerance(members)
 
 
 def _exposure(view: ClusterView, nodes: Sequence[Node]) -> Iterator[str]:
-    before = {failure.name for failure in _tolerance(view, view.members).fatal}
+    before = {failure.name for failure in _tolerance(view).fatal}
     fatal_zones: set[str] = set()
     for node in nodes:
         if node.reachable:
             # Counting the node twice stands for its successor, which is in the same zone.
-            during = _tolerance(view, [*view.members, node])
+            during = _tolerance(view, successors=[node])
             fatal_zones.update(failure.name for failure in during.fatal if failure.kind == "zone")
     if zones := sorted(fatal_zones - before):
         yield (

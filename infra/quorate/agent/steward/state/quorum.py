@@ -35,33 +35,29 @@ def verdict_on_eviction(view: ClusterView) -> Verdict:
 
 def goal_holds(view: ClusterView) -> bool:
     """Return whether the cluster meets its survival goal, or False if unknown."""
-    raft = _raft(view)
-    by_zone = _by_zone(view, view.zone_of(raft[0])) if raft else None
+    voters = view.snapshot.voters
+    by_zone = _by_zone(view, view.zone_of(voters[0])) if voters else None
     return by_zone is not None and holds(sum(by_zone.members), by_zone.reachable, by_zone.goal)
 
 
-def _raft(view: ClusterView) -> list[Node]:
-    """Return the current Raft members, excluding promoted nodes that have not joined yet."""
-    return [node for node in view.members if node.reachability is not None]
-
-
 def _counts(view: ClusterView) -> tuple[int, int]:
-    """Return the total and reachable member counts. A voter without a node is unreachable."""
-    raft = _raft(view)
-    return len(raft) + len(view.snapshot.orphaned_voters), sum(node.reachable for node in raft)
+    """Return the total and reachable member counts."""
+    voters = view.snapshot.voters
+    return len(voters), sum(node.reachable for node in voters)
 
 
 def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
     """Return the member counts per zone, or None if any member's zone is unknown."""
-    raft = _raft(view)
+    voters = view.snapshot.voters
     zones = list(view.plan.zones)
-    member_zones = [view.zone_of(node) for node in raft]
+    # A voter without a node never votes, so any zone will do for it.
+    orphans = view.snapshot.orphaned_voters
+    member_zones = [zone if node.id in orphans else view.zone_of(node) for node in voters]
     zones += sorted({zone_id for zone_id in member_zones if zone_id is not None and zone_id not in zones})
     if zone is None or zone not in zones or None in member_zones:
         return None
     members = Counter(member_zones)
-    members[zone] += len(view.snapshot.orphaned_voters)  # They never vote, so their zone does not matter.
-    reachable = Counter(view.zone_of(node) for node in raft if node.reachable)
+    reachable = Counter(view.zone_of(node) for node in voters if node.reachable)
     return ZoneView(
         members=tuple(members[zone_id] for zone_id in zones),
         reachable=tuple(reachable[zone_id] for zone_id in zones),

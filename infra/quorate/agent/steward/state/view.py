@@ -132,7 +132,7 @@ class ClusterView:
 
     @cached_property
     def members(self) -> tuple[Node, ...]:
-        """Raft members, including nodes whose promotion is in progress."""
+        """The nodes that are Raft members or are being promoted. For a quorum, count `snapshot.voters`."""
         return tuple(node for node in self.snapshot.nodes if node.member)
 
     @cached_property
