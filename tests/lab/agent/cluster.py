@@ -12,11 +12,13 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from operator import itemgetter
 from pathlib import Path
 
 from quorate.errors import QuorateError
-from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.client import Engine, read_nodes
+from quorate.swarm.docker.local_socket import ask
 from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.states import HostState
 from quorate_lab.lab import Lab
@@ -81,6 +83,14 @@ def cluster_in(folder: Path) -> Iterator[Cluster]:
         lab.down()
 
 
+def _list_nodes(docker_host: str) -> tuple[Node, ...]:
+    """List nodes with one request. A new `Engine` would first get /version, for which dockerd starts runc."""
+    status, body = ask(docker_host, "/nodes", timeout=3)
+    if status != HTTPStatus.OK:
+        raise QuorateError(f"node list: the engine returned {status}: {body}")
+    return read_nodes(body)
+
+
 @dataclass
 class Cluster:
     """Inspects one lab's cluster, provisioned with boto3, and injects faults into it."""
@@ -106,7 +116,7 @@ class Cluster:
             if not host.docker_host:
                 continue
             try:
-                return Engine(host.docker_host, timeout=3).nodes()
+                return _list_nodes(host.docker_host)
             except QuorateError as error:
                 last_error = error
         raise last_error or QuorateError("there is no manager to ask")
