@@ -28,10 +28,13 @@ def _fork_server() -> Iterator[None]:
 
     Labs started by `scripts/lab` start normally.
     """
-    spawn.fork_server = server = ForkServer.start([*DAEMON, *AGENTS])
+    spawn.fork_server = daemons = ForkServer.start(DAEMON)
+    spawn.agent_fork_server = agents = ForkServer.start(AGENTS)
     yield
     spawn.fork_server = None
-    server.close()
+    spawn.agent_fork_server = None
+    daemons.close()
+    agents.close()
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -79,8 +82,14 @@ def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None):
             end_labs_of_folder()
 
 
+@pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Puts tests that wait for Swarm's own elections first, since they take longest."""
+    """Put tests that wait for Swarm's own elections first, since they take longest.
+
+    The files that use the `shared` cluster follow, so that it does not idle beside their folder's other labs.
+    """
+    sharing = {item.path for item in items if "shared" in item.fixturenames}
+    items.sort(key=lambda item: item.path not in sharing)
     items.sort(key=lambda item: not LONG.intersection((*item.path.parts, item.path.stem)))
 
 

@@ -27,6 +27,8 @@ START_SECONDS = 60.0
 
 fork_server: ForkServer | None = None
 """If set, forks the daemon. Tests that start many labs use it, because importing moto takes seconds."""
+agent_fork_server: ForkServer | None = None
+"""If also set, forks the agents. A server without moto has fewer page tables to copy for each of them."""
 
 
 def spawn(names: Names, port: int) -> StartingDaemon:
@@ -45,7 +47,8 @@ def spawn(names: Names, port: int) -> StartingDaemon:
     try:
         with names.daemon_log.open("wb") as log:
             if fork_server is not None:
-                shared = {"--ready": writer, "--fork-server": fork_server.fileno()}
+                agents = agent_fork_server or fork_server
+                shared = {"--ready": writer, "--fork-server": agents.fileno()}
                 fork_server.run(
                     MODULE, *arguments, log=log.fileno(), environment=environment, descriptors=shared
                 ).wait()
