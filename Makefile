@@ -38,13 +38,14 @@ test-package: venv engines  ## install from a wheel and from a git URL, and use 
 test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
 
-# The first four targets each use one core. Their packages are installed first, because apt cannot run twice.
+# test-package is long and uses about one core, so the next four targets run beside it.
+# Their packages are installed first, because apt cannot run twice.
 # Without --assume-old, make would start the longest target last.
 ci: venv engines
 	@scripts/setup tests && scripts/setup package && scripts/setup shellcheck
 	@$(MAKE) --no-print-directory --jobs 2 --output-sync=target --assume-old=venv --assume-old=engines \
-	test-package lint docs test-pulumi
-	@$(MAKE) --no-print-directory test test-lab
+	test-package lint docs test-pulumi test
+	@$(MAKE) --no-print-directory test-lab
 
 test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
 	@scripts/setup tests && $(python) tests/parts.py $(PART)
