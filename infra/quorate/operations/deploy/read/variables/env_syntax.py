@@ -23,13 +23,14 @@ _COMPOSE_NAME = re.compile(r"[\w.\[\]-]+")
 #   plain       or else the rest of the line, unless it starts with a quote
 #   unexpected  any remaining text that is not a comment, which makes the statement invalid
 # `[^\S\n]` is any blank but a line feed. `*+` and `++` never backtrack, which keeps the time linear.
+# Nor does `(?>...)`. Python 3.11.2, which Debian 12 has, mismatches `*+` after a group with a lookahead.
 _STATEMENT = re.compile(
     r"""
     (?=\S) (?:export[^\S\n]++)? (?P<key>[^=:\#\s]*+) [^\S\n]*+
     (?:
         (?P<separator>[=:])
         (?:
-            [^\S\n]*+ (?P<quote>['"]) (?P<quoted>(?:\\.|(?!(?P=quote))[^\\])*+) (?P=quote)
+            [^\S\n]*+ (?P<quote>['"]) (?P<quoted>(?>(?:[^\\'"]++|\\.|(?!(?P=quote))['"])*)) (?P=quote)
             | (?![^\S\n]*+['"]) (?P<plain>[^\n]*+)
         )
     )?
