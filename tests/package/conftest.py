@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from ..pulumi_cli.command import copy_source
+from .bytecode import reuse_bytecode
 from .installation import SYSTEM_PYTHON, Installation, install_into_venv, run, uv
 
 INSTALLATIONS = ("from_wheel", "from_git", "without_extras")
@@ -53,6 +54,7 @@ def from_git(workspace):
     requirement = f"quorate-swarm[lab] @ git+{source.as_uri()}"
     directories = {"UV_TOOL_DIR": str(home / "tools"), "UV_TOOL_BIN_DIR": str(home / "bin")}
     uv("tool", "install", "--python", SYSTEM_PYTHON, requirement, **directories)
+    reuse_bytecode(home / "tools/quorate-swarm")
     shutil.rmtree(source)
     return Installation(home / "tools/quorate-swarm", home / "bin", home)
 

@@ -6,6 +6,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from .bytecode import reuse_bytecode
+
 CHECKOUT = Path(__file__).parents[2]
 LOCK = CHECKOUT / "requirements/dev.txt"
 SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -35,6 +37,7 @@ def uv(*arguments, cwd=None, **variables):
 def install_into_venv(prefix, *requirements, cwd=None):
     uv("venv", "--no-project", "--python", SYSTEM_PYTHON, prefix)
     uv("pip", "install", "--python", prefix / "bin/python", *requirements, cwd=cwd)
+    reuse_bytecode(prefix)
 
 
 @dataclass(frozen=True)
@@ -71,6 +74,6 @@ class Installation:
             children[:] = [name for name in children if name != "__pycache__"]
             entries.add(folder)
             for name in files:
-                status = Path(folder, name).lstat()
+                status = os.lstat(f"{folder}/{name}")
                 entries.add(f"{folder}/{name} {status.st_mode:o} {status.st_mtime_ns}")
         return entries

@@ -20,15 +20,14 @@ import yaml
 from tests.image.build.host import running_host
 from tests.image.build.packages import make_package, served
 
-from quorate.operations.image import base
 from quorate.operations.image.variables import read_variables, write_variables
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.cloud.ec2.machine_images import OWNER, PUBLIC_IMAGES
 
+from .debian_root import create_debian_root
 from .installation import CHECKOUT, run
 
 KEY_PAIR = "packer_build"
-ONLY_FOR_BOOTING = {"linux-image-cloud-amd64", "initramfs-tools", "udev", "kmod", "zstd"}
 
 
 def prepare(folder):
@@ -49,10 +48,7 @@ def prepare(folder):
         ssh_private_key_file=str(folder / "key"),
     )
     write_packer(folder)
-    root = folder / "debian"
-    base.install_debian(root, base.SUITE, sorted(set(base.PACKAGES) - ONLY_FOR_BOOTING))
-    base.configure_root(root, public_key)
-    (root / "etc/dpkg/dpkg.cfg.d/test").write_text("force-unsafe-io\n")
+    create_debian_root(folder / "debian", public_key)
 
 
 def point_stack_at(endpoint):

@@ -18,12 +18,12 @@ from tests.image.build.host import running_host
 from tests.image.build.packages import make_package, served
 
 from quorate import __version__
-from quorate.operations.image import base
 from quorate.operations.image.variables import own_variables, read_variables, write_variables
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
 
-from ..pulumi_cli.command import built_program
+from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program
+from .debian_root import create_debian_root
 from .installation import run
 from .patch_role import PatchRole, tag_like_current_packer
 from .tutorial import commands
@@ -50,10 +50,7 @@ def home(workspace):
 @pytest.fixture
 def instance(home, tmp_path):
     root = tmp_path / "root"
-    only_for_booting = {"linux-image-cloud-amd64", "initramfs-tools", "udev", "kmod", "zstd"}
-    base.install_debian(root, base.SUITE, sorted(set(base.PACKAGES) - only_for_booting))
-    base.configure_root(root, (home / "key.pub").read_text())
-    (root / "etc/dpkg/dpkg.cfg.d/test").write_text("force-unsafe-io\n")
+    create_debian_root(root, (home / "key.pub").read_text())
     with running_host(root, home / "key", tmp_path / "sshd.log") as host:
         yield host
     shutil.rmtree(root)
@@ -110,6 +107,8 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     environment = {name: value for name, value in os.environ.items() if name.startswith("PIP_")} | {
         "PATH": str(home / "bin"),
         "HOME": str(home),
+        # This user cannot write bytecode into the installation, so each command would compile it again.
+        "PYTHONPYCACHEPREFIX": str(home / "bytecode"),
         "QUORATE_CALLER_CIDR": "127.0.0.1/32",
         "AWS_ENDPOINT_URL": ec2.meta.endpoint_url,
         "AWS_ACCESS_KEY_ID": "lab",
@@ -119,6 +118,7 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
         "PULUMI_CONFIG_PASSPHRASE": "",
         "PULUMI_SKIP_UPDATE_CHECK": "true",
         "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
+        **LESS_GARBAGE_COLLECTION,
     }
 
     def execute(command, **options):

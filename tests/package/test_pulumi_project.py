@@ -13,11 +13,12 @@ import yaml
 from quorate_acceptance.leftovers import find_leftovers
 from quorate_acceptance.run import Run
 from quorate_lab.aws_services import AWS_SERVICES
+from quorate_lab.hosts.engines import CACHE_HOME
 from quorate_lab.lab import Lab
 
 from ..image.build.packages import served
 from ..lab.waiting import eventually
-from ..pulumi_cli.command import built_program, installer_environment
+from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment
 from .installation import SYSTEM_PATH, Installation, install_into_venv
 from .lab_project import LabProject, lab_project, write_application
 from .tutorial import commands
@@ -157,6 +158,8 @@ def pulumi_environment(account):
     environment = installer_environment() | {
         "PATH": f"{account.installation.commands}:{built_program()}:{SYSTEM_PATH}",
         "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
+        "XDG_CACHE_HOME": str(CACHE_HOME),  # `lab env` would download Compose again.
+        **LESS_GARBAGE_COLLECTION,
     }
     exports = shlex.split(account.quorate("lab env", env=environment))
     return environment | dict(word.split("=", 1) for word in exports if "=" in word)
