@@ -45,6 +45,7 @@ class RequestSender:
             return None
         context = ssl.create_default_context(cadata=self.certificates)
         context.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # The lab's certificates name an absent issuer.
+        context.set_ecdh_curve("prime256v1")  # On some machines, X25519 makes a handshake five times slower.
         return context
 
     def send_all(self) -> None:
