@@ -1,17 +1,17 @@
-"""Stand-ins for the Python, PostgreSQL and Redis images. They share one layer of Debian 12's packages."""
+"""Stand-ins for the Python, PostgreSQL and Redis images. Their layers have Debian 12's packages."""
 
 import fcntl
 import hashlib
+import io
 import subprocess
+import tarfile
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from quorate.operations.image.base import MIRROR
-from quorate_lab.hosts.builder import builder_host
 from quorate_lab.hosts.engines import CACHE_HOME
-from quorate_lab.hosts.registry import ADDRESS
 
-from ..docker_cli import docker
+from ..uncompressed_images import upload_image, upload_layer
 
 PACKAGES = "busybox,postgresql-15,redis-server,gunicorn,python3-django,python3-psycopg2,python3-redis"
 PACKAGES += ",python3-httpbin,bash"
@@ -23,14 +23,22 @@ rm -rf dev/* usr/share/doc usr/share/man usr/share/locale usr/share/i18n usr/sha
     usr/lib/*/libLLVM* usr/lib/*/libz3* usr/lib/*/gconv usr/lib/postgresql/15/lib/bitcode var/cache \
 var/lib/apt
 find usr/lib/python3 -path '*/locale/*' ! -path '*/en/*' -name '*.[mp]o' -delete
+find usr/lib/python3 -path '*/locale/*' -type d -empty -delete
+rm -rf usr/bin/perl* usr/lib/*/libperl* usr/bin/redis-benchmark usr/bin/redis-check-aof \
+    usr/share/zoneinfo/right usr/share/postgresql/15/man usr/lib/python3/dist-packages/django/contrib/gis
 chroot . /bin/busybox --install -s /bin
 ln -s python3 usr/bin/python
 chroot . /usr/bin/python -m compileall -q /usr/lib/python3.11 /usr/lib/python3 || true
 printf 'root:x:0:0::/:/bin/sh\\npostgres:x:999:999::/:/bin/sh\\n' >etc/passwd
 printf 'root:x:0:\\npostgres:x:999:\\n' >etc/group
 install -d -m 1777 tmp var/run/postgresql
-tar --numeric-owner -cf ../root.tar .
+mkdir ../layers
+tar --numeric-owner --remove-files -cf ../layers/servers.tar usr/lib/postgresql usr/share/postgresql \
+    usr/bin/redis* usr/lib/*/libicu* usr/lib/*/libxml2*
+tar -xf ../layers/servers.tar usr/lib/postgresql/15/bin/psql
+tar --numeric-owner -cf ../layers/python.tar .
 """
+"""The servers have their own layer, because each application pushes Python's to its ECR repository."""
 START_POSTGRES = """\
 #!/bin/sh -e
 if [ "$(id -u)" = 0 ]; then
@@ -51,37 +59,44 @@ fi
 exec postgres -c 'listen_addresses=*' -c jit=off
 """
 DATA = "/var/lib/postgresql/data"
-IMAGES = {
-    "python:3.11-slim": ['CMD ["python"]'],
-    "postgres:15": [
-        f"ENV PGDATA={DATA} PATH=/usr/lib/postgresql/15/bin:/usr/bin:/bin",
-        f"VOLUME {DATA}",
-        'CMD ["start-postgres"]',
-    ],
-    "redis:7": ["VOLUME /data", "WORKDIR /data", 'CMD ["redis-server", "--protected-mode", "no"]'],
+PYTHON = {"Cmd": ["python"]}
+POSTGRES = {
+    "Env": [f"PGDATA={DATA}", "PATH=/usr/lib/postgresql/15/bin:/usr/bin:/bin"],
+    "Volumes": {DATA: {}},
+    "Cmd": ["start-postgres"],
 }
-
-
-def base_rootfs():
-    archive = CACHE_HOME / f"quorate/base-images/{hashlib.sha256(RECIPE.encode()).hexdigest()[:12]}.tar"
-    archive.parent.mkdir(parents=True, exist_ok=True)
-    with (archive.parent / "lock").open("w") as lock, TemporaryDirectory(dir=archive.parent) as work:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not archive.exists():
-            subprocess.run(["sh", "-ec", RECIPE], cwd=work, umask=0o022, check=True)
-            Path(work, "root.tar").rename(archive)
-    return archive
+REDIS = {"Volumes": {"/data": {}}, "WorkingDir": "/data", "Cmd": ["redis-server", "--protected-mode", "no"]}
 
 
 def push_base_images(lab):
     """Serve the images under their names on Docker Hub."""
-    builder = builder_host(lab.names)
-    container = docker(builder, "create", docker(builder, "import", str(base_rootfs()), timeout=600), "true")
-    script = lab.directory / "start-postgres"
-    script.write_text(START_POSTGRES)
-    script.chmod(0o755)
-    docker(builder, "cp", str(script), f"{container}:/bin/")
-    for name, changes in IMAGES.items():
-        image = f"{ADDRESS}/library/{name}"
-        docker(builder, "commit", *(f"--change={change}" for change in changes), container, image)
-        docker(builder, "push", image, timeout=600)
+    layers = _cached_layers()
+    with (layers / "python.tar").open("rb") as archive:
+        python = upload_layer(lab, archive)
+    with (layers / "servers.tar").open("rb") as archive:
+        servers = upload_layer(lab, archive)
+    script = upload_layer(lab, _script_archive())
+    upload_image(lab, "library/python:3.11-slim", [python], PYTHON)
+    upload_image(lab, "library/postgres:15", [python, servers, script], POSTGRES)
+    upload_image(lab, "library/redis:7", [python, servers], REDIS)
+
+
+def _cached_layers():
+    layers = CACHE_HOME / f"quorate/base-images/{hashlib.sha256(RECIPE.encode()).hexdigest()[:12]}"
+    layers.parent.mkdir(parents=True, exist_ok=True)
+    with (layers.parent / "lock").open("w") as lock, TemporaryDirectory(dir=layers.parent) as work:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not layers.exists():
+            subprocess.run(["sh", "-ec", RECIPE], cwd=work, umask=0o022, check=True)
+            Path(work, "layers").rename(layers)
+    return layers
+
+
+def _script_archive():
+    script = tarfile.TarInfo("bin/start-postgres")
+    script.size = len(START_POSTGRES)
+    script.mode = 0o755
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as archive:
+        archive.addfile(script, io.BytesIO(START_POSTGRES.encode()))
+    return content

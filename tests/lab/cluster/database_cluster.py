@@ -13,7 +13,7 @@ from ..timers import shorten_timers
 from .conftest import folder
 from .deploying import STACK, Deployer
 from .operator_user import operator_of
-from .postgres import DATA, RecordingClient, push_postgres
+from .postgres import DATA, RecordingClient, upload_postgres
 from .upgrading import PARAMETERS, UpgradeSite
 
 ZONE = "use1-az1"
@@ -107,5 +107,5 @@ def database_cluster(
             operator_of(cluster, cluster.outputs["operatorPolicy"]) as cluster.operator,
             RecordingClient(cluster.lab) as cluster.client,
         ):
-            cluster.deployer = Deployer(cluster.operator, tmp_path, push_postgres(cluster.manager()))
+            cluster.deployer = Deployer(cluster.operator, tmp_path, upload_postgres(cluster.lab))
             yield cluster

@@ -17,6 +17,7 @@ from quorate.errors import QuorateError
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 
+from ..uncompressed_images import upload_image, upload_layer
 from ..waiting import PATIENCE, eventually
 
 DATA = "/var/lib/postgresql/data"
@@ -43,6 +44,18 @@ exec busybox su -s /bin/sh nobody -c '
 
 def push_postgres(engine, name="postgres", start=START, clients=()):
     """Push an image with this machine's PostgreSQL server to the lab's registry, and return its name."""
+    changes = ['CMD ["sh", "/start"]', "STOPSIGNAL SIGINT", "ENV PATH=/bin:/pg"]
+    push_rootfs(engine, _rootfs(start, clients), name, "1", changes)
+    return f"{ADDRESS}/{name}:1"
+
+
+def upload_postgres(lab, name="postgres", start=START, clients=()):
+    """Serve the image of `push_postgres` without an engine, which is faster."""
+    settings = {"Cmd": ["sh", "/start"], "StopSignal": "SIGINT", "Env": ["PATH=/bin:/pg"]}
+    return upload_image(lab, f"{name}:1", [upload_layer(lab, _rootfs(start, clients))], settings)
+
+
+def _rootfs(start, clients):
     servers = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres"))
     assert servers, "PostgreSQL is not installed. Run: scripts/setup tests"
     home = servers[-1].parents[1]
@@ -63,8 +76,7 @@ def push_postgres(engine, name="postgres", start=START, clients=()):
         script.size = len(start)
         archive.addfile(script, io.BytesIO(start.encode()))
     rootfs.seek(0)
-    push_rootfs(engine, rootfs, name, "1", ['CMD ["sh", "/start"]', "STOPSIGNAL SIGINT", "ENV PATH=/bin:/pg"])
-    return f"{ADDRESS}/{name}:1"
+    return rootfs
 
 
 class Connection:

@@ -14,7 +14,7 @@ from ..docker_cli import docker
 from ..example_stacks import wait_running
 from ..waiting import eventually
 from .database_cluster import VOLUME, ZONE, database_cluster
-from .postgres import DATA, Connection, push_postgres
+from .postgres import DATA, Connection, upload_postgres
 from .role_cluster import REQUEST, ROLES, create_buckets
 
 PASSWORD = "story-password"
@@ -49,7 +49,7 @@ class Shop:
 
     def __init__(self, cluster):
         self.cluster = cluster
-        self.image = push_postgres(cluster.manager(), "shop", START, ["psql", "pg_isready"])
+        self.image = upload_postgres(cluster.lab, "shop", START, ["psql", "pg_isready"])
 
     def compose_file(self, release, migration):
         def service(**keys):
