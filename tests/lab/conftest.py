@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -17,8 +18,17 @@ from .diagnostics import dump_diagnostics
 from .engine_version import check_healthy_labs
 from .folder_labs import end_labs_of_folder
 from .guard import watch
+from .scheduling import APPLICATION_TESTS, SharedLabScheduling
+from .scratch import DISK_VARIABLE, scratch_directory
 
-LONG = {"outages", "test_traces", "test_boots", "test_manager_power_loss", "test_application_story"}
+LONG = {
+    "outages",
+    "test_operators",
+    "test_traces",
+    "test_boots",
+    "test_manager_power_loss",
+    "test_application_story",
+}
 ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 
 
@@ -60,6 +70,12 @@ def _last_folder(_fork_server: None, _guard: None) -> Iterator[None]:
     end_labs_of_folder()
 
 
+@pytest.fixture
+def scratch() -> Iterator[Path]:
+    with scratch_directory() as directory:
+        yield directory
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_setup(item: pytest.Item):
     """Selects the engine of the labs that this test starts. It defaults to the node image's."""
@@ -68,6 +84,8 @@ def pytest_runtest_setup(item: pytest.Item):
     if item.path.stem == "test_frozen_engines":
         engine = "26.1"  # These tests have to freeze an engine, which they cannot do to 29.
     patch.setenv(ENGINE_VARIABLE, engine or IMAGE_ENGINE)
+    if item.get_closest_marker("part"):
+        patch.setenv(DISK_VARIABLE, "1")  # Long tests may write more than fits in memory.
     return (yield)
 
 
@@ -84,13 +102,21 @@ def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None):
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Put tests that wait for Swarm's own elections first, since they take longest.
+    """Put the longest work first: the application tests, then those that wait for elections and rolls.
 
     The files that use the `shared` cluster follow, so that it does not idle beside their folder's other labs.
     """
     sharing = {item.path for item in items if "shared" in item.fixturenames}
     items.sort(key=lambda item: item.path not in sharing)
     items.sort(key=lambda item: not LONG.intersection((*item.path.parts, item.path.stem)))
+    items.sort(key=lambda item: not item.nodeid.startswith(APPLICATION_TESTS))
+
+
+def pytest_xdist_make_scheduler(config: pytest.Config, log) -> SharedLabScheduling | None:
+    """Group the files of `make test-lab`. Those of a part are long enough to be worth a lab each."""
+    if config.getoption("dist") != "loadfile" or config.getoption("part") or config.getoption("any_part"):
+        return None
+    return SharedLabScheduling(config, log)
 
 
 @pytest.hookimpl(hookwrapper=True)

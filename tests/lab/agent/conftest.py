@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -10,6 +11,6 @@ from .cluster import Cluster, cluster_in
 
 
 @pytest.fixture
-def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with cluster_in(tmp_path_factory.mktemp("lab")) as cluster:
+def cluster(scratch: Path) -> Iterator[Cluster]:
+    with cluster_in(scratch) as cluster:
         yield cluster

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from ..scratch import scratch_directory
 from .boots import Boots
 from .cluster import cluster_in
 
@@ -13,9 +14,9 @@ SEEDS = [seed if seed <= 2 else pytest.param(seed, marks=pytest.mark.part("boots
 
 
 @pytest.fixture(scope="module")
-def boots(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
+def boots() -> Iterator[Boots]:
     """Starts one lab for all boots."""
-    with cluster_in(tmp_path_factory.mktemp("lab")) as cluster:
+    with scratch_directory() as directory, cluster_in(directory) as cluster:
         ready = Boots(cluster)
         ready.prepare()
         yield ready

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
-import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -27,7 +25,8 @@ from quorate_lab.lab import Lab
 
 from .. import engine_api
 from ..docker_cli import run_docker
-from ..folder_labs import lab_of_folder
+from ..folder_labs import end_labs_of_folder, lab_of_folder
+from ..scratch import scratch_directory
 from ..waiting import eventually
 from .operator_user import Operator, operator_of
 
@@ -149,12 +148,11 @@ class Witness:
 @contextmanager
 def folder() -> Iterator[Path]:
     """Yield a lab directory with a short path, and always take its lab down afterwards."""
-    directory = Path(tempfile.mkdtemp(prefix="ql-"))
-    try:
-        yield directory
-    finally:
-        Lab(directory).down()
-        shutil.rmtree(directory)
+    with scratch_directory() as directory:
+        try:
+            yield directory
+        finally:
+            Lab(directory).down()
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -174,6 +172,13 @@ def _default_cluster() -> Iterator[Witness]:
 def shared() -> Witness:
     """Start the cluster of Pulumi.lab.yaml once, for all tests that leave it unchanged."""
     return lab_of_folder(_default_cluster)
+
+
+@pytest.fixture(scope="module")
+def discard_shared() -> Iterator[None]:
+    """Take the shared cluster down after a file that changes its launch templates."""
+    yield
+    end_labs_of_folder()
 
 
 @pytest.fixture

@@ -24,6 +24,8 @@ from .broken_engine import break_engine
 from .conftest import Witness
 from .operator_user import CLUSTER, REPOSITORY, Operator
 
+pytestmark = pytest.mark.usefixtures("discard_shared")
+
 DIES_ONCE = """#!/bin/sh
 [ ! -e /var/lib/docker/died ] || exec sleep infinity
 touch /var/lib/docker/died

@@ -7,8 +7,12 @@ import json
 import re
 import time
 
+import pytest
+
 from ..waiting import eventually
 from .conftest import Witness
+
+pytestmark = pytest.mark.usefixtures("discard_shared")
 
 TOKEN = re.compile(rb"SWMTKN-1-\w{50}-\w{25}")
 

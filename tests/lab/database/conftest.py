@@ -132,10 +132,13 @@ class Shop(Developer):
 
 
 @pytest.fixture
-def shop(tmp_path_factory):
-    home = tmp_path_factory.mktemp("db")
-    root = shutil.copytree(resource_path("examples/app"), home / "shop")
-    environment = {**os.environ, **compose_environment(home / "docker"), "DOCKER_HOST": f"unix://{home}/none"}
+def shop(scratch):
+    root = shutil.copytree(resource_path("examples/app"), scratch / "shop")
+    environment = {
+        **os.environ,
+        **compose_environment(scratch / "docker"),
+        "DOCKER_HOST": f"unix://{scratch}/none",
+    }
     lab = Lab(root / ".quorate/.lab")
     try:
         yield Shop(lab, root, environment)
