@@ -28,6 +28,16 @@ from quorate.settings.schema.databases import DatabaseKeys, RestoreKeys
 _PORT = ServicePort("databases", POSTGRES_PORT, "PostgreSQL", "the databases", "RDS instances")
 _SET_AT_CREATION = ["username", "snapshotIdentifier", "restoreToPointInTime", "finalSnapshotIdentifier"]
 """A change to any of the first three would replace the instance."""
+_DEAD_CLIENT_TIMEOUTS = {
+    "tcp_keepalives_idle": "5",
+    "tcp_keepalives_interval": "5",
+    "tcp_keepalives_count": "3",
+    # TCP sends no keepalives while a response is unacknowledged.
+    "tcp_user_timeout": "20000",
+    # Otherwise, a running query notices its closed socket only when it ends.
+    "client_connection_check_interval": "2000",
+}
+"""These dynamic parameters release the locks of a lost node's sessions."""
 
 
 class Databases(pulumi.ComponentResource):
@@ -104,18 +114,12 @@ class Databases(pulumi.ComponentResource):
 
     def _instance(self, database: str, keys: DatabaseKeys) -> rds.Instance:
         identifier = instance_identifier(self._naming.cluster, database)
-        # Clients that are configured for a container do not use TLS, which RDS requires by default.
-        values = {"rds.force_ssl": "0", **keys.parameters}
         parameters = rds.ParameterGroup(
             f"{self._name}-{database}",
             name=f"{identifier}-{keys.version}",
             family=f"postgres{keys.version}",
             description=f"The parameters of {identifier}",
-            # Only this method is valid for both static and dynamic parameters.
-            parameters=[
-                {"name": name, "value": value, "apply_method": "pending-reboot"}
-                for name, value in sorted(values.items())
-            ],
+            parameters=_parameters(keys),
             tags=self._naming.tags(identifier),
             opts=child(self),
         )
@@ -159,6 +163,20 @@ class Databases(pulumi.ComponentResource):
         source = instance_identifier(self._naming.cluster, restore.source)
         time = {"restore_time": restore.time} if restore.time else {"use_latest_restorable_time": True}
         return {"restore_to_point_in_time": {"source_db_instance_identifier": source, **time}}
+
+
+def _parameters(keys: DatabaseKeys) -> list[rds.ParameterGroupParameterArgs]:
+    # Clients that are configured for a container do not use TLS, which RDS requires by default.
+    values = {"rds.force_ssl": "0", **_DEAD_CLIENT_TIMEOUTS, **keys.parameters}
+    # Only pending-reboot is valid for both static and dynamic parameters.
+    return [
+        rds.ParameterGroupParameterArgs(
+            name=name,
+            value=value,
+            apply_method="immediate" if name in _DEAD_CLIENT_TIMEOUTS else "pending-reboot",
+        )
+        for name, value in sorted(values.items())
+    ]
 
 
 def _record(
