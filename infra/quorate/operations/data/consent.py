@@ -1,0 +1,198 @@
+"""Decide whether a command would leave recorded data for other or empty data. No I/O happens here."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.operations.data.record import Data, DataRecord, State, Storage, User, merged
+from quorate.operations.deploy.findings import Finding
+
+DATABASE_CHANGE = "database-change"
+VOLUME_REPLACED = "volume-replaced"
+FILES_ON_EFS = "files-on-efs"
+MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs databases move-data`"
+_COMMON_PATHS = frozenset({"/data", "/config", "/cache"})
+"""Unrelated images keep their data at these paths."""
+
+
+@dataclass(frozen=True)
+class Departure:
+    """Recorded data that its users would leave, and the data that they would get instead, if any."""
+
+    old: Data
+    new: Data | None
+    finding: Finding
+
+
+def needs_consent(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]) -> list[Departure]:
+    """Return every way in which `wanted`, which is all of a stack's data, departs from its record.
+
+    If the running services contradict the record, any `wanted` is a choice between them, and needs consent.
+    """
+    disputed = disagreements(record, running)
+    keys = {departure.old.key for departure in disputed}
+    departures = _departures(observed(record, running), running, wanted)
+    return [*disputed, *(departure for departure in departures if departure.old.key not in keys)]
+
+
+def disagreements(record: DataRecord, running: Sequence[Data]) -> list[Departure]:
+    """Return the recorded data that the running services have left without the record's knowledge."""
+    agreed = {entry.key for entry in record.pending}
+    return [
+        replace(departure, finding=_disagreement(departure.old, departure.new))
+        for departure in _departures(DataRecord(record.in_use), (), running)
+        if departure.new and departure.new.key not in agreed
+    ]
+
+
+def observed(record: DataRecord, running: Sequence[Data]) -> DataRecord:
+    """Add the data of the running services, except where they disagree with the record."""
+    disputed = [departure.new for departure in disagreements(record, running)]
+    undisputed = [entry for entry in running if entry not in disputed]
+    return replace(record, data=_updated(record, (), undisputed))
+
+
+def released(record: DataRecord, before: Sequence[Data], after: Sequence[Data]) -> DataRecord:
+    """Return the record once the services have changed from `before` to `after`, with any consent needed."""
+    used = {entry.key for entry in after}
+    data = []
+    for entry in _updated(observed(record, before), before, after):
+        is_removed = entry.state is State.IN_USE and entry.key not in used
+        data.append(replace(entry, state=State.UNUSED) if is_removed else entry)
+    return DataRecord(tuple(data))
+
+
+def _updated(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]) -> tuple[Data, ...]:
+    entries = {entry.key: entry for entry in record.data}
+    left = [departure.old for departure in _departures(record, running, wanted)]
+    servers = {entry.name for entry in left if entry.storage is Storage.CONTAINER}
+    for old in record.data:
+        if old in left or old.services & servers:
+            entries[old.key] = replace(old, state=State.LEFT)
+        elif any(_continues(old, new) for new in _arrivals(record, old, wanted)):
+            del entries[old.key]
+    for entry in wanted:
+        if entry.is_written:
+            entries[entry.key] = entry
+        elif entry.key in entries:
+            entries[entry.key] = replace(entry, state=entries[entry.key].state)
+    return merged(entries.values())
+
+
+def _departures(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]) -> Iterator[Departure]:
+    active = {entry.key for entry in running}
+    for old in record.data:
+        is_dispensable = bool(old.users) and not old.is_written
+        if old.state is State.LEFT or is_dispensable:
+            continue
+        alike = [entry for entry in wanted if entry.is_database == old.is_database]
+        compare = _leaves_database if old.is_database else _leaves_volume
+        if departure := compare(old, alike, _arrivals(record, old, alike), is_running=old.key in active):
+            yield departure
+
+
+def _arrivals(record: DataRecord, old: Data, wanted: Sequence[Data]) -> list[Data]:
+    """Return the data that could take the place of `old`, because the stack has not had both side by side."""
+    beside = {entry.key for entry in record.data if entry.state in (State.IN_USE, old.state)}
+    return [entry for entry in wanted if entry.key not in beside]
+
+
+def _continues(old: Data, new: Data) -> bool:
+    """A container's data is in its volumes, which have their own entries. An import copies a volume."""
+    if old.storage is Storage.CONTAINER:
+        return new.storage is Storage.CONTAINER
+    return old.name == new.name and (old.storage, new.storage) == (Storage.PINNED, Storage.DURABLE)
+
+
+def _leaves_database(
+    old: Data, wanted: Sequence[Data], arrivals: Sequence[Data], *, is_running: bool
+) -> Departure | None:
+    candidates = wanted if old.state is State.IN_USE else arrivals
+    successors = [new for new in candidates if new.services & old.services]
+    if not successors:
+        successors = [new for new in wanted if new.key == old.key or new in arrivals]
+    if any(new.identity == old.identity for new in successors):
+        return None
+    service = min(old.services, default=old.name)
+    if successors:
+        cause = f"{service} would switch from {_describe(old)} to {_describe(successors[0], old)}"
+        return Departure(old, successors[0], Finding(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
+    if is_running and old.storage is Storage.RDS:
+        cause = f"{service} serves {_describe(old)}, which this release would no longer use"
+        return Departure(old, None, Finding(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
+    return None
+
+
+def _leaves_volume(
+    old: Data, wanted: Sequence[Data], arrivals: Sequence[Data], *, is_running: bool
+) -> Departure | None:
+    code = FILES_ON_EFS if old.storage is Storage.SHARED and not is_running else VOLUME_REPLACED
+    kept = next((new for new in wanted if new.name == old.name), None)
+    if kept and kept.key != old.key and not _continues(old, kept):
+        return Departure(old, kept, _other_storage(code, old, kept))
+    for new in wanted:
+        for user in new.users:
+            if kept and user.service in kept.services:
+                continue
+            is_remounted = old.state is State.IN_USE and _has_same_mount(old, user)
+            is_successor = not kept and new in arrivals and user.writes and _resembles(old, user)
+            if is_remounted or is_successor:
+                return Departure(old, new, _other_volume(code, old, new, user))
+    return None
+
+
+def _has_same_mount(old: Data, user: User) -> bool:
+    return (user.service, user.path) in {
+        (former.service, former.path) for former in old.users if former.writes
+    }
+
+
+def _resembles(old: Data, user: User) -> bool:
+    """Return whether a new volume's user may be one of the old volume's, whatever was renamed."""
+    if not old.users:  # Quorate 0.5.0 kept only the names of a removed stack's volumes.
+        return old.state is State.IN_USE
+    for former in old.users:
+        is_same_program = former.service == user.service or former.image == user.image
+        if former.path == user.path and (is_same_program or user.path not in _COMMON_PATHS):
+            return True
+        if is_same_program and old.state is State.IN_USE:
+            return True
+    return False
+
+
+def _other_volume(code: str, old: Data, new: Data, user: User) -> Finding:
+    cause = f"{user.service} will mount {new.name} at {user.path} instead of {old.name}, which has its data"
+    remedy = (
+        "The data stays where it is. To keep using it, restore the mount, or give the new volume "
+        f"`name: {old.name}`"
+    )
+    return Finding(code, user.service, cause, remedy)
+
+
+def _other_storage(code: str, old: Data, new: Data) -> Finding:
+    cause = f"volume {old.name} has its data in {old.storage} storage, and would get {new.storage} storage"
+    setting = "efs" if old.storage is Storage.SHARED else old.storage
+    remedy = f"To keep its data, restore its driver, or set `x-quorate: {{storage: {setting}}}` on the volume"
+    return Finding(code, min(new.services), cause, remedy)
+
+
+def _disagreement(old: Data, new: Data) -> Finding:
+    service = min(new.services)
+    code = DATABASE_CHANGE if old.is_database else VOLUME_REPLACED
+    cause = f"the stack's record has {_describe(old)}, but {service} uses {_describe(new, old)}"
+    setting = "`x-quorate.database` and POSTGRES_DB" if old.is_database else "the volume's `name`"
+    remedy = f"Choose either with {setting}, and run `quorate deploy --allow {code}`"
+    return Finding(code, service, cause, remedy)
+
+
+def _describe(data: Data, former: Data | None = None) -> str:
+    if not data.is_database:
+        return f"the {data.storage} volume {data.name}"
+    if data.storage is Storage.CONTAINER:
+        return "the data of a container"
+    if former is None or former.instance != data.instance:
+        return f"database {data.instance} on RDS"
+    if former.resource_id == data.resource_id:
+        return "another POSTGRES_DB"
+    return "a new instance of that name"

@@ -1,0 +1,177 @@
+"""The record of a stack's databases and volumes, and the data that service specs use. No I/O happens here."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+from quorate.contract.databases import LABEL_DATABASE
+from quorate.operations.app.database.postgres import is_postgres_image
+from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of
+from quorate.swarm.state.services import Raw, job_of_run
+from quorate.swarm.state.volume_marks import MountClass, classify_mount
+from quorate.swarm.state.volumes import VolumePlace, volume_place
+
+CONTAINER = ""
+"""The identity of a database server that keeps its own data."""
+
+
+class Storage(StrEnum):
+    """Where data is. The first two are databases, and the others are volumes."""
+
+    RDS = "rds"
+    CONTAINER = "container"
+    PINNED = "pinned"
+    DURABLE = "durable"
+    SHARED = "shared"
+
+
+STORAGE_OF_PLACE = {
+    VolumePlace.NODE: Storage.PINNED,
+    VolumePlace.ATTACHED: Storage.DURABLE,
+    VolumePlace.SHARED: Storage.SHARED,
+}
+
+
+class State(StrEnum):
+    """How a stack relates to its data."""
+
+    IN_USE = "in-use"
+    """The latest release uses it. Removing the whole stack does not change that."""
+    UNUSED = "unused"
+    """A release has removed its services, and nothing has taken its place."""
+    LEFT = "left"
+    """The user has agreed to leave it."""
+
+
+@dataclass(frozen=True)
+class User:
+    """A service that uses data. It is only a hint, for messages and for recognizing a successor."""
+
+    service: str
+    image: str = ""
+    path: str = ""
+    writes: bool = True
+    """False for a mount that is read-only or disposable."""
+
+
+@dataclass(frozen=True)
+class Data:
+    """A database or a volume."""
+
+    storage: Storage
+    name: str
+    """A volume's name, the LABEL_DATABASE of a database on RDS, or the service of one in a container."""
+    users: tuple[User, ...] = ()
+    state: State = State.IN_USE
+
+    @property
+    def key(self) -> tuple[Storage, str]:
+        return self.storage, self.name
+
+    @property
+    def is_database(self) -> bool:
+        return self.storage in (Storage.RDS, Storage.CONTAINER)
+
+    @property
+    def is_written(self) -> bool:
+        return any(user.writes for user in self.users)
+
+    @property
+    def services(self) -> set[str]:
+        return {user.service for user in self.users}
+
+    @property
+    def identity(self) -> str:
+        return self.name if self.storage is Storage.RDS else CONTAINER
+
+    @property
+    def instance(self) -> str:
+        """The key in `databases`, or an empty string if the data is not on RDS."""
+        return self.identity.partition("/")[0]
+
+    @property
+    def resource_id(self) -> str:
+        _, _, rest = self.identity.partition("/")
+        return rest.partition("/")[0]
+
+
+@dataclass(frozen=True)
+class DataRecord:
+    """Everything that a stack has stored data in. It has no password, and no hash of one."""
+
+    data: tuple[Data, ...]
+    pending: tuple[Data, ...] = ()
+    """The data that an unfinished command has consent to switch to."""
+
+    @property
+    def in_use(self) -> tuple[Data, ...]:
+        return tuple(entry for entry in self.data if entry.state is State.IN_USE)
+
+    @property
+    def identities(self) -> dict[str, str]:
+        """The identity of each database in use, by the service that last served it."""
+        databases = (entry for entry in self.in_use if entry.is_database)
+        return {user.service: entry.identity for entry in databases for user in entry.users}
+
+
+def database(service: str, identity: str) -> Data:
+    """Return the database of a service. `identity` is a LABEL_DATABASE, or CONTAINER."""
+    if identity == CONTAINER:
+        return Data(Storage.CONTAINER, service, (User(service),))
+    return Data(Storage.RDS, identity, (User(service),))
+
+
+def data_of(specs: Mapping[str, Raw]) -> tuple[Data, ...]:
+    """Return the data that a stack's services use, given their specs by their names in the swarm."""
+    services = (name for name in sorted(specs) if not job_of_run(specs[name]))
+    return merged(entry for name in services for entry in _used_by(name, specs[name]))
+
+
+def merged(data: Iterable[Data]) -> tuple[Data, ...]:
+    """Return one entry for each database and volume, with all of its users."""
+    entries: dict[tuple[Storage, str], Data] = {}
+    for entry in data:
+        earlier = entries[entry.key].users if entry.key in entries else ()
+        entries[entry.key] = replace(entry, users=(*earlier, *entry.users))
+    return tuple(entries[key] for key in sorted(entries))
+
+
+def _used_by(service: str, spec: Raw) -> Iterator[Data]:
+    identity = (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
+    if identity or _is_database_server(spec):
+        yield database(service, identity)
+    for mount in mounts_of(spec):
+        place = volume_place(mount)
+        if not place or not mount.get("Source") or _is_efs_root(mount):
+            continue
+        writes = not mount.get("ReadOnly") and classify_mount(mount, spec) is not MountClass.DISPOSABLE
+        user = User(service, _image_family(spec), posixpath.normpath(mount["Target"]), writes)
+        # With this template, renaming the service alone gives it another volume.
+        name = mount["Source"].replace("{{.Service.Name}}", service)
+        yield Data(STORAGE_OF_PLACE[place], name, (user,))
+
+
+def _is_database_server(spec: Raw) -> bool:
+    container = container_of(spec)
+    if any(mount.get("Source") and "/postgresql" in mount["Target"] for mount in mounts_of(spec)):
+        return True
+    command = container.get("Command") or container.get("Args")
+    runs_server = not command or command[0].startswith("-") or command[0] == "postgres"
+    return is_postgres_image(container.get("Image", "")) and runs_server
+
+
+def _is_efs_root(mount: Raw) -> bool:
+    """Quorate mounts the whole file system only to create the volumes' directories."""
+    _, options = driver_of(mount)
+    return options.get("device") == ":/" and mount["Source"].endswith("_efs-directories")
+
+
+def _image_family(spec: Raw) -> str:
+    """Return the end of the repository's name. Built images are named after services, so all count as one."""
+    reference: str = container_of(spec).get("Image", "").partition("@")[0]
+    if "/quorate/" in reference:
+        return "(built)"
+    return posixpath.basename(reference).partition(":")[0]

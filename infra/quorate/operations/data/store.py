@@ -1,0 +1,112 @@
+"""Keep the records in Parameter Store, where they outlive the swarm and the cluster's table.
+
+They are below the path of the variables, which the roles of Quorate 0.5.0 may already read.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from botocore.config import Config
+from botocore.exceptions import ClientError
+
+from quorate.contract.codec import SCHEMA, convert, parse_object, without_control_characters
+from quorate.contract.data_records import records_path
+from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.data.record import DataRecord
+
+if TYPE_CHECKING:
+    from boto3.session import Session
+
+_STANDARD_BYTES = 4096
+"""The limit of a standard parameter, which is free."""
+_MORE_RETRIES = Config(retries={"mode": "standard", "total_max_attempts": 10})
+
+
+class NotPermitted(Unknown):
+    """The caller's policies do not allow the request."""
+
+
+class Unreadable(Unknown):
+    """A record exists, but is damaged or comes from a later version."""
+
+
+class RecordStore:
+    """A cluster's records. All methods raise NotPermitted, or Unknown if an AWS call fails otherwise."""
+
+    def __init__(self, session: Session, cluster: str) -> None:
+        self._path = records_path(cluster)
+        self._ssm = session.client("ssm", config=CALLS.merge(_MORE_RETRIES))
+
+    def stacks(self) -> list[str]:
+        """Return the stacks that have a record."""
+        return sorted(self._texts())
+
+    def read(self, stack: str) -> DataRecord | None:
+        """Return None if the stack has no record. Raises Unreadable."""
+        text = self._texts().get(stack)
+        return None if text is None else decode(text, f"{self._path}/{stack}")
+
+    def write(self, stack: str, record: DataRecord) -> None:
+        name = f"{self._path}/{stack}"
+        with _calling(f"ssm PutParameter {name}"):
+            # This tier is the standard one for as long as the value fits.
+            self._ssm.put_parameter(
+                Name=name, Value=encode(record), Type="String", Overwrite=True, Tier="Intelligent-Tiering"
+            )
+
+    def _texts(self) -> dict[str, str]:
+        with _calling(f"ssm GetParametersByPath {self._path}"):
+            pages = self._ssm.get_paginator("get_parameters_by_path").paginate(Path=self._path)
+            parameters = [parameter for page in pages for parameter in page["Parameters"]]
+        return {parameter["Name"].rpartition("/")[2]: parameter["Value"] for parameter in parameters}
+
+
+def encode(record: DataRecord) -> str:
+    """Return JSON, which is compressed if it is too long for a standard parameter."""
+    text = json.dumps({"schema": SCHEMA, **asdict(record)}, separators=(",", ":"))
+    # Parameter Store refuses {{...}}, which a volume's name can have.
+    text = text.replace("{{", r"\u007b\u007b")
+    if len(text) <= _STANDARD_BYTES:
+        return text
+    return json.dumps({"schema": SCHEMA, "zlib": base64.b64encode(zlib.compress(text.encode())).decode()})
+
+
+def decode(text: str, parameter: str) -> DataRecord:
+    """Raises Unreadable."""
+    try:
+        raw = parse_object(text)
+        schema = convert(raw.get("schema"), int)
+        if schema != SCHEMA:
+            raise Unreadable(
+                f"the data record {parameter} has schema {schema}, expected {SCHEMA}. Upgrade Quorate"
+            )
+        if "zlib" in raw:
+            raw = parse_object(zlib.decompress(convert(raw["zlib"], bytes)))
+        return convert(without_control_characters(raw), DataRecord)
+    except (ValueError, RecursionError, zlib.error) as error:
+        raise Unreadable(
+            f"cannot read the data record {parameter}: {error!s:.200}. Restore a value from the parameter's "
+            f"history. To record only the running services' data, run `aws ssm delete-parameter --name "
+            f"{parameter}`"
+        ) from error
+
+
+@contextmanager
+def _calling(what: str) -> Iterator[None]:
+    with translate_aws_errors(what):
+        try:
+            yield
+        except ClientError as error:
+            code = error.response.get("Error", {}).get("Code", "")
+            if code.startswith("AccessDenied"):
+                raise NotPermitted(f"{what}: AWS returned {code}") from error
+            raise
