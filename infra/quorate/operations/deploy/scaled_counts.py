@@ -6,6 +6,7 @@ import re
 
 from quorate.operations.deploy.probe_terms import with_terms
 from quorate.operations.deploy.stack_specs import with_force_update
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, SwarmService
 
 LABEL_FILE_COUNT = "quorate-file-replicas"
@@ -34,7 +35,7 @@ def with_scaled_count(spec: Raw, count: int | None) -> Raw:
 def keep_scaled_count(wanted: Raw, live: Raw) -> Raw:
     """Give the spec from a file or a revision the scaled count of `live`, unless the file's count differs."""
     scaled = any(LABEL_FILE_COUNT in (spec.get("Labels") or {}) for spec in (wanted, live))
-    if scaled and file_count(wanted) == file_count(live):
+    if scaled and not is_held(live) and file_count(wanted) == file_count(live):
         return with_scaled_count(wanted, SwarmService(id="", version=0, spec=live).replicas)
     return wanted
 

@@ -1,0 +1,39 @@
+"""The spec of a service that a swarm restore keeps stopped, because it would use outdated data.
+
+Nothing undoes a hold. The next release replaces the whole spec, and with it the label.
+"""
+
+from __future__ import annotations
+
+from quorate.contract.labels import LABEL_JOB_SCHEDULE, LABEL_REDUCED, LABEL_SCALE, LABEL_STOPPED
+from quorate.swarm.state.job_runs import template_spec
+from quorate.swarm.state.services import Raw, SwarmService, constraints_of
+from quorate.swarm.state.start_first import restored_spec
+
+LABEL_HELD = "quorate-held"
+"""Older leaders report every label with the prefix `quorate.` that they do not know."""
+_NO_NODE = f"node.id=={LABEL_HELD}"
+_STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE, LABEL_REDUCED, LABEL_STOPPED)
+"""The labels for which a steward of any release would start tasks."""
+
+
+def is_held(spec: Raw) -> bool:
+    return LABEL_HELD in (spec.get("Labels") or {})
+
+
+def held_spec(service: SwarmService) -> Raw:
+    """Return a spec for which neither Swarm nor the steward starts a task."""
+    spec = restored_spec(service) if service.touched else dict(service.spec)
+    labels = spec.get("Labels") or {}
+    spec["Labels"] = {key: value for key, value in labels.items() if not key.startswith(_STARTING_LABELS)}
+    spec["Labels"][LABEL_HELD] = "true"
+    if service.is_global:
+        template = spec["TaskTemplate"]
+        constraints = list(dict.fromkeys([*constraints_of(spec), _NO_NODE]))
+        placement = {**(template.get("Placement") or {}), "Constraints": constraints}
+        spec["TaskTemplate"] = {**template, "Placement": placement}
+    elif service.is_job:
+        spec["Mode"] = template_spec(service)["Mode"]
+    else:
+        spec["Mode"] = {"Replicated": {"Replicas": 0}}
+    return spec
