@@ -4,5 +4,5 @@ from __future__ import annotations
 
 
 def records_path(cluster: str) -> str:
-    """Return the path in Parameter Store that has one parameter per stack. No stack's name starts with `_`."""
+    """Return the path in Parameter Store that has one parameter per stack. No stack name starts with `_`."""
     return f"/quorate/{cluster}/variables/_data"

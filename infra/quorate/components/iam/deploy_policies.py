@@ -8,6 +8,7 @@ from quorate.components.iam.access_policies import operator_sessions
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.database_policies import read_master_passwords
 from quorate.components.iam.statements import PolicyStatement, allow, allow_items
+from quorate.contract.data_records import records_path
 from quorate.contract.databases import DATABASES_ITEM
 from quorate.contract.durable_volumes import VOLUMES_ITEM
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
@@ -49,6 +50,7 @@ def deploy_statements(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         *_images(arns),
         *read_master_passwords(arns, settings),
         allow("Variables", ["ssm:GetParametersByPath"], _variables(arns)),
+        allow("DataRecords", ["ssm:PutParameter"], arns.parameter(f"{records_path(arns.naming.cluster)}/*")),
         *_secrets(settings.github.secrets if settings.github else ()),
         allow(
             "Describe",

@@ -8,11 +8,11 @@ from functools import cached_property, partial
 
 from quorate.operations.app.removed_stack import forget_databases, removed_data
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.data import consent
-from quorate.operations.data.record import CONTAINER, Data, DataRecord, Storage, data_of, database, merged
 from quorate.operations.data.store import NotPermitted, RecordStore
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
+from quorate.swarm.data import consent
+from quorate.swarm.data.record import CONTAINER, Data, DataRecord, Storage, data_of, database, merged
 from quorate.swarm.state.services import Raw
 
 Specs = Mapping[str, Raw]
@@ -101,10 +101,11 @@ class StackData:
         return consent.needs_consent(self._load(running), [*present, *unrecognized], wanted)
 
     def _findings(self, departures: Iterable[consent.Departure]) -> list[Finding]:
-        return [self._with_code(departure.finding) for departure in departures]
+        return [self._finding(departure.hazard) for departure in departures]
 
-    def _with_code(self, finding: Finding) -> Finding:
+    def _finding(self, hazard: consent.Hazard) -> Finding:
         """Either code gives consent for files on EFS. Older rules make only a warning of the first."""
+        finding = Finding(hazard.code, hazard.service, hazard.cause, hazard.remedy)
         allowed = self._policy.allowed
         if finding.code != consent.FILES_ON_EFS or finding.code in allowed:
             return finding

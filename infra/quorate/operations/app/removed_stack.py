@@ -1,4 +1,4 @@
-"""Exchange a removed stack's data with Quorate 0.5.0, which keeps it in Swarm configs instead of the record."""
+"""Exchange a removed stack's data with Quorate 0.5.0, which keeps it in Swarm configs."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import json
 from collections.abc import Mapping
 
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.operations.data.record import STORAGE_OF_PLACE, Data, database, merged
+from quorate.swarm.data.record import STORAGE_OF_PLACE, Data, database, merged
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volumes import VolumePlace

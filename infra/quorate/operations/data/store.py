@@ -21,7 +21,7 @@ from quorate.contract.data_records import records_path
 from quorate.errors import Unknown
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
-from quorate.operations.data.record import DataRecord
+from quorate.swarm.data.record import DataRecord
 
 if TYPE_CHECKING:
     from boto3.session import Session

@@ -10,8 +10,8 @@ from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.adjustments import volume_findings
 from quorate.operations.app.daily.services import select_services
-from quorate.operations.app.database.switch import record_identities
 from quorate.operations.app.ownership import remember_owner, require_owner
+from quorate.operations.app.removed_stack import remember_databases
 from quorate.operations.app.routes.publishing import delete_route_record
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.deploy.check.prepare import Prepared
@@ -25,6 +25,7 @@ from quorate.operations.deploy.read.dependencies import Condition, Dependency
 from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.deploy.write.rollout import Rollout
+from quorate.swarm.data.record import DataRecord, data_of
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_migration, is_under_way, is_withdrawn, withdrawn_spec
@@ -135,15 +136,21 @@ class StackChange(StackDeploy):
         return state, without_services.preview.findings
 
     def remove(
-        self, application: Application, accepted: Collection[Finding], unroute: Callable[[], object]
+        self,
+        application: Application,
+        accepted: Collection[Finding],
+        unroute: Callable[[], object],
+        record_data: Callable[[Mapping[str, Raw]], None] | None = None,
     ) -> None:
         """Remove everything but volumes. Raises Failed if more would be lost than the user has `accepted`."""
         with self.locked():
             self.wait_until_idle()
-            _, findings = self.check_removal(application)
+            state, findings = self.check_removal(application)
             for finding in findings:
                 if finding not in accepted:
                     raise Failed(f"nothing was removed: {finding.cause}. Run the command again to review it")
+            if record_data:
+                record_data(state.specs)
             self.outcome.written = True
             self._ask(partial(remember_owner, application=application))
             self._ask(self._remove_services)
@@ -173,7 +180,8 @@ class StackChange(StackDeploy):
 
     def _remove_services(self, engine: StackEngine) -> None:
         services = engine.services(f"{LABEL_STACK}={self.stack}")
-        record_identities(engine, self.stack, {service.name: service.spec for service in services})
+        running = DataRecord(data_of({service.name: service.spec for service in services}))
+        remember_databases(engine, self.stack, running.identities)
         for service in services:
             engine.remove_service(service.id)
             self.say(service.name, "removed")

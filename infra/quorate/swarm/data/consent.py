@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.operations.data.record import Data, DataRecord, State, Storage, User, merged
-from quorate.operations.deploy.findings import Finding
+from quorate.swarm.data.record import Data, DataRecord, State, Storage, User, merged
 
 DATABASE_CHANGE = "database-change"
 VOLUME_REPLACED = "volume-replaced"
@@ -17,12 +16,22 @@ _COMMON_PATHS = frozenset({"/data", "/config", "/cache"})
 
 
 @dataclass(frozen=True)
+class Hazard:
+    """What to tell the user about a departure. `--allow` with the `code` gives consent."""
+
+    code: str
+    service: str
+    cause: str
+    remedy: str
+
+
+@dataclass(frozen=True)
 class Departure:
     """Recorded data that its users would leave, and the data that they would get instead, if any."""
 
     old: Data
     new: Data | None
-    finding: Finding
+    hazard: Hazard
 
 
 def needs_consent(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]) -> list[Departure]:
@@ -40,7 +49,7 @@ def disagreements(record: DataRecord, running: Sequence[Data]) -> list[Departure
     """Return the recorded data that the running services have left without the record's knowledge."""
     agreed = {entry.key for entry in record.pending}
     return [
-        replace(departure, finding=_disagreement(departure.old, departure.new))
+        replace(departure, hazard=_disagreement(departure.old, departure.new))
         for departure in _departures(DataRecord(record.in_use), (), running)
         if departure.new and departure.new.key not in agreed
     ]
@@ -117,10 +126,10 @@ def _leaves_database(
     service = min(old.services, default=old.name)
     if successors:
         cause = f"{service} would switch from {_describe(old)} to {_describe(successors[0], old)}"
-        return Departure(old, successors[0], Finding(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
+        return Departure(old, successors[0], Hazard(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
     if is_running and old.storage is Storage.RDS:
         cause = f"{service} serves {_describe(old)}, which this release would no longer use"
-        return Departure(old, None, Finding(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
+        return Departure(old, None, Hazard(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
     return None
 
 
@@ -161,29 +170,29 @@ def _resembles(old: Data, user: User) -> bool:
     return False
 
 
-def _other_volume(code: str, old: Data, new: Data, user: User) -> Finding:
+def _other_volume(code: str, old: Data, new: Data, user: User) -> Hazard:
     cause = f"{user.service} will mount {new.name} at {user.path} instead of {old.name}, which has its data"
     remedy = (
         "The data stays where it is. To keep using it, restore the mount, or give the new volume "
         f"`name: {old.name}`"
     )
-    return Finding(code, user.service, cause, remedy)
+    return Hazard(code, user.service, cause, remedy)
 
 
-def _other_storage(code: str, old: Data, new: Data) -> Finding:
+def _other_storage(code: str, old: Data, new: Data) -> Hazard:
     cause = f"volume {old.name} has its data in {old.storage} storage, and would get {new.storage} storage"
     setting = "efs" if old.storage is Storage.SHARED else old.storage
     remedy = f"To keep its data, restore its driver, or set `x-quorate: {{storage: {setting}}}` on the volume"
-    return Finding(code, min(new.services), cause, remedy)
+    return Hazard(code, min(new.services), cause, remedy)
 
 
-def _disagreement(old: Data, new: Data) -> Finding:
+def _disagreement(old: Data, new: Data) -> Hazard:
     service = min(new.services)
     code = DATABASE_CHANGE if old.is_database else VOLUME_REPLACED
     cause = f"the stack's record has {_describe(old)}, but {service} uses {_describe(new, old)}"
     setting = "`x-quorate.database` and POSTGRES_DB" if old.is_database else "the volume's `name`"
     remedy = f"Choose either with {setting}, and run `quorate deploy --allow {code}`"
-    return Finding(code, service, cause, remedy)
+    return Hazard(code, service, cause, remedy)
 
 
 def _describe(data: Data, former: Data | None = None) -> str:

@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from quorate.contract.codec import Record
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.operations.app.database.postgres import is_postgres_image
-from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of
+from quorate.contract.repositories import repository_path
 from quorate.swarm.state.services import Raw, job_of_run
+from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
 from quorate.swarm.state.volumes import VolumePlace, volume_place
 
 CONTAINER = ""
 """The identity of a database server that keeps its own data."""
+POSTGRES_IMAGE = re.compile(
+    r"(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)"  # the end of the repository's name
+    r"([:@]|$)"  # then a tag, a digest or nothing
+)
 
 
 class Storage(StrEnum):
@@ -99,7 +105,7 @@ class Data:
 
 
 @dataclass(frozen=True)
-class DataRecord:
+class DataRecord(Record):
     """Everything that a stack has stored data in. It has no password, and no hash of one."""
 
     data: tuple[Data, ...]
@@ -143,7 +149,7 @@ def _used_by(service: str, spec: Raw) -> Iterator[Data]:
     identity = (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
     if identity or _is_database_server(spec):
         yield database(service, identity)
-    for mount in mounts_of(spec):
+    for mount in _container(spec).get("Mounts") or ():
         place = volume_place(mount)
         if not place or not mount.get("Source") or _is_efs_root(mount):
             continue
@@ -155,23 +161,30 @@ def _used_by(service: str, spec: Raw) -> Iterator[Data]:
 
 
 def _is_database_server(spec: Raw) -> bool:
-    container = container_of(spec)
-    if any(mount.get("Source") and "/postgresql" in mount["Target"] for mount in mounts_of(spec)):
+    container = _container(spec)
+    if any(
+        mount.get("Source") and "/postgresql" in mount["Target"]
+        for mount in _container(spec).get("Mounts") or ()
+    ):
         return True
     command = container.get("Command") or container.get("Args")
     runs_server = not command or command[0].startswith("-") or command[0] == "postgres"
-    return is_postgres_image(container.get("Image", "")) and runs_server
+    return bool(POSTGRES_IMAGE.search(container.get("Image", ""))) and runs_server
 
 
 def _is_efs_root(mount: Raw) -> bool:
     """Quorate mounts the whole file system only to create the volumes' directories."""
-    _, options = driver_of(mount)
-    return options.get("device") == ":/" and mount["Source"].endswith("_efs-directories")
+    return volume_place(mount) is VolumePlace.SHARED and mount["Source"].endswith("_efs-directories")
+
+
+def _container(spec: Raw) -> Raw:
+    return (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
 
 
 def _image_family(spec: Raw) -> str:
     """Return the end of the repository's name. Built images are named after services, so all count as one."""
-    reference: str = container_of(spec).get("Image", "").partition("@")[0]
-    if "/quorate/" in reference:
+    reference: str = _container(spec).get("Image", "").partition("@")[0]
+    stack = (spec.get("Labels") or {}).get(LABEL_STACK, "")
+    if f"/{repository_path(stack)}/" in reference:
         return "(built)"
     return posixpath.basename(reference).partition(":")[0]
