@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from quorate import __version__
+from quorate.operations.data.store import RecordStore
 
 from .record_managed_data import SERVICES, provision
 from .recorded_repository import recorded_repository
@@ -32,6 +33,8 @@ def test_a_redeployment_replaces_no_task(shop):
     shop.succeed("deploy")
 
     assert shop.swarm.history == tasks
+    record = RecordStore(shop.table.session, shop.table.cluster).read("shop")
+    assert [entry.storage for entry in record.in_use] == ["rds", "shared"]
 
 
 def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):

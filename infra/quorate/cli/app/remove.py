@@ -33,6 +33,7 @@ def run(argv: Sequence[str]) -> int:
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.stack_change import named_volumes
+    from quorate.operations.app.data import StackData
     from quorate.operations.app.routes import publish_routes
     from quorate.swarm.retry import Deadline
 
@@ -43,6 +44,7 @@ def run(argv: Sequence[str]) -> int:
     report = partial(print, file=sys.stderr if arguments.json else sys.stdout, flush=True)
     with common.open_leader(table) as leader:
         job = stack_change.new_change(application, table, leader, arguments, prune=True)
+        data = StackData(table, leader.ask, stack, RefusalPolicy(), job.say)
         try:
             with application_errors(application):
                 state, findings = job.check_removal(application)
@@ -57,7 +59,7 @@ def run(argv: Sequence[str]) -> int:
                         _confirm(stack, table.cluster)
                     job.deadline = Deadline(arguments.timeout)
                     with on_interrupt("Run the same command again to finish"):
-                        job.remove(application, findings, lambda: publish_routes(leader, job.say))
+                        job.remove(application, findings, lambda: publish_routes(leader, job.say), data.save)
         except QuorateError as raised:
             error = raised
     if arguments.json:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser, new_parser
 from quorate.cli.lifecycle import common
-from quorate.errors import Failed, UsageError
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.project import Project, Stack
 
 if TYPE_CHECKING:
@@ -125,6 +125,7 @@ def _remove(
                 ImageRegion.of(account.region).remove_labels(parameter, account.cluster)
         else:
             teardown.require_removed(account)
+            found = _update_records(account, found)
         account_wide += _delete_certificates(account, requested)
         print(f"Cluster {account.cluster} is removed.")
 
@@ -134,6 +135,17 @@ def _remove(
     deleted, left = (own, []) if arguments.delete_data else ([], own)
     common.print_list("Kept until you run `quorate down --delete-data`:", common.retained_lines(left))
     return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
+
+
+def _update_records(account: Account, found: list[Retained]) -> list[Retained]:
+    """Return what is still retained. An outdated record loses nothing, so a failure is only a warning."""
+    from quorate.operations.lifecycle.data_records import forget_destroyed
+
+    try:
+        return forget_destroyed(account, found)
+    except Unknown as error:
+        common.say(f"warning: the data records may still list destroyed volumes: {error}")
+        return found
 
 
 def _delete_certificates(account: Account, arns: list[str]) -> list[Retained]:

@@ -6,13 +6,17 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
-from quorate.operations.app.removed_stack import forget_databases, removed_data
+from quorate.contract.databases import ManagedDatabase
+from quorate.operations.app.removed_stack import forget_databases, may_exist, removed_data, revised_files
+from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.data.store import NotPermitted, RecordStore
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
+from quorate.operations.deploy.read.cluster import read_volume_facts
 from quorate.swarm.data import consent
 from quorate.swarm.data.record import CONTAINER, Data, DataRecord, Storage, data_of, database, merged
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
 
 Specs = Mapping[str, Raw]
@@ -45,10 +49,12 @@ class StackData:
 
     def read(self, running: Specs) -> DataRecord:
         """Return the record, with whatever the running services add to it."""
-        return consent.observed(self._load(running), data_of(running))
+        return consent.observed(self._load(running), _present(running))
 
     def disagreements(self, running: Specs) -> list[Finding]:
-        return self._findings(consent.disagreements(self._load(running), data_of(running)))
+        if not data_of(running):
+            return []
+        return self._findings(consent.disagreements(self._load(running), _present(running)))
 
     def findings(self, running: Specs, wanted: Specs) -> list[Finding]:
         """Return the consent that a release needs, including any disagreement."""
@@ -63,42 +69,96 @@ class StackData:
     def begin(self, running: Specs, wanted: Specs) -> None:
         """Call this with consent, before the first write. An interruption then leaves no disagreement."""
         data = data_of(wanted)
+        if not data and not data_of(running):
+            return
         record = self.read(running)
-        if self._departures(running, data):
+        in_use = {entry.key for entry in record.in_use}
+        present = _present(running)
+        # While a removed stack returns, a new volume's service can exist before those of its old ones.
+        is_returning = not in_use <= {entry.key for entry in present}
+        is_growing = any(entry.is_written and entry.key not in in_use for entry in data)
+        if (is_returning and is_growing) or consent.needs_consent(record, present, data):
             record = replace(record, pending=data)
         self._write(record)
 
     def finish(self, before: Specs, after: Specs) -> None:
         """Call this once a release, a switch or a restore has changed the services to `after`."""
-        self._write(consent.released(self._load(before), data_of(before), data_of(after)))
-        if any(entry.is_database for entry in data_of(after)):
+        data = data_of(after)
+        if not data and not data_of(before):
+            return
+        self._write(consent.released(self._load(before), _present(before), data))
+        if any(entry.is_database for entry in data):
             self._ask(partial(forget_databases, stack=self._stack))
 
     def save(self, running: Specs) -> None:
         """Store what `read` returns. This settles no disagreement."""
-        self._write(self.read(running))
+        if data_of(running):
+            self._write(self.read(running))
 
     @cached_property
     def _store(self) -> RecordStore:
         return RecordStore(self._table.session, self._table.cluster)
 
     def _load(self, running: Specs) -> DataRecord:
-        if self._record is None:
+        if self._record is not None:
+            return self._record
+        try:
             self._stored = self._store.read(self._stack)
-            self._record = self._stored or self._adopt(running)
+        except NotPermitted as error:
+            self._go_without_record(error)
+        self._record = self._resume(self._stored, running) if self._stored else self._adopt(running)
         return self._record
 
     def _adopt(self, running: Specs) -> DataRecord:
-        removed = DataRecord(self._ask(partial(removed_data, stack=self._stack)))
-        return consent.released(removed, (), data_of(running)) if running else removed
+        """Derive the first record of a stack that Quorate 0.5.0 may have deployed."""
+        removed = self._ask(partial(removed_data, stack=self._stack))
+        if not running:
+            return DataRecord(removed)
+        files = self._ask(partial(revised_files, stack=self._stack))
+        return consent.released(DataRecord(merged([*files, *removed])), (), data_of(running))
+
+    def _resume(self, stored: DataRecord, running: Specs) -> DataRecord:
+        """Add what may have happened to a stack's data since its services were removed."""
+        if _present(running):
+            return stored
+        if removed := self._ask(partial(removed_data, stack=self._stack)):
+            # The command that removed them may have been unable to write the record.
+            known = {entry.key for entry in stored.data}
+            unknown = (entry for entry in removed if entry.key not in known)
+            managed = (entry for entry in unknown if entry.storage in (Storage.RDS, Storage.SHARED))
+            return replace(stored, data=merged([*stored.data, *managed]))
+        if any(entry.instance for entry in stored.in_use):
+            return _with_restored_instances(stored, read_databases(self._table).instances)
+        return stored
 
     def _departures(self, running: Specs, wanted: Sequence[Data]) -> list[consent.Departure]:
-        present = data_of(running)
-        servers = {service for entry in present if entry.is_database for service in entry.services}
+        if not wanted and not data_of(running):
+            return []
+        servers = DataRecord(data_of(running)).identities
         relays = {service for entry in wanted if entry.storage is Storage.RDS for service in entry.services}
         # A service that becomes a relay was a server, even if its image and command do not show it.
-        unrecognized = [database(name, CONTAINER) for name in sorted(relays - servers) if name in running]
-        return consent.needs_consent(self._load(running), [*present, *unrecognized], wanted)
+        unrecognized = [name for name in sorted(relays - servers.keys()) if name in running]
+        present = [
+            *_present(running),
+            *(database(name, CONTAINER) for name in unrecognized if not is_held(running[name])),
+        ]
+        active = {entry.key for entry in present}
+        return [
+            departure
+            for departure in consent.needs_consent(self._load(running), present, wanted)
+            if departure.old.key in active or self._is_at_stake(departure.old)
+        ]
+
+    def _is_at_stake(self, unused: Data) -> bool:
+        """A volume that no service mounts may have been deleted, or be that of the stack's former project."""
+        if unused.storage not in (Storage.PINNED, Storage.DURABLE):
+            return True
+        if "stack-inherited" in self._policy.allowed:
+            return False
+        facts = read_volume_facts(self._table)
+        if facts.registry and not facts.registry.revision:
+            facts = replace(facts, registry=None)  # A new cluster has not yet found its volumes.
+        return may_exist(unused.name, unused.storage, facts)
 
     def _findings(self, departures: Iterable[consent.Departure]) -> list[Finding]:
         return [self._finding(departure.hazard) for departure in departures]
@@ -120,8 +180,36 @@ class StackData:
         try:
             self._store.write(self._stack, record)
         except NotPermitted as error:
-            self._may_write = False
-            remedy = "Run `quorate up` to update the role's permissions"
-            self._report(self._stack, f"warning: its data is not recorded: {error}. {remedy}")
+            self._go_without_record(error)
         else:
             self._stored = record
+
+    def _go_without_record(self, error: NotPermitted) -> None:
+        if self._may_write:
+            remedy = "Run `quorate up` to update the role's permissions"
+            self._report(self._stack, f"warning: its data is not recorded: {error}. {remedy}")
+        self._may_write = False
+
+
+def _with_restored_instances(record: DataRecord, instances: Sequence[ManagedDatabase]) -> DataRecord:
+    """Follow each database into a recreated cluster, which `quorate up` starts only from its last snapshot."""
+    existing = {instance.resource_id for instance in instances}
+    names = {entry.instance for entry in record.data}
+    restored = [instance for instance in instances if instance.restored]
+    renamed = [instance for instance in restored if instance.name not in names]
+
+    def follow(entry: Data) -> Data:
+        if not entry.instance or entry.resource_id in existing or entry not in record.in_use:
+            return entry
+        heirs = [instance for instance in restored if instance.name == entry.instance] or renamed
+        if len(heirs) != 1:
+            return entry
+        _, _, digest = entry.identity.rpartition("/")
+        return replace(entry, name=f"{heirs[0].name}/{heirs[0].resource_id}/{digest}")
+
+    return replace(record, data=merged(map(follow, record.data)))
+
+
+def _present(running: Specs) -> tuple[Data, ...]:
+    """A stack that a swarm restore holds has the specs of a backup, which say nothing about its data."""
+    return () if any(map(is_held, running.values())) else data_of(running)

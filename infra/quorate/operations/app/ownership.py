@@ -9,17 +9,16 @@ from collections.abc import Iterable, Iterator
 from quorate.errors import Failed
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.removed_stack import LABEL_OWNER_OF, may_exist
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.read.cluster import VolumeFacts
 from quorate.operations.deploy.revisions import read_revisions
 from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.swarm.data.record import STORAGE_OF_PLACE
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volumes import VolumePlace, volume_place
 
 LABEL_PROJECT = "quorate.app.project"
-_LABEL_OWNER_OF = "quorate.owner-of"
-"""Set on the config that remembers the project and the volumes of a removed stack."""
 
 
 def claim_stack(draft: Draft) -> Iterator[Finding]:
@@ -50,15 +49,6 @@ def _used_volumes(engine: StackEngine, application: Application) -> dict[str, st
     return volumes
 
 
-def former_shared_volumes(engine: StackEngine, application: Application) -> set[str]:
-    """Return the volumes that the stack has had on shared storage, also before it was removed."""
-    records = engine.configs(_LABEL_OWNER_OF, application.stack)
-    volumes = list(_used_volumes(engine, application).items())
-    for record in records:
-        volumes += json.loads(record.data)["volumes"].items()
-    return {name for name, place in volumes if place == VolumePlace.SHARED.name}
-
-
 def remember_owner(engine: StackEngine, application: Application) -> None:
     """Record the volumes that a stack has used, before it is removed. Safe to repeat."""
     stack = application.stack
@@ -66,13 +56,13 @@ def remember_owner(engine: StackEngine, application: Application) -> None:
     data = json.dumps(
         {"stack": stack, "project": application.owner, "volumes": volumes}, sort_keys=True
     ).encode()
-    if volumes and all(record.data != data for record in engine.configs(_LABEL_OWNER_OF, stack)):
-        engine.create_config(f"quorate-owner.{secrets.token_hex(8)}", {_LABEL_OWNER_OF: stack}, data)
+    if volumes and all(record.data != data for record in engine.configs(LABEL_OWNER_OF, stack)):
+        engine.create_config(f"quorate-owner.{secrets.token_hex(8)}", {LABEL_OWNER_OF: stack}, data)
 
 
 def forget_owner(engine: StackEngine, application: Application) -> None:
     """Delete the records of other projects, once this one has taken over their stack."""
-    for record in engine.configs(_LABEL_OWNER_OF, application.stack):
+    for record in engine.configs(LABEL_OWNER_OF, application.stack):
         if json.loads(record.data)["project"] != application.owner:
             engine.remove_config(record)
 
@@ -83,29 +73,17 @@ def inherited_volumes(draft: Draft) -> Iterator[Finding]:
     owner = draft.application.owner
     if draft.running:
         return
-    for record in draft.ask(lambda engine: engine.configs(_LABEL_OWNER_OF, stack)):
+    for record in draft.ask(lambda engine: engine.configs(LABEL_OWNER_OF, stack)):
         former = json.loads(record.data)
         if former["project"] == owner:
             continue
         facts = draft.readers.volume_facts()
-        if names := [name for name, place in former["volumes"].items() if _may_exist(name, place, facts)]:
+        volumes = {name: STORAGE_OF_PLACE[VolumePlace[place]] for name, place in former["volumes"].items()}
+        if names := [name for name, storage in volumes.items() if may_exist(name, storage, facts)]:
             cause = f"stack {stack} belonged to project {former['project']:.100}, which has left "
             cause += ", ".join(names)[:200]
             remedy = f"Choose another {EXTENSION}.stack in {OVERLAY_FILE}, or delete those volumes"
             yield Finding("stack-inherited", stack, cause, remedy)
-
-
-def _may_exist(name: str, place: str, facts: VolumeFacts) -> bool:
-    """Shared storage has no inventory, and a template stands for names that are not known here."""
-    if place == VolumePlace.ATTACHED.name and facts.registry and "{{" not in name:
-        return bool(facts.registry.named(name))
-    if place == VolumePlace.NODE.name and facts.inventories and "{{" not in name:
-        for inventory in facts.inventories.values():
-            is_incomplete = inventory.from_specs or inventory.truncated
-            if is_incomplete or any(mount.name == name for mount in inventory.mounts):
-                return True
-        return False
-    return True
 
 
 def _foreign(application: Application, specs: Iterable[Raw]) -> Iterator[Finding]:

@@ -1,13 +1,16 @@
-"""Exchange a removed stack's data with Quorate 0.5.0, which keeps it in Swarm configs."""
+"""Find the data that removed services have left. Quorate 0.5.0 notes it only in Swarm configs."""
 
 from __future__ import annotations
 
 import hashlib
 import json
 from collections.abc import Mapping
+from dataclasses import replace
 
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.swarm.data.record import STORAGE_OF_PLACE, Data, database, merged
+from quorate.operations.deploy.read.cluster import VolumeFacts
+from quorate.operations.deploy.revisions import read_revisions
+from quorate.swarm.data.record import STORAGE_OF_PLACE, Data, State, Storage, data_of, database, merged
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volumes import VolumePlace
@@ -26,9 +29,31 @@ def removed_data(engine: StackEngine, stack: str) -> tuple[Data, ...]:
         data += [database(name, labels[name]) for name in sorted(labels.keys() - {_LABEL_DATABASES_OF})]
     for owner in engine.configs(LABEL_OWNER_OF, stack):
         for name, place in json.loads(owner.data)["volumes"].items():
-            if name != f"{stack}_efs-directories":
+            if name != f"{stack}_efs-directories" and ".Service." not in name:
                 data.append(Data(STORAGE_OF_PLACE[VolumePlace[place]], name))
     return merged(data)
+
+
+def revised_files(engine: StackEngine, stack: str) -> tuple[Data, ...]:
+    """Return the shared volumes of the stack's revisions, as unused. No API lists the directories on EFS."""
+    data = {
+        entry.key: entry for revision in read_revisions(engine, stack) for entry in data_of(revision.specs)
+    }
+    shared = (entry for entry in data.values() if entry.storage is Storage.SHARED)
+    return tuple(replace(entry, users=(), state=State.UNUSED) for entry in shared)
+
+
+def may_exist(name: str, storage: Storage, facts: VolumeFacts) -> bool:
+    """Shared storage has no inventory, and a template stands for names that are not known here."""
+    if storage is Storage.DURABLE and facts.registry and "{{" not in name:
+        return bool(facts.registry.named(name))
+    if storage is Storage.PINNED and facts.inventories and "{{" not in name:
+        for inventory in facts.inventories.values():
+            is_incomplete = inventory.from_specs or inventory.truncated
+            if is_incomplete or any(mount.name == name for mount in inventory.mounts):
+                return True
+        return False
+    return True
 
 
 def remember_databases(engine: StackEngine, stack: str, identities: Mapping[str, str]) -> None:

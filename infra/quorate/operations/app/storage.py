@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
 
@@ -17,15 +18,17 @@ from quorate.operations.app.application import EXTENSION, OVERLAY_FILE
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.database_images import database_of
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.ownership import former_shared_volumes
 from quorate.operations.app.translate.sources import Sources
+from quorate.operations.data.store import NotPermitted, RecordStore
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.durable_checks import KnownData
 from quorate.operations.deploy.revisions import read_revisions
 from quorate.operations.deploy.stack_specs import driver_of, mounts_of
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.data.record import Storage
 from quorate.swarm.state.durable_mounts import DurableMount
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 
@@ -119,8 +122,8 @@ class _Assignment:
         elif kind == "pinned" and not recorded:
             cause = f"volume {key} is stored on one node's disk, and is lost with that node"
             yield self.sources.finding("storage-undecided", path, cause, f"To accept that, {record}")
-        if not existing:
-            yield from self._files_on_efs(name, volume, kind)
+        if not existing and kind != "efs":
+            yield from self._unrecorded_files(volume, kind)
         own = volume.definition.pop("driver_opts", {})
         if kind == "durable":
             options = options or {"size": str(DEFAULT_GIB), **_owner(volume)}
@@ -199,7 +202,8 @@ class _Assignment:
 
     def existing(self, name: str, volume: Volume) -> tuple[str, Mapping[str, str]]:
         """Return a volume's present storage and driver options, also if no service mounts it any more."""
-        mounts = (mount for spec in self.draft.live.values() for mount in mounts_of(spec))
+        specs = (spec for spec in self.draft.live.values() if not is_held(spec))
+        mounts = (mount for spec in specs for mount in mounts_of(spec))
         drivers = (driver_of(mount) for mount in mounts if mount.get("Source") == name)
         driver, options = next(drivers, ("", {}))
         if driver == DRIVER:
@@ -219,29 +223,26 @@ class _Assignment:
             return "pinned", {}
         return "", {}
 
-    def _files_on_efs(self, name: str, volume: Volume, kind: str) -> Iterator[Finding]:
-        """Report a volume that no service mounts yet, and that may take the place of one on EFS."""
+    def _unrecorded_files(self, volume: Volume, kind: str) -> Iterator[Finding]:
+        """Report a new volume that may have had files on EFS in a cluster that has left no record."""
         draft = self.draft
-        key = volume.key
+        stack = draft.application.stack
+        if any(database_of(draft.model["services"][user]) for user, _ in volume.users):
+            return
         if not draft.table.read_item(FILE_SYSTEM_ITEM, str):
             return
-        former = draft.ask(partial(former_shared_volumes, application=draft.application))
-        revisions = draft.ask(partial(read_revisions, stack=draft.application.stack))
-        is_released = bool(draft.running) and any(revision.converged for revision in revisions)
-        databases = (database_of(draft.model["services"][user]) for user, _ in volume.users)
-        is_candidate = not is_released and not any(databases)
-        # No API lists the directories of a file system, and an earlier cluster has left no other record.
-        is_unknown = is_candidate and REATTACHED in (draft.table.get(FILE_SYSTEM_ITEM) or {})
-        volumes = draft.document["volumes"].items()
-        unused = former - {own.get("name", draft.application.service(other)) for other, own in volumes}
-        if kind != "efs" and (name in former or is_unknown):
-            cause = f"volume {key} may have files on EFS, and would start empty with {kind} storage"
-            remedy = f"To use them, set `x-quorate: {{storage: efs}}` on the volume in {OVERLAY_FILE}"
-            yield self.sources.finding("files-on-efs", ("volumes", key), cause, remedy)
-        elif is_candidate and unused and name not in former:
-            cause = f"volume {key} would start empty, and the stack has left files in {min(unused)}"
-            remedy = "If you have renamed the volume, restore its name"
-            yield self.sources.finding("files-on-efs", ("volumes", key), cause, remedy)
+        if REATTACHED not in (draft.table.get(FILE_SYSTEM_ITEM) or {}):
+            return
+        with suppress(NotPermitted):
+            record = RecordStore(draft.table.session, draft.table.cluster).read(stack)
+            if record and any(entry.storage is Storage.SHARED for entry in record.data):
+                return
+        revisions = draft.ask(partial(read_revisions, stack=stack))
+        if draft.running and any(revision.converged for revision in revisions):
+            return
+        cause = f"volume {volume.key} may have files on EFS, and would start empty with {kind} storage"
+        remedy = f"To use them, set `x-quorate: {{storage: efs}}` on the volume in {OVERLAY_FILE}"
+        yield self.sources.finding("files-on-efs", ("volumes", volume.key), cause, remedy)
 
     def _use_efs(self, volume: Volume, existing: Mapping[str, str]) -> Iterator[Finding]:
         if not (address := self.draft.table.read_item(FILE_SYSTEM_ITEM, str)):

@@ -8,6 +8,7 @@ from typing import Any
 
 DELETE_LOCAL_VOLUMES = "delete-local-volumes"
 DELETE_BACKUPS = "delete-backups"
+DELETE_DATABASE = "delete-database"
 DELETE_LOGS = "delete-logs"
 DELETE_FILE_SYSTEM = "delete-file-system"
 LEAVE_DATABASE = "leave-database"
@@ -17,9 +18,9 @@ _KINDS = {
     "aws:efs/fileSystem:FileSystem": (DELETE_FILE_SYSTEM, "all shared volumes on the EFS file system"),
     LOG_GROUP: (DELETE_LOGS, "log group"),
     "aws:dynamodb/table:Table": ("delete-table", "DynamoDB table"),
-    "aws:rds/instance:Instance": ("delete-database", "all databases on the RDS instance"),
+    "aws:rds/instance:Instance": (DELETE_DATABASE, "all databases on the RDS instance"),
     # A user's program may add these.
-    "aws:rds/cluster:Cluster": ("delete-database", "all databases on the RDS cluster"),
+    "aws:rds/cluster:Cluster": (DELETE_DATABASE, "all databases on the RDS cluster"),
     "aws:ebs/volume:Volume": ("delete-disk", "EBS volume"),
     "aws:s3/bucket:Bucket": ("delete-bucket", "bucket"),
     "aws:s3/bucketV2:BucketV2": ("delete-bucket", "bucket"),

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.errors import Failed
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.managed_data import DATABASE_SNAPSHOT, FILE_SYSTEM
-from quorate.operations.lifecycle.retained import Retained, find_retained
+from quorate.operations.lifecycle.retained import DATA_RECORD, Retained, find_retained
 from quorate.operations.lifecycle.teardown import require_removed
 
 _BATCH = 1000
@@ -20,6 +20,7 @@ _DELETIONS: dict[str, tuple[str, str, str, dict[str, object]]] = {
     "backup bucket": ("s3.delete_bucket", "Bucket", "NoSuchBucket", {}),
     "repository": ("ecr.delete_repository", "repositoryName", "RepositoryNotFoundException", {"force": True}),
     "variable": ("ssm.delete_parameter", "Name", "ParameterNotFound", {}),
+    DATA_RECORD: ("ssm.delete_parameter", "Name", "ParameterNotFound", {}),
     "key": ("kms.schedule_key_deletion", "KeyId", "NotFoundException", {"PendingWindowInDays": 30}),
 }
 """By kind: the action, its argument for the ID, its error for a deleted resource, and further arguments."""

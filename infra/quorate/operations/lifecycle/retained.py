@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
+from quorate.contract.data_records import records_path
 from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME
 from quorate.contract.items import ITEM_KEY, PLAN_ITEM
 from quorate.contract.repositories import repository_path
@@ -26,6 +27,8 @@ from quorate.operations.lifecycle.managed_data import (
     retained_file_systems,
 )
 from quorate.settings import Settings
+
+DATA_RECORD = "data record"
 
 
 @dataclass(frozen=True)
@@ -72,8 +75,7 @@ def find_retained(account: Account) -> list[Retained]:
         for key in keys
         if key.name or key.id in str(used_keys)
     )
-    reason = "data that stays may need this password or key" if data_stays else ""
-    found += [Retained("variable", name, shared=reason, billed=False) for name in names]
+    found += [_parameter(account, name, data_stays=data_stays) for name in names]
     return [*found, *keys]
 
 
@@ -98,6 +100,15 @@ def find_account_wide(account: Account, settings: Settings | None) -> Iterator[R
     ):
         for name in _validation_records(account, domain):
             yield Retained("validation record", name, shared="other certificates need it", billed=False)
+
+
+def _parameter(account: Account, name: str, *, data_stays: bool) -> Retained:
+    path, _, stack = name.rpartition("/")
+    if path == records_path(account.cluster):
+        reason = "it may list data that stays" if data_stays else ""
+        return Retained(DATA_RECORD, name, stack, reason, billed=False)
+    reason = "data that stays may need this password or key" if data_stays else ""
+    return Retained("variable", name, shared=reason, billed=False)
 
 
 def _managed_data(account: Account) -> Iterator[Retained]:

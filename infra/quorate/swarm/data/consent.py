@@ -59,7 +59,10 @@ def observed(record: DataRecord, running: Sequence[Data]) -> DataRecord:
     """Add the data of the running services, except where they disagree with the record."""
     disputed = [departure.new for departure in disagreements(record, running)]
     undisputed = [entry for entry in running if entry not in disputed]
-    return replace(record, data=_updated(record, (), undisputed))
+    # An unfinished release may not yet have created the services of data that it keeps.
+    awaited = {entry.key for entry in record.pending} - {entry.key for entry in running}
+    kept = [entry for entry in record.in_use if entry.key in awaited]
+    return replace(record, data=_updated(record, (), [*undisputed, *kept]))
 
 
 def released(record: DataRecord, before: Sequence[Data], after: Sequence[Data]) -> DataRecord:
@@ -77,15 +80,16 @@ def _updated(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]
     left = [departure.old for departure in _departures(record, running, wanted)]
     servers = {entry.name for entry in left if entry.storage is Storage.CONTAINER}
     for old in record.data:
-        if old in left or old.services & servers:
+        if old in left or (not old.is_database and old.services & servers):
             entries[old.key] = replace(old, state=State.LEFT)
         elif any(_continues(old, new) for new in _arrivals(record, old, wanted)):
             del entries[old.key]
     for entry in wanted:
         if entry.is_written:
             entries[entry.key] = entry
-        elif entry.key in entries:
-            entries[entry.key] = replace(entry, state=entries[entry.key].state)
+        elif former := entries.get(entry.key):
+            absent = (user for user in former.users if user.service not in entry.services)
+            entries[entry.key] = replace(former, users=(*absent, *entry.users))
     return merged(entries.values())
 
 
@@ -138,8 +142,8 @@ def _leaves_volume(
 ) -> Departure | None:
     code = FILES_ON_EFS if old.storage is Storage.SHARED and not is_running else VOLUME_REPLACED
     kept = next((new for new in wanted if new.name == old.name), None)
-    if kept and kept.key != old.key and not _continues(old, kept):
-        return Departure(old, kept, _other_storage(code, old, kept))
+    if kept and kept in arrivals and not _continues(old, kept):
+        return Departure(old, kept, _other_storage(old, kept))
     for new in wanted:
         for user in new.users:
             if kept and user.service in kept.services:
@@ -179,7 +183,8 @@ def _other_volume(code: str, old: Data, new: Data, user: User) -> Hazard:
     return Hazard(code, user.service, cause, remedy)
 
 
-def _other_storage(code: str, old: Data, new: Data) -> Hazard:
+def _other_storage(old: Data, new: Data) -> Hazard:
+    code = FILES_ON_EFS if old.storage is Storage.SHARED else VOLUME_REPLACED
     cause = f"volume {old.name} has its data in {old.storage} storage, and would get {new.storage} storage"
     setting = "efs" if old.storage is Storage.SHARED else old.storage
     remedy = f"To keep its data, restore its driver, or set `x-quorate: {{storage: {setting}}}` on the volume"

@@ -96,6 +96,9 @@ def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(acc
         ssm.get_parameters_by_path(Path=VARIABLES, WithDecryption=True)["Parameters"][0]["Value"] == "hidden"
     )
     assert outcome(ssm.get_parameter, Name="/shop/key", WithDecryption=True) == "allowed"
+    records = "/quorate/quorate-lab/variables/_data"
+    assert outcome(ssm.put_parameter, Name=f"{records}/shop", Value="{}", Type="String") == "allowed"
+    assert outcome(ssm.get_parameters_by_path, Path=records) == "allowed"
     assert {
         outcome(ssm.get_parameters_by_path, Path="/quorate/other/variables/shop"),
         outcome(ssm.get_parameter, Name="/quorate-lab/worker-token"),

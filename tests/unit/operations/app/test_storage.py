@@ -40,7 +40,6 @@ def assign(root, users=({},), recorded="", definition=None, **fields):
     overlay = f"volumes: {{data: {{x-quorate: {{storage: {recorded}}}}}}}" if recorded else ""
     model = {"services": services, "volumes": {"data": definition or {}}}
     draft = draft_of(root, "", overlay, model=model, **fields)
-    draft.ask = lambda _: set()  # The stack has had no volumes.
     return draft, [finding.code for finding in (*translate(draft), *assign_storage(draft))]
 
 

@@ -19,6 +19,7 @@ from quorate.operations.deploy.stack_specs import driver_of, mounts_of
 from quorate.placement.filters import suits
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state import services as swarm
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.one_off import one_off_of
 from quorate.swarm.state.pins import pin_of
@@ -70,6 +71,8 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
             continue  # A switch to RDS needs its own consent.
         name = service.name
         live = context.plan.current[service.name]
+        if is_held(live):
+            continue  # Its mounts are those of an outdated backup.
         sources = {PurePosixPath(mount["Target"]): mount.get("Source") for mount in mounts_of(service.spec)}
         for mount in mounts_of(live):
             old = mount.get("Source")

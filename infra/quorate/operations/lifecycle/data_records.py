@@ -1,0 +1,96 @@
+"""Compare the stacks' records with an update, and end the entries of data that is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+
+from quorate.contract.data_records import records_path
+from quorate.operations.data.store import RecordStore
+from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.managed_data import DATABASE_SNAPSHOT, FILE_SYSTEM
+from quorate.operations.lifecycle.retained import DATA_RECORD, Retained
+from quorate.settings.schema.databases import DatabaseKeys
+from quorate.swarm.data.consent import needs_consent
+from quorate.swarm.data.record import Data, DataRecord, State, Storage
+
+Records = Mapping[str, DataRecord]
+"""By stack."""
+
+
+def read_records(account: Account) -> dict[str, DataRecord]:
+    """Raises Unknown unless all of them can be read."""
+    store = _store(account)
+    return {stack: record for stack in store.stacks() if (record := store.read(stack))}
+
+
+def write_records(account: Account, records: Records) -> None:
+    """Call this only while the cluster has no swarm, because it takes no lock. An empty record is deleted."""
+    store = _store(account)
+    for stack, record in records.items():
+        if not record.data:
+            name = f"{records_path(account.cluster)}/{stack}"
+            account.call("ssm.delete_parameter", ignore=["ParameterNotFound"], Name=name)
+        elif record != store.read(stack):
+            store.write(stack, record)
+
+
+def surviving(records: Records, retained: Collection[Retained]) -> dict[str, DataRecord]:
+    """Return the records without the data that was deleted with the cluster, or since."""
+    result = {}
+    for stack, record in records.items():
+        kept = [entry for entry in record.data if _survives(entry, retained)]
+        mounting = {service for entry in kept if not entry.is_database for service in entry.services}
+        # A container's database is in its volumes.
+        data = (entry for entry in kept if entry.storage is not Storage.CONTAINER or entry.name in mounting)
+        result[stack] = replace(record, data=tuple(data))
+    return result
+
+
+def forget_destroyed(account: Account, retained: Collection[Retained]) -> list[Retained]:
+    """Update the records of a removed cluster, and return `retained` without those that have ended."""
+    records = surviving(read_records(account), retained)
+    write_records(account, records)
+    ended = {stack for stack, record in records.items() if not record.data}
+    return [item for item in retained if item.kind != DATA_RECORD or item.name not in ended]
+
+
+def unrestored(records: Records, databases: Mapping[str, DatabaseKeys]) -> set[str]:
+    """Return the recorded instances that a new cluster with these `databases` would certainly lack."""
+    recorded = {entry.instance for record in records.values() for entry in record.in_use if entry.instance}
+    restored = {name for name, keys in databases.items() if keys.restore}
+    if restored - recorded:
+        return set()  # Only the snapshots show which database has got a new name.
+    return recorded - restored
+
+
+def left_databases(records: Records, instances: Collection[str]) -> Iterator[tuple[str, Data]]:
+    """Yield each stack and database for which going without these instances needs consent."""
+    for stack, record in records.items():
+        wanted = [entry for entry in record.in_use if not entry.instance or entry.instance not in instances]
+        for departure in needs_consent(record, record.in_use, wanted):
+            yield stack, departure.old
+
+
+def leaving(record: DataRecord, left: Data) -> DataRecord:
+    data = (replace(entry, state=State.LEFT) if entry.key == left.key else entry for entry in record.data)
+    return replace(record, data=tuple(data))
+
+
+def _survives(entry: Data, retained: Collection[Retained]) -> bool:
+    """A resource with the ID `*` could not be listed, and so may exist."""
+    match entry.storage:
+        case Storage.RDS:
+            snapshots = (item for item in retained if item.kind == DATABASE_SNAPSHOT)
+            return any(item.id == "*" or item.name == entry.instance for item in snapshots)
+        case Storage.DURABLE:
+            names = {item.name for item in retained if item.kind in ("volume", "snapshot")}
+            return bool(names) if "{{" in entry.name else entry.name in names
+        case Storage.SHARED:
+            return any(item.kind == FILE_SYSTEM for item in retained)
+        case _:
+            return entry.storage is Storage.CONTAINER
+
+
+def _store(account: Account) -> RecordStore:
+    return RecordStore(account.table.session, account.cluster)

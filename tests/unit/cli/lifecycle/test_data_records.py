@@ -1,0 +1,74 @@
+"""A stack's record lasts as long as its data, and `up` does not leave that data without consent."""
+
+import json
+from pathlib import Path
+
+import boto3
+import pytest
+
+from quorate.cli.lifecycle import down, provision, up
+from quorate.contract.databases import instance_identifier
+from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.errors import Failed
+from quorate.operations.data.store import RecordStore
+from quorate.swarm.data.record import Data, DataRecord, State, Storage, database
+from quorate_lab.cloud import Fault
+
+from .account_resources import CLUSTER, publish, resource
+
+UPLOADS = Data(Storage.SHARED, "shop_uploads")
+LOCAL = Data(Storage.PINNED, "shop_cache")
+ON_RDS = DataRecord((database("shop_db", "main/db-1/digest"),))
+
+
+@pytest.fixture
+def store(operator):
+    return RecordStore(boto3.Session(region_name="us-east-1"), CLUSTER)
+
+
+def test_down_keeps_the_files_and_their_record_until_delete_data(operator, store, capsys):
+    efs = operator.client("efs")
+    efs.create_file_system(CreationToken=f"{CLUSTER}-efs", Tags=[{"Key": TAG_DATA_OF, "Value": CLUSTER}])
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    store.write("shop", DataRecord((LOCAL, UPLOADS)))
+    store.write("scratch", DataRecord((LOCAL,)))
+
+    down.run(["--yes", "--json"])
+
+    left = json.loads(capsys.readouterr().out)["left"]
+    assert [item["kind"] for item in left if not item["shared"]] == ["file system", "data record"]
+    assert efs.describe_file_systems()["FileSystems"]
+    assert store.stacks() == ["shop"] and store.read("shop").data == (UPLOADS,)
+
+    down.run(["--yes", "--delete-data"])
+
+    assert not store.stacks()
+
+
+def test_up_knows_of_a_database_whose_snapshots_it_may_not_list(operator, store, monkeypatch):
+    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    publish(operator)
+    store.write("shop", ON_RDS)
+    operator.cloud.faults.add(Fault("error", "rds:*", code="AccessDenied", message="no", status=403))
+
+    with pytest.raises(Failed, match="stack shop has its data in database main"):
+        up.run(["--yes"])
+    assert store.read("shop") == ON_RDS and not operator.pulumi_calls()
+
+    up.run(["--yes", "--allow=leave-database"])
+    assert [entry.state for entry in store.read("shop").data] == [State.LEFT]
+
+
+def test_up_names_the_stack_whose_database_it_would_delete(operator, store, capsys):
+    publish(operator)
+    store.write("shop", ON_RDS)
+    instance = resource("aws:rds/instance:Instance", "main")
+    instance["inputs"] = {"identifier": instance_identifier(CLUSTER, "main")}
+    operator.set_state(instance, operator.create_table(CLUSTER), cluster=CLUSTER, region="us-east-1")
+    step = {"op": "delete", "urn": instance["urn"], "oldState": instance}
+    Path("preview.json").write_text(json.dumps({"steps": [step]}))
+
+    with pytest.raises(Failed, match="--allow delete-database"):
+        up.run(["--yes"])
+
+    assert "stack shop still has its data in database main" in capsys.readouterr().out
