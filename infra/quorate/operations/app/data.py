@@ -192,7 +192,7 @@ class StackData:
 
 
 def _with_restored_instances(record: DataRecord, instances: Sequence[ManagedDatabase]) -> DataRecord:
-    """Follow each database into a recreated cluster, which `quorate up` starts only from its last snapshot."""
+    """Follow each database into a recreated cluster, which `up` starts only from its last snapshot."""
     existing = {instance.resource_id for instance in instances}
     names = {entry.instance for entry in record.data}
     restored = [instance for instance in instances if instance.restored]

@@ -42,9 +42,9 @@ class Unreadable(Unknown):
 class RecordStore:
     """A cluster's records. All methods raise NotPermitted, or Unknown if an AWS call fails otherwise."""
 
-    def __init__(self, session: Session, cluster: str) -> None:
+    def __init__(self, session: Session, cluster: str, region: str | None = None) -> None:
         self._path = records_path(cluster)
-        self._ssm = session.client("ssm", config=CALLS.merge(_MORE_RETRIES))
+        self._ssm = session.client("ssm", region_name=region, config=CALLS.merge(_MORE_RETRIES))
 
     def stacks(self) -> list[str]:
         """Return the stacks that have a record."""
