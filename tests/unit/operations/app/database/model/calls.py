@@ -1,0 +1,71 @@
+"""Interrupt a command at any of its calls to Docker or AWS."""
+
+import threading
+from dataclasses import dataclass
+
+import requests
+from botocore.exceptions import EndpointConnectionError
+
+from quorate.operations.cluster import request_table
+
+from ......memory_swarm.interruptions import run_until
+
+
+@dataclass
+class Interruption:
+    """Ends a command after a number of writes and further calls. `call` then names the last one."""
+
+    ending: str
+    writes: int
+    further_calls: int
+    call: str = ""
+
+    def run(self, shop, arguments):
+        """Return the command's result, or None if it was killed."""
+        caller = threading.current_thread()
+
+        def count(method, path):
+            if self.call or threading.current_thread() is not caller:
+                return
+            if not self.writes:
+                self.further_calls -= 1
+            elif method != "GET":
+                self.writes -= 1
+            if not self.writes and self.further_calls <= 0:
+                self.call = f"{method} {path}"
+
+        shop.after_call.append(count)
+        try:
+            return run_until(shop, lambda: self.call, self.ending, *arguments)
+        finally:
+            shop.after_call.remove(count)
+
+
+def report_aws_calls(shop, patch):
+    """Run the cluster's `before_call` and `after_call` for AWS too."""
+
+    def notify(hooks, operation):
+        method = "GET" if operation.lower().startswith(("get", "describe")) else "POST"
+        try:
+            for hook in list(hooks):
+                hook(method, f"aws:{operation}")
+        except requests.ConnectionError:
+            raise EndpointConnectionError(endpoint_url="https://aws.test") from None
+
+    def wrap(client, operation):
+        original = getattr(client, operation)
+
+        def call(*arguments, **options):
+            notify(shop.before_call, operation)
+            response = original(*arguments, **options)
+            notify(shop.after_call, operation)
+            return response
+
+        patch.setattr(client, operation, call)
+
+    shop.ssm.meta.events.register("before-call", lambda model, **_: notify(shop.before_call, model.name))
+    shop.ssm.meta.events.register("after-call", lambda model, **_: notify(shop.after_call, model.name))
+    wrap(shop.table.session.client("secretsmanager"), "get_secret_value")
+    wrap(shop.table.session.client("sts"), "get_caller_identity")
+    for operation in ("get_item", "get_items", "put_item"):
+        wrap(request_table._OperatorCalls(), operation)

@@ -1,0 +1,63 @@
+"""A seeded model: no sequence of commands locks an application out of its data, or gives it other data.
+
+The commands and PostgreSQL are real. `team` has the actions, and `terminal` the rules for every command.
+A failure prints its story. To repeat it, pass the test's ID to pytest.
+"""
+
+from random import Random
+
+import pytest
+
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
+
+from .calls import report_aws_calls
+from .markers import Markers
+from .team import Team
+from .terminal import Terminal
+
+pytestmark = pytest.mark.slow
+
+ACTIONS = (
+    Team.rotate_master_password,
+    Team.change_password,
+    Team.fail_with_new_password,
+    Team.forget_a_password,
+    Team.rename_relay,
+    Team.rename_server_and_volume,
+    Team.switch,
+    Team.roll_back,
+    Team.remove,
+)
+FURTHER_ACTIONS = (Team.alter_role, Team.rename_user, Team.rename_database, Team.switch, Team.roll_back)
+
+
+@pytest.fixture
+def play(shop, rds, tmp_path_factory, monkeypatch):
+    shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
+    report_aws_calls(shop, monkeypatch)
+    markers = Markers(shop, rds, tmp_path_factory.mktemp("efs"))
+
+    def run(random, actions):
+        terminal = Terminal(shop, markers, random)
+        team = Team(shop, rds, markers, terminal, random)
+        try:
+            for action in (Team.release, *actions):
+                action(team)
+        finally:
+            print(terminal.story())
+
+    return run
+
+
+def test_the_application_keeps_its_data_through_each_common_action(play):
+    random = Random(0)
+
+    play(random, random.sample(ACTIONS, len(ACTIONS)))
+
+
+@pytest.mark.part("databases")
+@pytest.mark.parametrize("seed", range(1, 41))
+def test_the_application_keeps_its_data_through_any_actions(play, seed):
+    random = Random(seed)
+
+    play(random, random.choices(ACTIONS + FURTHER_ACTIONS, k=5))
