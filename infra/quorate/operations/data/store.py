@@ -84,7 +84,9 @@ def decode(text: str, parameter: str) -> DataRecord:
     """Raises Unreadable."""
     try:
         raw = parse_object(text)
-        schema = convert(raw.get("schema"), int)
+        schema = raw.get("schema")
+        if not isinstance(schema, int):
+            raise ValueError("`schema` is not a number")
         if schema != SCHEMA:
             raise Unreadable(
                 f"the data record {parameter} has schema {schema}, expected {SCHEMA}. Upgrade Quorate"
