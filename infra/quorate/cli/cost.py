@@ -15,15 +15,17 @@ if TYPE_CHECKING:
 def cost_document(settings: Settings) -> dict[str, Any]:
     from quorate.layout.cost import LIST_PRICES
     from quorate.operations.init.estimate import EXCLUDED, EXCLUDED_WITH_DOMAIN, estimate
+    from quorate.operations.init.storage_cost import storage_exclusions
 
     items = estimate(settings)
+    excluded = EXCLUDED_WITH_DOMAIN if settings.ingress else EXCLUDED
     return {
         "monthly": round(sum(item.monthly for item in items), 2),
         "currency": LIST_PRICES.currency,
         "price_region": LIST_PRICES.region,
         "price_date": LIST_PRICES.date,
         "items": [asdict(item) for item in items],
-        "excluded": EXCLUDED_WITH_DOMAIN if settings.ingress else EXCLUDED,
+        "excluded": (*storage_exclusions(settings), *excluded),
     }
 
 

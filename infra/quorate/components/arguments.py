@@ -185,6 +185,7 @@ class DatabaseArgs(TypedDict, total=False):
     multi_az: bool
     parameters: Mapping[str, str]
     restore: RestoreArgs
+    maintenance_window: str
 
 
 class ClusterArgs(TypedDict, total=False):

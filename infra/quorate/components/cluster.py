@@ -298,6 +298,7 @@ class Cluster(pulumi.ComponentResource):
                 naming.logical("databases"),
                 settings=settings,
                 origins=deployed.databases.origins,
+                deployed=deployed.databases,
                 network=ids,
                 nodes=firewall.nodes,
                 naming=naming,

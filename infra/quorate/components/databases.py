@@ -21,8 +21,10 @@ from quorate.contract.databases import (
 )
 from quorate.errors import Failed
 from quorate.settings import Settings
-from quorate.settings.changes.databases import BACKUP_DAYS
-from quorate.settings.database_alarms import DATABASE_ALARMS
+from quorate.settings.changes.database_inheritance import inheritance_tags, with_inherited
+from quorate.settings.changes.databases import BACKUP_DAYS, DeployedDatabases
+from quorate.settings.database_alarms import database_alarms
+from quorate.settings.schema.database_times import backup_window, in_utc
 from quorate.settings.schema.databases import DatabaseKeys, RestoreKeys
 
 _PORT = ServicePort("databases", POSTGRES_PORT, "PostgreSQL", "the databases", "RDS instances")
@@ -38,6 +40,11 @@ _DEAD_CLIENT_TIMEOUTS = {
     "client_connection_check_interval": "2000",
 }
 """These dynamic parameters release the locks of a lost node's sessions."""
+_TIMEOUTS = pulumi.CustomTimeouts(create="8h", update="8h", delete="8h")
+"""A restore or a final snapshot can take hours. A restore that times out has no master password."""
+_STRIPED_GIB = 400
+_STRIPED_IOPS = 12_000
+"""The least that gp3 has from _STRIPED_GIB. When storage grows, the provider would send the old value."""
 
 
 class Databases(pulumi.ComponentResource):
@@ -55,12 +62,15 @@ class Databases(pulumi.ComponentResource):
         network: NetworkIds,
         nodes: ec2.SecurityGroup,
         naming: Naming,
+        deployed: DeployedDatabases | None = None,
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("quorate:components:Databases", name, None, opts)
         self._name = name
         self._naming = naming
         self._is_protected = settings.protect
+        self._deployed = deployed or DeployedDatabases()
+        self._keys = with_inherited(settings, self._deployed.inherited).databases
         self._group = open_to_nodes(self, name, _PORT, nodes=nodes, network=network, naming=naming)
         self._subnets = rds.SubnetGroup(
             name,
@@ -72,7 +82,7 @@ class Databases(pulumi.ComponentResource):
         )
         self.exports = {}
         records = []
-        for database, keys in sorted(settings.databases.items()):
+        for database, keys in sorted(self._keys.items()):
             instance = self._instance(database, keys)
             origin = origins.get(database, str(keys.restore or ""))
             records.append(_record(database, keys, instance, restored=bool(origin)))
@@ -82,6 +92,8 @@ class Databases(pulumi.ComponentResource):
                 "restoredFrom": origin,
                 "protected": settings.protect,
             }
+            if inherited := self._deployed.inherited.get(database):
+                self.exports[database]["inherited"] = inherited
         self.document = pulumi.Output.all(*records).apply(
             lambda known: ManagedDatabases(tuple(known)).to_json()
         )
@@ -89,7 +101,7 @@ class Databases(pulumi.ComponentResource):
 
     def declare_alarms(self, parent: pulumi.Resource, topic: pulumi.Input[str]) -> None:
         for database, exports in self.exports.items():
-            for alarm in DATABASE_ALARMS:
+            for alarm in database_alarms(self._keys[database]):
                 full = f"{self._naming.cluster}-database-{database}-{alarm.name}"
                 cloudwatch.MetricAlarm(
                     f"{self._name}-{database}-{alarm.name}",
@@ -123,6 +135,13 @@ class Databases(pulumi.ComponentResource):
             tags=self._naming.tags(identifier),
             opts=child(self),
         )
+        existing = self._deployed.instances.get(database)
+        stored = existing or self._deployed.sources.get(database)
+        size = max(keys.size, stored.gib if stored else 0)
+        ignored = list(_SET_AT_CREATION)
+        if existing and size == existing.gib:
+            # The provider compares with Pulumi's state, which does not know that RDS has added storage.
+            ignored += ["allocatedStorage", "iops"]
         return rds.Instance(
             f"{self._name}-{database}",
             identifier=identifier,
@@ -134,7 +153,8 @@ class Databases(pulumi.ComponentResource):
             multi_az=keys.multi_az,
             storage_type="gp3",
             storage_encrypted=True,
-            allocated_storage=keys.size,
+            allocated_storage=size,
+            iops=max(existing.iops, _STRIPED_IOPS) if existing and size >= _STRIPED_GIB else None,
             max_allocated_storage=keys.max_size,
             db_subnet_group_name=self._subnets.name,
             vpc_security_group_ids=[self._group.id],
@@ -143,14 +163,16 @@ class Databases(pulumi.ComponentResource):
             parameter_group_name=parameters.name,
             manage_master_user_password=True,
             backup_retention_period=BACKUP_DAYS,
+            maintenance_window=keys.maintenance_window or None,
+            backup_window=backup_window(keys.maintenance_window) if keys.maintenance_window else None,
             copy_tags_to_snapshot=True,
             deletion_protection=self._is_protected,
             # An earlier instance of this name may have left its own final snapshot.
             final_snapshot_identifier=f"{identifier}-final-{secrets.token_hex(4)}",
             apply_immediately=True,
-            tags=self._naming.tags(identifier),
+            tags={**self._naming.tags(identifier), **inheritance_tags(keys)},
             opts=pulumi.ResourceOptions(
-                parent=self, protect=self._is_protected, ignore_changes=_SET_AT_CREATION
+                parent=self, protect=self._is_protected, ignore_changes=ignored, custom_timeouts=_TIMEOUTS
             ),
             **self._source(keys.restore),
         )
@@ -161,7 +183,9 @@ class Databases(pulumi.ComponentResource):
         if restore.snapshot:
             return {"snapshot_identifier": restore.snapshot}
         source = instance_identifier(self._naming.cluster, restore.source)
-        time = {"restore_time": restore.time} if restore.time else {"use_latest_restorable_time": True}
+        time = (
+            {"restore_time": in_utc(restore.time)} if restore.time else {"use_latest_restorable_time": True}
+        )
         return {"restore_to_point_in_time": {"source_db_instance_identifier": source, **time}}
 
 

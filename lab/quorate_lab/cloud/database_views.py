@@ -42,6 +42,8 @@ class InstanceView:
     parameters: Mapping[str, str]
     interfaces: tuple[Interface, ...]
     origin: Origin | None
+    immediate: Mapping[str, str] = field(default_factory=dict)
+    """The parameters that apply without a reboot."""
 
 
 def postgres_programs() -> Path | None:

@@ -7,6 +7,7 @@ servers.
 from __future__ import annotations
 
 import json
+import re
 import secrets
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -26,6 +27,8 @@ _INHERITED = (
     *("storage_type", "storage_encrypted", "backup_retention_period"),
 )
 """A restored instance has neither its source's groups, nor its standby, nor its managed password."""
+_OFFERED_CLASS = re.compile(r"db\.(t(3|4g)\.(micro|small|medium)|(t3|t4g|[mr][5-8][gi]?d?)\.(\d*x)?large)")
+_STATIC_PARAMETERS = ("max_connections", "shared_buffers", "shared_preload_libraries")
 _LOG_PORTION = 1 << 20
 
 
@@ -81,6 +84,12 @@ class DatabaseBackend(models.RDSBackend):
         instance.forces_failover = False
         return instance
 
+    def offers(self, instance_class: str) -> list[dict[str, Any]]:
+        if not _OFFERED_CLASS.fullmatch(instance_class):
+            return []
+        offer = {"DBInstanceClass": instance_class, "StorageType": "gp3", "MultiAZCapable": True}
+        return [{"Engine": "postgres", "EngineVersion": f"{major}.4", **offer} for major in VERSIONS]
+
     def modify_db_instance(self, db_instance_identifier: str, db_kwargs: dict[str, Any]) -> Any:
         (instance,) = self.describe_db_instances(db_instance_identifier)
         changes = {**db_kwargs}
@@ -89,6 +98,8 @@ class DatabaseBackend(models.RDSBackend):
         if size != present and size * 10 < present * 11:
             raise InvalidParameterCombination("The storage size must increase by at least 10%")
         _check_storage(size, changes.get("max_allocated_storage"))
+        if "iops" in changes and (size < 400 or changes["iops"] < 12_000):
+            raise InvalidParameterCombination("gp3 accepts Iops only from 400 GiB, and at least 12000")
         if not instance.engine_version.startswith(changes.pop("engine_version", "")):
             raise InvalidParameterCombination("the lab does not upgrade an instance")
         if instance.manage_master_user_password and changes.get("manage_master_user_password"):
@@ -160,6 +171,9 @@ class DatabaseBackend(models.RDSBackend):
     ) -> Any:
         if len(db_parameter_group_parameters) > 20:
             raise InvalidParameterValue("At most 20 parameters can be modified in one request")
+        for entry in db_parameter_group_parameters:
+            if entry["ParameterName"] in _STATIC_PARAMETERS and entry.get("ApplyMethod") == "immediate":
+                raise InvalidParameterCombination("cannot use immediate apply method for static parameter")
         parameters = [{**entry, "Source": "user"} for entry in db_parameter_group_parameters]
         return super().modify_db_parameter_group(db_parameter_group_name, parameters)
 
@@ -192,6 +206,11 @@ def _reset_parameters(api: Any) -> ActionResult:
     for parameter in api.params.get("Parameters", ()):
         group.parameters.pop(parameter["ParameterName"], None)
     return ActionResult({"DBParameterGroupName": group.name})
+
+
+def _describe_offers(api: Any) -> ActionResult:
+    offers = api.backend.offers(api.params.get("DBInstanceClass", "db.t4g.micro"))
+    return ActionResult({"OrderableDBInstanceOptions": offers if api.params["Engine"] == "postgres" else []})
 
 
 def _reboot(api: Any) -> ActionResult:
@@ -238,6 +257,7 @@ def install() -> None:
     models.MasterUserSecret = _MasterSecret  # type: ignore[misc]
     models.rds_backends.backend = DatabaseBackend
     RDSResponse.reset_db_parameter_group = _reset_parameters  # type: ignore[attr-defined]
+    RDSResponse.describe_orderable_db_instance_options = _describe_offers  # type: ignore[method-assign,assignment]
     RDSResponse.reboot_db_instance = _reboot  # type: ignore[method-assign,assignment]
     RDSResponse.download_db_log_file_portion = _download_log  # type: ignore[attr-defined]
     RDSResponse.describe_db_log_files = _describe_logs  # type: ignore[method-assign,assignment]

@@ -78,6 +78,11 @@ class StorageAccess:
             master_user=instance.master_username,
             password=password,
             parameters={name: entry["ParameterValue"] for name, entry in group.parameters.items()},
+            immediate={
+                name: entry["ParameterValue"]
+                for name, entry in group.parameters.items()
+                if entry.get("ApplyMethod") == "immediate"
+            },
             interfaces=tuple(self._interface(instance, subnet) for subnet in subnets),
             origin=instance.origin,
         )

@@ -74,6 +74,10 @@ class Instance:
             self._lost_at = None
             self._wait_for_standbys("standby" if self.standby else "")
             return  # Let DNS change before a new standby is built.
+        if view.immediate.items() - self._parameters.items():
+            self._parameters = {**self._parameters, **view.immediate}
+            for member in filter(None, (self.primary, self.standby)):
+                member.server.reload(view.immediate)
         if view.password != self._password:
             self.primary.server.sql(f"ALTER ROLE \"{view.master_user}\" PASSWORD '{view.password}'")
             self._password = view.password

@@ -70,6 +70,7 @@ class Server:
         self._folder = folder
         self.data = data
         self._netns = netns
+        self._settings: Mapping[str, str] = {}
         self._process: subprocess.Popen[str] | None = None
 
     @property
@@ -113,6 +114,10 @@ class Server:
             "dynamic_shared_memory_type": "mmap",
             "fsync": "off",
             "ssl": "on",
+            "timezone": "UTC",
+            "default_text_search_config": "pg_catalog.english",
+            "min_wal_size": "5MB",
+            "max_wal_size": "64MB",
             "unix_socket_directories": str(self.data),
             "listen_addresses": "*" if self._netns else "",
             **parameters,
@@ -120,9 +125,20 @@ class Server:
         prefix = ["unshare", "--ipc", "--pid", "--fork", "--kill-child"]
         if self._netns:
             prefix = ["nsenter", f"--net={namespaces.RUN_NETNS / self._netns}", *prefix]
-        options = [f"--{name}={value}" for name, value in settings.items()]
-        self._process = self._folder.start(["postgres", "-D", self.data, *options], prefix)
+        self._configure(settings)
+        self._process = self._folder.start(["postgres", "-D", self.data], prefix)
         self.wait_for("true")
+
+    def reload(self, parameters: Mapping[str, str]) -> None:
+        """Apply dynamic parameters, also to open sessions."""
+        self._configure({**self._settings, **parameters})
+        self.sql("SELECT pg_reload_conf()")
+
+    def _configure(self, settings: Mapping[str, str]) -> None:
+        self._settings = settings
+        escapes = str.maketrans({"\\": "\\\\", "'": "''", "\n": "\\n"})
+        lines = [f"{name} = '{value.translate(escapes)}'" for name, value in settings.items()]
+        (self.data / "postgresql.conf").write_text("\n".join(lines))
 
     def kill(self) -> None:
         if self._process and self.is_running:

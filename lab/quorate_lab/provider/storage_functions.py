@@ -23,7 +23,16 @@ def _instance(aws: AwsClients, arguments: Values) -> Values:
     if response is None:
         raise AwsRefused("reading RDS DB Instance", "Query", "no matching RDS DB Instance found")
     (found,) = response["DBInstances"]
-    return {"id": name, **pick(found, engineVersion="EngineVersion", allocatedStorage="AllocatedStorage")}
+    return {
+        "id": name,
+        **pick(
+            found,
+            engineVersion="EngineVersion",
+            allocatedStorage="AllocatedStorage",
+            dbInstanceClass="DBInstanceClass",
+            iops="Iops",
+        ),
+    }
 
 
 def _snapshot(aws: AwsClients, arguments: Values) -> Values:
@@ -39,7 +48,9 @@ def _snapshot(aws: AwsClients, arguments: Values) -> Values:
         originalSnapshotCreateTime="OriginalSnapshotCreateTime",
     )
     return {name: f"{time:%Y-%m-%dT%H:%M:%SZ}" for name, time in times.items()} | pick(
-        latest,
+        latest | {"Tags": tag_map(latest.get("TagList", []))},
+        tags="Tags",
+        dbInstanceIdentifier="DBInstanceIdentifier",
         id="DBSnapshotIdentifier",
         dbSnapshotIdentifier="DBSnapshotIdentifier",
         engineVersion="EngineVersion",

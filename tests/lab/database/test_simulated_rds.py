@@ -61,8 +61,22 @@ def test_an_instance_fails_over_and_is_restored_to_a_time_and_from_its_final_sna
             "AllocatedStorage": 20,
             "MultiAZ": True,
         }
-        rds.create_db_instance(DBInstanceIdentifier="first", MasterUsername="master", **options, **shared)
+        own = {"DBParameterGroupName": "own"}
+        rds.create_db_parameter_group(**own, DBParameterGroupFamily="postgres18", Description="-")
+        rds.create_db_instance(
+            DBInstanceIdentifier="first", MasterUsername="master", **own, **options, **shared
+        )
         assert sql("first", "CREATE TABLE t AS SELECT 1 AS n") == ""
+        changes = [
+            {"ParameterName": name, "ParameterValue": "50", "ApplyMethod": method}
+            for name, method in (
+                ("tcp_keepalives_idle", "immediate"),
+                ("join_collapse_limit", "pending-reboot"),
+            )
+        ]
+        rds.modify_db_parameter_group(**own, Parameters=changes)
+        eventually(lambda: sql("first", "SHOW tcp_keepalives_idle") == "50")
+        assert sql("first", "SHOW join_collapse_limit") == "8"
         assert "no encryption" in sql("first", "TABLE t", "disable")
         with pytest.raises(ClientError, match="InvalidDBSubnetGroupState"):
             rds.delete_db_subnet_group(DBSubnetGroupName="default")
@@ -71,6 +85,7 @@ def test_an_instance_fails_over_and_is_restored_to_a_time_and_from_its_final_sna
         rds.reboot_db_instance(DBInstanceIdentifier="first", ForceFailover=True)
         assert sql("first", "UPDATE t SET n = n + 1 RETURNING n") == "2"
         assert describe("first")["AvailabilityZone"] == standby
+        assert sql("first", "SHOW tcp_keepalives_idle") == "50"
         logs = DatabaseLogs(
             SimpleNamespace(session=SimpleNamespace(client=lambda *_, **__: rds)), "db", pytest.fail, "first"
         )

@@ -19,6 +19,11 @@ from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import Missing, check_aws
 from quorate.cli.lifecycle.program import ProgramUpdate, update_steps
+from quorate.cli.lifecycle.provision_databases import (
+    check_offers,
+    explain_capacity_errors,
+    service_role_steps,
+)
 from quorate.cli.output import print_event
 from quorate.cli.terminal import BOLD, is_interactive, paint
 from quorate.errors import Failed, Unknown
@@ -31,9 +36,10 @@ from quorate.operations.init.repository import git_root
 from quorate.operations.lifecycle import teardown
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.node_images import follow_published, image_warnings
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack
+from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.operations.waiting import polls
 from quorate.project import Project, Stack
+from quorate.settings.changes.database_inheritance import expected_settings
 
 
 def provision(
@@ -45,23 +51,26 @@ def provision(
         account = common.open_account(stack)
         state = pulumi.state()
         account.require_managed_by(state)
+        settings = common.settings_of(stack, skip_encrypted=True)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         program = ProgramUpdate(missing.vendored, missing.packages)
         steps = [
             *update_steps(program, project.root, pulumi),
             *certificates.requests(),
             *_preparations(missing, stack, account, pulumi),
+            *service_role_steps(account, settings),
             *_workflow_steps(project, account),
             *certificates.waits(),
         ]
         if not state.exists:
             steps.insert(0, (f"create stack {stack.name}", partial(pulumi.run, "stack", "init")))
         review = Review(arguments, warnings=image_warnings(stack, ImageRegion.of(account.region)))
+        review.warnings += check_offers(account, settings)
         if not state.outputs and not account.has_table():
-            review.add_retained(account, common.settings_of(stack, skip_encrypted=True))
+            review.add_retained(account, settings)
         elif databases := state.outputs.get("databases"):
             # An interrupted `down` deletes instances, and leaves the outputs.
-            review.require_restores(account, common.settings_of(stack, skip_encrypted=True), databases)
+            review.require_restores(account, settings, databases)
         if state.resources and (
             missing.images or program.precedes_preview(project.root) or certificates.missing
         ):
@@ -82,7 +91,7 @@ def provision(
         print(f"Cluster {stack.cluster}: account {account.id}, region {account.region}")
         print(f"Pulumi state: {pulumi.backend()}")
         common.print_list("Steps:", (name for name, _ in steps))
-        cost = _print_cost(stack, account.region) if steps else None
+        cost = _print_cost(stack, state, account.region) if steps else None
         review.show()
         if not steps:
             print("The cluster's resources are up to date in Pulumi's state.")
@@ -194,12 +203,14 @@ def _update(stack: Stack, account: Account, pulumi: PulumiStack, outdated: Revie
     pulumi.adopt_pending()
     if outdated and pulumi.state().resources:
         outdated.revise(account, pulumi.preview())
-    pulumi.apply("up")
+    with explain_capacity_errors(account, common.settings_of(stack, skip_encrypted=True)):
+        pulumi.apply("up")
 
 
-def _print_cost(stack: Stack, region: str) -> common.Result | None:
+def _print_cost(stack: Stack, state: StackState, region: str) -> common.Result | None:
     with suppress(KeyError):  # The price list has only common instance types.
         if settings := common.settings_of(stack):
+            settings = expected_settings(settings, state.outputs.get("databases", {}))
             print(*cost_lines(cost := cost_document(settings), region), sep="\n")
             return cost
     print("Monthly cost: unknown, because Quorate has no prices for this configuration.")

@@ -76,6 +76,7 @@ def run(argv: Sequence[str]) -> int:
 def _up(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
     from quorate.cli.lifecycle.external_dns import show_site_records
     from quorate.cli.lifecycle.provision import provision, wait_for_nodes
+    from quorate.cli.lifecycle.provision_databases import database_warnings
     from quorate.cli.lifecycle.provision_lab import provision_lab
 
     deploys = not arguments.no_deploy and _has_application(stack)
@@ -93,6 +94,9 @@ def _up(arguments: argparse.Namespace, project: Project, stack: Stack) -> common
     with live_steps("wait for the nodes", as_json=arguments.json):
         wait_for_nodes(account.table, arguments.timeout)
     print(paint(f"Cluster {stack.cluster} is ready.", GREEN, sys.stdout))
+    for warning in database_warnings(account.table):
+        common.say(f"warning: {warning}")
+        result["warnings"].append(warning)
     result["deployment"] = _deploy(arguments, account.table) if deploys else None
     _warn_of_unheard_alarms(account.table)
     records = show_site_records(stack, account)

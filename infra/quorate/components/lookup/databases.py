@@ -3,14 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 from datetime import UTC, datetime
 
 import pulumi
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.components.lookup.records import stack_records
-from quorate.contract.databases import instance_identifier
+from quorate.contract.databases import database_name, instance_identifier
 from quorate.settings import Settings
+from quorate.settings.changes.database_inheritance import (
+    inheritance_warnings,
+    plan_inheritance,
+    recorded_inheritance,
+    with_inherited,
+)
 from quorate.settings.changes.databases import (
     DeployedDatabases,
     StoredDatabase,
@@ -23,9 +30,11 @@ from quorate.settings.problems import SettingsRefused
 def guard_databases(settings: Settings, zones: Collection[str], namespace: str) -> DeployedDatabases:
     """Raises SettingsRefused, or Unknown if RDS does not respond. Without databases, RDS is not called."""
     deployed = wait_for_responses(_read(settings))
+    deployed = replace(deployed, inherited=plan_inheritance(settings, deployed))
+    settings = with_inherited(settings, deployed.inherited)
     if problems := list(database_change_problems(settings, deployed, zones, datetime.now(UTC))):
         raise SettingsRefused(namespace, problems)
-    for line in ignored_restores(settings, deployed):
+    for line in (*ignored_restores(settings, deployed), *inheritance_warnings(settings, deployed)):
         pulumi.log.warn(line)
     return deployed
 
@@ -37,38 +46,49 @@ async def _read(settings: Settings) -> DeployedDatabases:
     last_snapshots = {}
     sources = {}
     for name, identifier in identifiers.items():
-        if instance := await _instance(identifier):
+        if instance := await _instance(name, identifier):
             instances[name] = instance
-        elif snapshot := await _snapshot(dbInstanceIdentifier=identifier, snapshotType="manual"):
+        elif snapshot := await _snapshot(
+            settings.cluster, dbInstanceIdentifier=identifier, snapshotType="manual"
+        ):
             last_snapshots[name] = snapshot
+    completed = {name: entry for name, entry in recorded.items() if name in instances}
     for name, keys in settings.databases.items():
-        if keys.restore is None or name in instances:
+        if keys.restore is None or name in completed:
             continue
         if keys.restore.source in instances:
             sources[name] = instances[keys.restore.source]
         elif keys.restore.snapshot and (
-            snapshot := await _snapshot(dbSnapshotIdentifier=keys.restore.snapshot)
+            snapshot := await _snapshot(settings.cluster, dbSnapshotIdentifier=keys.restore.snapshot)
         ):
             sources[name] = snapshot
     return DeployedDatabases(
         instances,
         last_snapshots,
         sources,
-        origins={name: entry["restoredFrom"] for name, entry in recorded.items() if name in instances},
+        origins={name: entry["restoredFrom"] for name, entry in completed.items()},
+        inherited=recorded_inheritance(completed),
         protected=[name for name, entry in recorded.items() if entry["protected"]],
     )
 
 
-async def _instance(identifier: str) -> StoredDatabase | None:
+async def _instance(name: str, identifier: str) -> StoredDatabase | None:
     found = await require_answer(
         f"the RDS instance {identifier}", "aws:rds/getInstance:getInstance", dbInstanceIdentifier=identifier
     )
     if not found:
         return None
-    return StoredDatabase(identifier, _major(found["engineVersion"]), int(found["allocatedStorage"]))
+    return StoredDatabase(
+        identifier,
+        _major(found["engineVersion"]),
+        int(found["allocatedStorage"]),
+        database=name,
+        instance_class=found["dbInstanceClass"],
+        iops=int(found.get("iops") or 0),
+    )
 
 
-async def _snapshot(**query: str) -> StoredDatabase | None:
+async def _snapshot(cluster: str, **query: str) -> StoredDatabase | None:
     found = await require_answer(
         "the RDS snapshots", "aws:rds/getSnapshot:getSnapshot", mostRecent=True, **query
     )
@@ -77,7 +97,15 @@ async def _snapshot(**query: str) -> StoredDatabase | None:
     version = _major(found["engineVersion"])
     gib = int(found["allocatedStorage"])
     is_copy = found.get("originalSnapshotCreateTime") not in (None, "", found.get("snapshotCreateTime"))
-    return StoredDatabase(found["dbSnapshotIdentifier"], version, gib, found["encrypted"], is_copy)
+    return StoredDatabase(
+        found["dbSnapshotIdentifier"],
+        version,
+        gib,
+        found["encrypted"],
+        is_copy,
+        database=database_name(cluster, found.get("dbInstanceIdentifier") or ""),
+        tags=found.get("tags") or {},
+    )
 
 
 def _major(version: str) -> int:

@@ -140,7 +140,7 @@ def check_arguments(
         actual = region or _read_region()
         inputs = InputResolver(actual, namespace)
         # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
-        given = settings.model_dump(warnings=False) if settings else {}
+        given = _as_arguments(settings) if settings else {}
         settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
         deployed = _guard(settings, actual, namespace)
         if region is None or (settings.network is not None and vpc is None):
@@ -156,6 +156,12 @@ def check_arguments(
             region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
         settings = resolve_hosted_zones(settings, namespace)
         return CheckedSettings(settings, region, vpc, namespace, inputs.outputs, deployed=deployed)
+
+
+def _as_arguments(settings: Settings) -> dict[str, object]:
+    """A restored database inherits the keys that are not set, so those must stay unset."""
+    databases = settings.model_dump(include={"databases"}, exclude_unset=True, warnings=False)
+    return settings.model_dump(warnings=False) | databases
 
 
 def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:

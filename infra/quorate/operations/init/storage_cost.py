@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.layout.cost import LIST_PRICES
 from quorate.operations.init.monitoring_cost import ALARM_USD
 from quorate.settings import Settings
-from quorate.settings.database_alarms import DATABASE_ALARMS
+from quorate.settings.database_alarms import database_alarms
 
 _INSTANCE_USD_PER_HOUR = {
     "db.t4g.micro": 0.016,
@@ -22,10 +22,17 @@ _EFS_BACKUP_USD_PER_GB = 0.05
 _ASSUMED_GB = 1
 
 
+def storage_exclusions(settings: Settings) -> Iterator[str]:
+    if settings.databases:
+        yield "RDS's CPU credits (about 100 USD for a busy T4g instance)"
+    if settings.efs:
+        yield "EFS throughput"
+
+
 def storage_rows(settings: Settings) -> Iterator[tuple[str, int, float]]:
     """Yield names, quantities and unit prices. Raises KeyError for an instance class without a price."""
-    extras = _SECRET_USD + (ALARM_USD * len(DATABASE_ALARMS) if settings.monitoring else 0)
     for keys in settings.databases.values():
+        extras = _SECRET_USD + (ALARM_USD * len(database_alarms(keys)) if settings.monitoring else 0)
         single = (
             _INSTANCE_USD_PER_HOUR[keys.instance_class] * LIST_PRICES.hours + keys.size * _STORAGE_USD_PER_GIB
         )

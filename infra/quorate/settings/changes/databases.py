@@ -9,9 +9,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from typing import Any
 
 from quorate.settings.problems import Problem
 from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.database_times import A_TIME, is_exact
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate.settings.validation.databases import next_size
 
@@ -27,6 +29,11 @@ class StoredDatabase:
     gib: int
     encrypted: bool = True
     is_copy: bool = False
+    database: str = ""
+    """The name in `databases` that the instance has or had, if it is this cluster's."""
+    instance_class: str = ""
+    iops: int = 0
+    tags: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -41,6 +48,8 @@ class DeployedDatabases:
     origins: Mapping[str, str] = field(default_factory=dict)
     """The `restore` with which each existing instance was created, which is empty if it had none."""
     protected: Collection[str] = ()
+    inherited: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    """The defaults that each instance has from the source of its restore."""
 
 
 def database_change_problems(
@@ -92,13 +101,17 @@ def _creation_problems(
         yield Problem(key, str(restore), "must name a source that exists", reason)
     elif restore and source:
         yield from _mismatches(name, keys, source)
-        if keys.size < source.gib:
-            reason = f"that is the size of {source.identifier}"
-            yield Problem(f"databases.{name}.size", keys.size, f"must be at least {source.gib}", reason)
+        # `_mismatches` reports a limit below the size.
+        if source.gib <= keys.max_size < next_size(source.gib):
+            limit = f"must be at least {next_size(source.gib)}"
+            reason = f"RDS requires 10% more than the size of {source.identifier}"
+            yield Problem(f"databases.{name}.maxSize", keys.max_size, limit, reason)
         if not source.encrypted:
             reason = "encrypt a copy with `aws rds copy-db-snapshot --kms-key-id`"
             yield Problem(key, str(restore), "must be encrypted", reason)
-        if restore.time and not now - timedelta(BACKUP_DAYS) <= datetime.fromisoformat(restore.time) <= now:
+        if restore.time and not is_exact(restore.time):
+            yield Problem(f"{key}.time", restore.time, A_TIME.accepts, A_TIME.reason)
+        elif restore.time and not now - timedelta(BACKUP_DAYS) <= datetime.fromisoformat(restore.time) <= now:
             reason = "`quorate cluster status` shows the latest restorable time"
             yield Problem(f"{key}.time", restore.time, f"must be within the last {BACKUP_DAYS} days", reason)
 

@@ -2,27 +2,19 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import Annotated
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringConstraints
 
 from quorate.contract.databases import DATABASE_NAME, LONGEST_DATABASE_NAME, OLDEST_VERSION
+from quorate.settings.schema.database_times import A_TIME, check_restore_time, check_window, in_utc
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, ScalarText, Text
 
 MAX_DATABASES = 10
 _SMALLEST_GIB = 20
 _LARGEST_GIB = 65_536
 _A_SIZE = Bound(f"must be an integer from {_SMALLEST_GIB} to {_LARGEST_GIB}", "these are RDS's limits in GiB")
-
-
-def _in_utc(text: str) -> str:
-    if not text:
-        return text
-    time = datetime.fromisoformat(text)
-    if time.tzinfo is None or not 2000 <= time.year < 3000:
-        raise ValueError("no time zone, or an impossible year")
-    return time.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def _time_to_text(value: object) -> object:
@@ -43,9 +35,9 @@ class RestoreKeys(BaseModel):
     time: Annotated[
         Text,
         BeforeValidator(_time_to_text),
-        AfterValidator(_in_utc),
+        AfterValidator(check_restore_time),
         Field(description="With from, the time to restore. Defaults to the latest restorable time."),
-        Bound('must be a time with its zone, such as "2027-01-05T09:30:00Z"', "a local time is ambiguous"),
+        A_TIME,
     ] = ""
     snapshot: Annotated[
         Text,
@@ -55,7 +47,7 @@ class RestoreKeys(BaseModel):
     ] = ""
 
     def __str__(self) -> str:
-        return self.snapshot or f"{self.source} at {self.time or 'the latest time'}"
+        return self.snapshot or f"{self.source} at {in_utc(self.time) if self.time else 'the latest time'}"
 
 
 class DatabaseKeys(BaseModel):
@@ -105,9 +97,24 @@ class DatabaseKeys(BaseModel):
     ] = {}
     restore: Annotated[
         RestoreKeys | None,
-        Field(description="The backup that a new instance starts from. It has no effect on an existing one."),
+        Field(
+            description="The backup that a new instance starts from. Its source supplies the defaults of "
+            "class, maxSize and parameters. It has no effect on an existing instance."
+        ),
         Bound("must be an object {from, time} or {snapshot}", "omit it for an empty database"),
     ] = None
+    maintenance_window: Annotated[
+        Text,
+        AfterValidator(check_window),
+        Field(
+            description="The weekly time in UTC for minor upgrades, which stop the database. Without it, "
+            "RDS chooses one, or keeps the present one."
+        ),
+        Bound(
+            "must be a period of 30 minutes to 22 hours, such as sun:04:00-sun:05:00",
+            "RDS needs 30 minutes, and another time of day for backups",
+        ),
+    ] = ""
 
 
 DatabasesSetting = Annotated[

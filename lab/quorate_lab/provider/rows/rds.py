@@ -30,6 +30,9 @@ _AFTER_RESTORE: Final = {
     "BackupRetentionPeriod": "backupRetentionPeriod",
     "ManageMasterUserPassword": "manageMasterUserPassword",
     "MaxAllocatedStorage": "maxAllocatedStorage",
+    "Iops": "iops",
+    "PreferredBackupWindow": "backupWindow",
+    "PreferredMaintenanceWindow": "maintenanceWindow",
 }
 _FIXED: Final = {
     "DBSubnetGroupName": "dbSubnetGroupName",
@@ -199,6 +202,9 @@ class Instance(ResourceType):
         ),
         "allocatedStorage": Property(Shape.WHOLE, computed=True),
         "maxAllocatedStorage": Property(Shape.WHOLE),
+        "iops": Property(Shape.WHOLE, computed=True),
+        "backupWindow": Property(Shape.TEXT, computed=True),
+        "maintenanceWindow": Property(Shape.TEXT, computed=True),
         "dbSubnetGroupName": Property(Shape.TEXT, computed=True),
         "vpcSecurityGroupIds": Property(Shape.TEXT_SET, computed=True),
         "publiclyAccessible": Property(Shape.FLAG, default=False),
@@ -296,8 +302,6 @@ class Instance(ResourceType):
     def _modify(self, aws: AwsClients, id_: str, values: Values) -> None:
         found = self._describe(aws, id_)
         arguments = pick(values, EngineVersion="engineVersion", **_MUTABLE, **_AFTER_RESTORE)
-        # As in the official provider, storage that has grown beyond the input is not a difference.
-        arguments["AllocatedStorage"] = max(arguments.get("AllocatedStorage", 0), found["AllocatedStorage"])
         aws.call(
             "rds",
             "modify_db_instance",

@@ -8,13 +8,16 @@ from botocore.exceptions import ClientError
 from quorate.contract.databases import DATABASES_ITEM, ManagedDatabases
 from quorate.contract.file_system import FILE_SYSTEM_ITEM, REATTACHED
 from quorate.contract.items import DOCUMENT, ITEM_KEY
+from quorate_lab.cloud import Cloud
 
 from ....provisioning.account import ENGINES, new_account
 from ....provisioning.running_cluster import delete_hooks
+from ....pulumi_cli.command import ROOT, PulumiCli
 from .storage_network import TWO_ZONES, file_systems, groups, mount_targets, rules_about
 
 BASE = TWO_ZONES | {"egress": "public", "efs": True, "efsRetain": True, "efsBackups": True}
 SHOP = {"version": 17}
+LARGE = SHOP | {"class": "db.m7g.large", "maxSize": 500, "parameters": {"rds.force_ssl": 1, "work_mem": 8192}}
 
 
 @pytest.fixture(params=ENGINES)
@@ -40,6 +43,85 @@ def destroy(account):
     ]
 
 
+def describe(account, name):
+    """Return an instance, and the values of its parameters."""
+    rds = account.aws("rds")
+    identifier = recorded(account).named(name).identifier
+    (instance,) = rds.describe_db_instances(DBInstanceIdentifier=identifier)["DBInstances"]
+    found = rds.describe_db_parameters(DBParameterGroupName=f"{identifier}-17")["Parameters"]
+    return instance, {entry["ParameterName"]: entry["ParameterValue"] for entry in found}
+
+
+def capacity(account, name):
+    instance, _ = describe(account, name)
+    return instance["DBInstanceClass"], instance["AllocatedStorage"], instance["MaxAllocatedStorage"]
+
+
+def test_a_restore_keeps_its_sources_settings_and_deletion_leaves_a_snapshot(account):
+    account.warned("up", **BASE, databases={"db": LARGE})
+    source = recorded(account).named("db").identifier
+    rds = account.aws("rds")
+    rds.modify_db_instance(DBInstanceIdentifier=source, AllocatedStorage=300, ApplyImmediately=True)
+    copy = SHOP | {"restore": {"from": "db"}, "parameters": {"work_mem": 1024}}
+    small = copy | {"class": "db.t4g.micro", "maintenanceWindow": "Sun:13:00-Sun:14:00"}
+
+    # RDS would refuse to shrink db to this size.
+    account.warned("up", **BASE, databases={"db": LARGE | {"size": 100}, "copy": copy, "small": small})
+    assert capacity(account, "small") == ("db.t4g.micro", 300, 500)
+    assert describe(account, "small")[0]["PreferredMaintenanceWindow"] == "sun:13:00-sun:14:00"
+    account.warned("up", **BASE, databases={"copy": copy})
+
+    assert capacity(account, "copy") == ("db.m7g.large", 300, 500)
+    assert describe(account, "copy")[1].items() >= {("rds.force_ssl", "1"), ("work_mem", "1024")}
+    (final,) = rds.describe_db_snapshots(DBInstanceIdentifier=source, SnapshotType="manual")["DBSnapshots"]
+    assert final["DBSnapshotIdentifier"].startswith(f"{source}-final-")
+
+
+@pytest.mark.part("databases")
+def test_inheritance_survives_a_failed_update_and_a_new_stack(tmp_path):
+    with new_account(tmp_path, "in process") as account:
+        account.warned("up", **BASE, databases={"db": LARGE})
+        both = {"db": LARGE, "copy": SHOP | {"restore": {"from": "db"}}}
+        account.deny("rds:ModifyDBInstance")
+        assert account.run("up", **BASE, databases=both).errors
+        account.cloud.faults.clear()
+        account.warned("up", **BASE, databases=both)
+        assert describe(account, "copy")[1]["rds.force_ssl"] == "1"
+        final = min(destroy(account))
+
+        warnings = account.warned("up", **BASE, databases={"copy": SHOP | {"restore": {"snapshot": final}}})
+
+        assert capacity(account, "copy") == ("db.m7g.large", 20, 500)
+        assert "databases.copy.parameters" in str(warnings)
+
+
+@pytest.mark.part("databases")
+def test_a_time_that_pulumi_has_rewritten_is_refused_with_the_advice_to_quote_it(tmp_path):
+    databases = {"db": SHOP, "copy": SHOP | {"restore": {"from": "db", "time": "TIME"}}}
+    with Cloud() as cloud:
+        cli = PulumiCli(ROOT, tmp_path / "project", cloud.endpoint, cloud.nonce)
+        cli.configure({"quorate:databases": databases})
+        file = cli.directory / "Pulumi.lab.yaml"
+        file.write_text(file.read_text().replace("TIME", "2027-01-05T09:30:00Z"))
+
+        failed, diagnostics = cli.diagnostics("preview")
+
+    assert failed and "must be a quoted time" in str(diagnostics)
+
+
+def assert_dead_sessions_end_without_a_reboot(rds, identifier):
+    found = rds.describe_db_parameters(DBParameterGroupName=f"{identifier}-17")["Parameters"]
+    values = {
+        entry["ParameterName"]: int(entry["ParameterValue"])
+        for entry in found
+        if entry["ApplyMethod"] == "immediate"
+    }
+    idle, interval, count = (values[f"tcp_keepalives_{name}"] for name in ("idle", "interval", "count"))
+    closed = max(idle + interval * count, values["tcp_user_timeout"] / 1000)
+    assert all(values.values())
+    assert closed + values["client_connection_check_interval"] / 1000 <= 30
+
+
 def test_a_database_is_private_protected_and_has_no_password_in_the_state(account, tmp_path):
     account.warned("up", **BASE, databases={"shop": SHOP}, protect=True)
 
@@ -49,6 +131,7 @@ def test_a_database_is_private_protected_and_has_no_password_in_the_state(accoun
     assert (instance["BackupRetentionPeriod"], instance["PubliclyAccessible"]) == (7, False)
     assert instance["EngineLifecycleSupport"].endswith("disabled")
     assert (shop.host, shop.restored) == (instance["Endpoint"]["Address"], False)
+    assert_dead_sessions_end_without_a_reboot(rds, shop.identifier)
     own, nodes = (groups(account)[f"quorate-lab-{name}"] for name in ("databases", "nodes"))
     assert rules_about(account, own) == {
         (own, "in", "tcp", 5432, 5432, nodes),

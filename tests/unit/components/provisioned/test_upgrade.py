@@ -77,7 +77,11 @@ CHANGES = {
     "0.2.0": CHANGED_SINCE_0_2_0,
     "0.3.0": CHANGED_SINCE_0_3_0,
     "0.4.0": {"create": ["monitoring-no-targets-apps", *SITE_ALARMS], "update": ["github-deploy"]},
-    "0.5.0": {"update": ["databases-db", "databases-staging"]},
+    "0.5.0": {
+        "create": ["databases-db-connections", "databases-staging-connections"],
+        # The timeouts in each parameter group, and each instance's tags.
+        "update": [*2 * ["databases-db"], *2 * ["databases-staging"]],
+    },
 }
 RELEASES = [
     (file.stem, CHANGES.get(file.stem, {}))

@@ -5,12 +5,18 @@ from datetime import UTC, datetime
 import pytest
 
 from quorate.contract.databases import database_name, instance_identifier
+from quorate.settings.changes.database_inheritance import (
+    expected_settings,
+    plan_inheritance,
+    recorded_inheritance,
+)
 from quorate.settings.changes.databases import (
     DeployedDatabases,
     StoredDatabase,
     database_change_problems,
     ignored_restores,
 )
+from quorate.settings.database_alarms import database_alarms
 from quorate.settings.parsing import parse_arguments
 from quorate.settings.problems import SettingsRefused
 
@@ -35,6 +41,11 @@ def settings(name="shop", zones=ZONES, **keys):
         ({"restore": {"snapshot": "a", "time": NOW}}, "either from"),
         ({"restore": {"from": "shop"}}, "another database"),
         ({"restore": {"from": "old", "time": "2027-01-05 09:30"}}, "with its zone"),
+        # Pulumi passes this for an unquoted time, whether or not it ends in Z.
+        ({"restore": {"from": "old", "time": "2027-01-05 09:30:00 +0000 UTC"}}, "quoted time"),
+        ({"maintenanceWindow": "sun:04:00-sun:04:29"}, "30 minutes"),
+        ({"maintenanceWindow": "sun:04:00-sun:03:00"}, "30 minutes"),
+        ({"maintenanceWindow": "Sunday 4am"}, "such as sun"),
     ],
 )
 def test_invalid_keys_are_refused(keys, message):
@@ -55,8 +66,9 @@ def test_invalid_keys_are_refused(keys, message):
         (
             {"restore": {"snapshot": "a"}},
             {"sources": {"shop": StoredDatabase("a", 16, 50, False)}},
-            ["version", "size", "restore"],
+            ["version", "restore"],
         ),
+        ({"restore": {"snapshot": "a"}}, {"sources": {"shop": StoredDatabase("a", 17, 190)}}, ["maxSize"]),
         ({"size": 21}, {"instances": STORED}, ["size"]),
         ({"zones": ["use1-az1", "use1-az4"]}, {"instances": STORED}, ["zones"]),
     ],
@@ -65,6 +77,66 @@ def test_a_change_must_fit_the_stored_data(keys, deployed, refused):
     problems = database_change_problems(settings(**keys), DeployedDatabases(**deployed), ZONES, NOW)
 
     assert [problem.key.rpartition(".")[2] for problem in problems] == refused
+
+
+@pytest.mark.parametrize(
+    "time",
+    [
+        "2027-01-05 09:30:00 UTC",
+        "2027-01-05 10:30 +01:00",
+        "20270105T093000Z",
+        datetime(2027, 1, 5, 9, 30, tzinfo=UTC),
+    ],
+)
+def test_a_restore_time_is_converted_to_utc(time):
+    keys = settings(restore={"from": "old", "time": time}).databases["shop"]
+
+    assert keys.restore.time == "2027-01-05T09:30:00Z"
+
+
+@pytest.mark.parametrize(
+    ("time", "misread"),
+    [("2027-01-05-09-15", "2027-01-06T00:00:00Z"), ("2027-01-05 09.30+01:00", "2027-01-05T08:00:00Z")],
+)
+def test_an_ambiguous_time_is_refused_only_for_a_new_instance(time, misread):
+    restoring = settings(restore={"from": "old", "time": time})
+    existing = DeployedDatabases(instances=STORED, origins={"shop": f"old at {misread}"})
+
+    (problem,) = database_change_problems(restoring, DeployedDatabases(sources=STORED), ZONES, NOW)
+
+    assert "with its zone" in str(problem)
+    assert not list(database_change_problems(restoring, existing, ZONES, NOW))
+    assert not list(ignored_restores(restoring, existing))
+
+
+@pytest.mark.parametrize(
+    ("keys", "threshold"),
+    [
+        ({}, 64),
+        ({"parameters": {"max_connections": 50}}, 40),
+        ({"class": "db.m7g.large"}, 652),
+        ({"class": "db.r7g.2xlarge"}, 4000),
+    ],
+)
+def test_the_connections_alarm_follows_the_limit(keys, threshold):
+    alarms = {alarm.metric: alarm for alarm in database_alarms(settings(**keys).databases["shop"])}
+
+    assert alarms["DatabaseConnections"].threshold == threshold
+
+
+def test_the_cost_estimate_uses_an_inherited_class():
+    expected = expected_settings(settings(), {"shop": {"inherited": {"class": "db.t4g.large"}}})
+
+    assert expected.databases["shop"].instance_class == "db.t4g.large"
+
+
+def test_an_instance_that_an_older_release_restored_inherits_nothing():
+    restored = settings(restore={"from": "old"})
+    source = StoredDatabase("old", 17, 20, tags={"quorate:class": "db.m7g.large"})
+    recorded = recorded_inheritance({"shop": {"restoredFrom": "old at the latest time"}})
+    deployed = DeployedDatabases(instances=STORED, sources={"shop": source}, inherited=recorded)
+
+    assert plan_inheritance(restored, deployed) == {"shop": {}}
 
 
 def test_adding_restore_to_an_existing_database_says_that_nothing_is_restored():
