@@ -101,6 +101,7 @@ def provision(
         if arguments.check:
             certificates.show(certificates.records)
         else:
+            review.record_consent(account)
             teardown.cancel(account)  # `quorate down` may have been killed.
             _run_steps(steps, as_json=arguments.json)
     review.warnings[:0] = missing.warnings  # The checks have printed these.

@@ -43,6 +43,8 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
         common.print_list("Steps:", steps)
     else:
         review.require_allowed()
+        if account:
+            review.record_consent(account)
         common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}")
     return {"steps": steps, "cost": None, "records": list(map(asdict, records)), **review.to_json()}
 

@@ -75,6 +75,8 @@ def test_a_restore_keeps_its_sources_settings_and_deletion_leaves_a_snapshot(acc
     assert describe(account, "copy")[1].items() >= {("rds.force_ssl", "1"), ("work_mem", "1024")}
     (final,) = rds.describe_db_snapshots(DBInstanceIdentifier=source, SnapshotType="manual")["DBSnapshots"]
     assert final["DBSnapshotIdentifier"].startswith(f"{source}-final-")
+    assert len(destroy(account)) == 3
+    assert len(file_systems(account)) == 1
 
 
 @pytest.mark.part("databases")

@@ -79,8 +79,8 @@ CHANGES = {
     "0.4.0": {"create": ["monitoring-no-targets-apps", *SITE_ALARMS], "update": ["github-deploy"]},
     "0.5.0": {
         "create": ["databases-db-connections", "databases-staging-connections"],
-        # The timeouts in each parameter group, and each instance's tags.
-        "update": [*2 * ["databases-db"], *2 * ["databases-staging"]],
+        # The timeouts in each parameter group, each instance's tags, and the permission to record data.
+        "update": [*2 * ["databases-db"], *2 * ["databases-staging"], "github-deploy"],
     },
 }
 RELEASES = [
