@@ -12,6 +12,7 @@ locals {
     "quorate:base"    = var.source_ami_name
     "quorate:ssm"     = var.ssm_agent_package == "" ? "none" : var.ssm_agent_version
     "quorate:restore" = "true"
+    "quorate:records" = "true"
     "quorate:release" = "candidate"
   }
 }

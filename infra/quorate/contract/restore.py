@@ -6,7 +6,8 @@ write is conditional on its attempt ID.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from enum import StrEnum
 
 from quorate.contract.backups import BackupError, BackupReason
@@ -22,6 +23,8 @@ REJOIN_PREFIX = "rejoin#"
 
 CLAIM_SECONDS = 600.0
 """A request expires unless it is claimed within this time, so that it cannot start much later."""
+UNREADABLE = ""
+"""Takes the place of a data record that exists, but that the command could not read."""
 
 
 class Phase(StrEnum):
@@ -74,6 +77,17 @@ class _RestoreRecord(Record):
 
 
 @dataclass(frozen=True)
+class RecordedData:
+    """Each stack's data record as JSON, so that one which a manager cannot parse affects only its stack.
+
+    Unless `is_complete`, a stack that is missing here may have a record too.
+    """
+
+    records: Mapping[str, str] = field(default_factory=dict)
+    is_complete: bool = True
+
+
+@dataclass(frozen=True)
 class RestoreRequest(_RestoreRecord):
     """A request made at the Unix time `at` by the principal `by`.
 
@@ -90,6 +104,7 @@ class RestoreRequest(_RestoreRecord):
     given_up: tuple[str, ...] = ()
     epoch: int = 0
     source_is_down: bool = False
+    data: RecordedData = field(default_factory=RecordedData)
 
     _name = RESTORE_REQUEST_ITEM
     _required = ("by", "backup", "from_source", "given_up", "epoch")
@@ -104,7 +119,8 @@ class RestoreProgress(_RestoreRecord):
 
     `workers` are the instances that must rejoin at `address`, and `waiting_for` those that delay this phase,
     or the services that delay the scheduling phase. `message` is the error that is being retried, or the
-    reason for the failure. `finished_at` is a Unix time, which older agents leave at 0.
+    reason for the failure. `finished_at` is a Unix time, which older agents leave at 0. `held` names the
+    services that stay stopped because of their data. It is None if the agent has not compared the data.
     """
 
     request: str
@@ -119,6 +135,7 @@ class RestoreProgress(_RestoreRecord):
     code: str = ""
     message: str = ""
     finished_at: float = 0.0
+    held: tuple[str, ...] | None = None
 
     _name = RESTORE_PROGRESS_ITEM
     _required = ("phase", "cluster_id", "address", "workers", "waiting_for", "warnings", "code", "message")

@@ -15,6 +15,7 @@ from typing import Any
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.restore.context import RestoreContext, poll_seconds
 from quorate.agent.restore.hold import SchedulingHold
+from quorate.agent.restore.outdated_data import OutdatedData, find_outdated
 from quorate.agent.restore.swarm_state import announce_address, compact_log, discard_state
 from quorate.contract.backups import Manifest
 from quorate.contract.engines import is_older
@@ -237,7 +238,7 @@ class Attempt:
         if missing and time.monotonic() - self._listed_at >= EC2_SECONDS:
             self._instances = context.aws.instances(context.identity.instance, workers)
             if (request := context.items.request()) and request.id == self.request.id:
-                self.request = request
+                self.request = replace(self.request, given_up=request.given_up)
             self._listed_at = time.monotonic()
         running = {instance.id for instance in self._instances.values() if instance.state not in OFF}
         waiting = [
@@ -271,6 +272,12 @@ class Attempt:
     def _hold(self) -> SchedulingHold:
         return SchedulingHold(self.context.engine, self._node, self.heartbeat)
 
+    @cached_property
+    def _outdated(self) -> OutdatedData:
+        own = self.context.user_data
+        is_foreign = (self._manifest.cluster, self._manifest.region) != (own.cluster, own.region)
+        return find_outdated(self.context.engine.services(), self.request.data, is_foreign=is_foreign)
+
     def _start(self) -> None:
         ForcedEngine(self.context.environment).mark()
         self._node = self.context.engine.force_new_cluster(self.context.identity.address)
@@ -281,7 +288,7 @@ class Attempt:
             )
 
     def _hold_scheduling(self) -> None:
-        self._hold.begin(frozenset(self.progress.workers))
+        self._hold.begin(frozenset(self.progress.workers), self._outdated.services)
 
     def _move(self) -> None:
         engine = self.context.engine
@@ -308,7 +315,8 @@ class Attempt:
         return done
 
     def _publish_claim(self) -> None:
-        self._report(warnings=shortened_texts(sorted(self._hold.warnings)))
+        warnings = [*self._outdated.warnings, *sorted(self._hold.warnings)]
+        self._report(warnings=shortened_texts(warnings), held=shortened_texts(sorted(self._hold.stopped)))
         claim = Claim("READY", cluster_id=self._manifest.cluster_id, addresses=(self._address,))
         if not self.context.table.publish_addresses(claim):
             raise RestoreFailed(RestoreCode.OTHER_SWARM, "another swarm has claimed this cluster")

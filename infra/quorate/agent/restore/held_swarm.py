@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from quorate.agent.restore.homes import own_placement
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.held_services import held_spec
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 
@@ -40,6 +41,13 @@ class HeldSwarm:
         node = self.engine.read_node(node_id)
         if node.availability != availability:
             self.engine.update_node(node, availability=availability)
+
+    def stop_until_released(self, service: SwarmService) -> None:
+        self.heartbeat()
+        # The second update keeps `docker service rollback` from starting the service.
+        for _ in range(2):
+            current = self.engine.read_service(service.id)
+            self.engine.update_service(current, held_spec(current))
 
     def scale(self, service: SwarmService, replicas: int, placement: Raw | None = None) -> None:
         """Set the replica count, and the placement if one is given."""

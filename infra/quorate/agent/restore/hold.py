@@ -33,6 +33,7 @@ from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -49,6 +50,13 @@ def _needs_hold(service: SwarmService, tasks: Iterable[ServiceTask]) -> bool:
     state = service_state(service, tasks)
     unfinished = any(not slot.ended for slot in state.slots)
     return unfinished or (state.count(Phase.WAITING) > 0 and is_stateful(service))
+
+
+def _has_finished(service: SwarmService, tasks: Iterable[ServiceTask]) -> bool:
+    """A global service would still run on each new node."""
+    if service.is_global or schedule_of(service):
+        return False
+    return service_state(service, tasks).phase is Phase.FINISHED
 
 
 class SchedulingHold:
@@ -81,16 +89,24 @@ class SchedulingHold:
         self._steadiness: Steadiness | None = None
         self.unsteady: list[str] = []
         """The names of the services that are still held on their nodes."""
+        self.stopped: set[str] = set()
+        """The names of the services that only a release starts again."""
         self.warnings: set[str] = set()
 
-    def begin(self, workers: Collection[str]) -> None:
-        """Pause the nodes of these instances, remove all other nodes, and scale the services to zero."""
+    def begin(self, workers: Collection[str], outdated: Collection[str] = ()) -> None:
+        """Pause the nodes of these instances, remove all other nodes, and scale the services to zero.
+
+        The services named in `outdated` stay stopped after the restore.
+        """
         # Without its predecessor's name and labels, the steward treats this node as new.
         own = replace(self._engine.read_node(self._own_node), name="", labels={})
         self._engine.update_node(own, availability="drain")
         reset_jobs(self._engine, self._engine.services(), time.time())
+        self._stop_outdated(outdated)
         self._held = []
         for service in self._services:
+            if service.name in self.stopped:
+                continue
             if service.restart_condition == "none":
                 self.warnings.add(f"{service.name} was not restarted, because its restart condition is none")
             elif slots := renumbered_slots(service, self._tasks):
@@ -205,6 +221,16 @@ class SchedulingHold:
                 placer.service, placer.homes, self._swarm.wanted(placer.service)
             ):
                 self._warn_about_data(placer.service)
+
+    def _stop_outdated(self, names: Collection[str]) -> None:
+        for service in self._engine.services():
+            if service.name not in names:
+                continue
+            # An update would make the next release repeat finished work.
+            tasks = self._engine.tasks(services=[service.id])
+            if not _has_finished(service, tasks):
+                self._swarm.stop_until_released(service)
+                self.stopped.add(service.name)
 
     def _last_nodes(self, service: SwarmService) -> list[str | None]:
         """Return an entry for every slot, or none if the service has no home left."""

@@ -51,6 +51,11 @@ def parser() -> Parser:
         metavar="NODE",
         help="Do not wait for this worker, whose tasks may then run twice. Can be repeated",
     )
+    parser.add_argument(
+        "--skip-data-check",
+        action="store_true",
+        help="Start services even on a database or volume that their stack has left since the backup",
+    )
     common.add_timeout(parser, "How long to wait. The restore continues after a timeout")
     return parser
 
@@ -92,6 +97,7 @@ def _restore(
         source,
         tuple(map(names.instance_of, arguments.give_up or ())),
         arguments.source_is_down,
+        arguments.skip_data_check,
     )
     document["cluster"] = client.cluster
     if (request := restores.find_active(client, options)) is None:
@@ -103,7 +109,7 @@ def _restore(
         print(*(printable(names(line)) for line in lines), sep="\n", file=sys.stderr)
         if not arguments.yes:
             _confirm(client.cluster)
-        request = restores.submit(client, replace(options, backup=preview.manifest.id))
+        request = restores.submit(client, replace(options, backup=preview.manifest.id), preview.data)
     document.update(backup=request.backup, state="in-progress")
     if arguments.check:
         return [f"{request.by} is restoring backup {request.backup}. Omit --check to follow and finish it"]
@@ -114,7 +120,11 @@ def _restore(
         ).run()
     document.update(state="done", cluster_id=done.cluster_id, warnings=done.warnings, manager=done.owner)
     warnings = [f"warning: {warning}" for warning in done.warnings]
-    return [*warnings, f"restored swarm {done.cluster_id} from backup {request.backup}"]
+    document["held"] = done.held or ()
+    summary = f"restored swarm {done.cluster_id} from backup {request.backup}"
+    if done.held:
+        summary += f", but these services are held: {', '.join(done.held)}"
+    return [*warnings, summary]
 
 
 def _confirm(cluster: str) -> None:
@@ -162,6 +172,9 @@ def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str
         ("Surviving workers", describe_states(workers) or "none"),
         ("Will restart", ", ".join(manifest.restarted_services) or "no services"),
     ]
+    if preview.data.records:
+        stacks = ", ".join(sorted(preview.data.records))
+        rows.append(("Will hold", f"any service of {stacks} whose data differs from the stack's record"))
     return [
         *output.table(rows),
         "Later changes are lost, and services created since the backup will stop.",

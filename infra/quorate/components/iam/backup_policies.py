@@ -20,6 +20,7 @@ from quorate.components.iam.statements import (
 from quorate.components.iam.volume_policies import volume_recovery
 from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, MANIFESTS
 from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.data_records import records_path
 from quorate.contract.items import (
     ANSWER_ITEM,
     CLAIM_ITEM,
@@ -113,6 +114,7 @@ def recovery_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
                 StringEquals={f"autoscaling:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster},
             ),
             *(_read(arns, settings, bucket) if bucket else []),
+            *([_read_data_records(arns, settings)] if bucket else []),
             *volume_recovery(arns, settings),
             # These actions do not support resource-level permissions.
             allow(
@@ -166,6 +168,14 @@ def _read(arns: Arns, settings: Settings, bucket: BackupBucket) -> list[PolicySt
             _through_s3("DecryptSource", "kms:Decrypt", f"arn:{arns.region.partition}:kms:*:*:key/*", both),
         ]
     return statements
+
+
+def _read_data_records(arns: Arns, settings: Settings) -> PolicyStatement:
+    path = arns.parameter(records_path(arns.naming.cluster))
+    if settings.backup and settings.backup.restore_from:
+        # Only a backup names the source's cluster and region.
+        path = f"arn:{arns.region.partition}:ssm:*:{arns.region.account}:parameter{records_path('*')}"
+    return allow("ReadDataRecords", ["ssm:GetParametersByPath"], [path, f"{path}/*"])
 
 
 def _read_own(arns: Arns, bucket: BackupBucket, prefix: str) -> list[PolicyStatement]:

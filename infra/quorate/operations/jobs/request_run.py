@@ -18,6 +18,7 @@ from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.waiting import polls
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.held_services import HELD_REASON, is_held
 from quorate.swarm.state.job_runs import (
     REQUEST_SECONDS,
     JobRun,
@@ -134,6 +135,8 @@ def _find_job(services: Sequence[SwarmService], name: str) -> SwarmService:
         raise UsageError(f"service {name!r:.80} not found{near}. List them with `quorate cluster services`")
     if service.run_of:
         raise UsageError(f"{service.name} is a run of a job. Pass the job's name, {service.run_of:.80}")
+    if is_held(service.spec):
+        raise Failed(f"cannot run {service.name}: {HELD_REASON}")
     if reason := why_not_runnable(service):
         raise Failed(f"cannot run {service.name}: {reason}")
     return service

@@ -12,6 +12,7 @@ from quorate.swarm.state.start_first import restored_spec
 
 LABEL_HELD = "quorate-held"
 """Older leaders report every label with the prefix `quorate.` that they do not know."""
+HELD_REASON = "a swarm restore has held it, because its data may be outdated. Run `quorate deploy`"
 _NO_NODE = f"node.id=={LABEL_HELD}"
 _STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE, LABEL_REDUCED, LABEL_STOPPED)
 """The labels for which a steward of any release would start tasks."""

@@ -65,8 +65,8 @@ class Scheduler:
     def read_service(self, service):
         return self._services[service]
 
-    def tasks(self, *, services=(), wanted):
-        listed = (task for task in self._tasks.values() if task.wanted in wanted.split())
+    def tasks(self, *, services=(), wanted=""):
+        listed = (task for task in self._tasks.values() if not wanted or task.wanted in wanted.split())
         return [task for task in listed if not services or task.service in services]
 
     def update_service(self, service, spec):

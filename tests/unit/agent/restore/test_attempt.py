@@ -11,6 +11,8 @@ from quorate.contract.restore import Phase, RestoreFailed, RestoreProgress, Rest
 from quorate.errors import Unknown
 from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
 
+from .applications import application, recorded
+
 OUTAGE = Unknown("ec2 describe_instances: AWS returned Unavailable: The server is overloaded")
 
 
@@ -41,8 +43,9 @@ class Restore:
         context.items.worker_reports = self.worker_reports
         context.engine = Mock(release=lambda: "26.1.5", swarm=lambda: ("swarm", "token"))
         context.engine.nodes.return_value = [Mock(id="node", address="i-worker", ready=True)]
+        context.engine.services.return_value = []
         context.engine.force_new_cluster = self.start
-        self.hold = Mock(warnings=set(), unsteady=[])
+        self.hold = Mock(warnings=set(), unsteady=[], stopped=set())
         monkeypatch.setattr(attempt, "SchedulingHold", lambda *_: self.hold)
         monkeypatch.setattr(attempt, "node_store", lambda *_: Mock(manifest=lambda _: self.manifest))
         monkeypatch.setattr(
@@ -102,6 +105,21 @@ def test_a_restore_checks_task_placement_only_after_the_tasks_run_steadily(resto
     last = [name for name, *_ in restore.hold.mock_calls][-4:]
     assert last == ["await_steady_tasks", "await_steady_tasks", "release_stateful_tasks", "check_placement"]
     assert restore.attempt.progress.warnings == ("db moved",)
+
+
+def test_outdated_services_are_held_before_a_worker_rejoins_and_are_reported(restore):
+    restore.manifest.region = restore.context.user_data.region
+    restore.context.engine.services.return_value = application()
+    restore.request = replace(restore.request, data=recorded(application(database="db2")))
+
+    def begin(_workers, outdated):
+        assert restore.attempt.progress.phase is Phase.STARTING
+        restore.hold.stopped = outdated
+
+    restore.hold.begin = begin
+    restore.run()
+    assert restore.attempt.progress.held == ("shop_db", "shop_db-setup", "shop_web")
+    assert "run `quorate deploy`" in restore.attempt.progress.warnings[-1]
 
 
 @pytest.mark.parametrize(("cluster", "consent"), [("shop", True), ("old", False)])

@@ -5,12 +5,16 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.cli.cluster import restore
-from quorate.contract.restore import RestoreFailed
+from quorate.contract.restore import UNREADABLE, RecordedData, RestoreFailed
+from quorate.errors import Unknown
 from quorate.operations.cluster.restore import client, run
+from quorate.operations.data.store import NotPermitted, Unreadable
+from quorate.swarm.data.record import DataRecord, database
 
 from ...operations.cluster.restore.outage_region import HEALTHY, OutageRegion
 
 ARGUMENTS = ["latest", "--from=old-bucket", "--source-is-down"]
+RECORD = DataRecord((database("shop_db", "db2/id/digest"),))
 
 
 class Submitted(Exception):
@@ -21,7 +25,7 @@ class Submitted(Exception):
 def _restorable_cluster(monkeypatch):
     region = OutageRegion("new")
     store = region.store("old-bucket")
-    store.manifest("latest").configure_mock(at=0, counts={}, restarted_services=())
+    store.manifest("latest").configure_mock(at=0, counts={}, restarted_services=(), services=["shop_db"])
     region.store, region.restore_request = lambda _: store, lambda: None
     region.node_list = lambda: None
     monkeypatch.setattr(restore.common, "target", lambda _: ())
@@ -59,3 +63,35 @@ def test_each_running_worker_of_the_source_must_be_given_up_by_name():
     assert raised.value.code == "workers-remain"
     with pytest.raises(Submitted):
         restore.run([*ARGUMENTS, "--yes", first, second])
+
+
+def submitted_data(records, *options):
+    """`records` has each cluster's record of the stack `shop`, or the error that reading it raises."""
+
+    def store(cluster, _region):
+        return Mock(stacks=lambda: ["removed", "shop"], read=Mock(side_effect=[records.get(cluster)]))
+
+    client.RestoreClient().records = store
+    with pytest.raises(Submitted):
+        restore.run([*ARGUMENTS, "--yes", *options])
+    return run.submit.call_args.args[-1]
+
+
+@pytest.mark.parametrize("records", [{"old": RECORD}, {"old": DataRecord(()), "new": RECORD}])
+def test_the_request_has_the_clusters_own_record_or_else_the_sources(records):
+    assert submitted_data(records) == RecordedData({"shop": RECORD.to_json()})
+    assert submitted_data(records, "--skip-data-check") == RecordedData()
+
+
+@pytest.mark.parametrize(
+    ("result", "data", "warning"),
+    [
+        (Unreadable("damaged"), RecordedData({"shop": UNREADABLE}), "will be held"),
+        (Unknown("no response"), RecordedData(is_complete=False), "--skip-data-check"),
+        (NotPermitted("denied"), RecordedData(), "recoveryPolicy"),
+        (DataRecord(RECORD.data * 3000), RecordedData({"shop": UNREADABLE}), "does not fit"),
+    ],
+)
+def test_a_record_that_cannot_be_used_warns_and_does_not_block_a_restore(capsys, result, data, warning):
+    assert submitted_data({"old": result}) == data
+    assert warning in capsys.readouterr().err

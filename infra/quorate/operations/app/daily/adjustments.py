@@ -17,6 +17,7 @@ from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.followed_pins import followed_pin
+from quorate.swarm.state.held_services import HELD_REASON, is_held
 from quorate.swarm.state.pins import pin_of, starts_first
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state
 from quorate.swarm.state.services import Raw, SwarmService
@@ -30,6 +31,8 @@ def restart_specs(
     specs = {}
     for service in select_services(application, state.services, names):
         reason = _why_job(service, state, migrations)
+        if is_held(service.spec):
+            reason = HELD_REASON
         if not reason and service.replicas == 0:
             reason = f"it has no replicas. Run `quorate scale {service.name}=1`"
         if reason and not names:
@@ -84,6 +87,8 @@ def _why_job(service: SwarmService, state: StackState, migrations: Collection[st
 
 
 def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
+    if is_held(service.spec):
+        return HELD_REASON
     if service.is_global:
         return "it runs one task on each node. Change `deploy.mode` in the Compose file"
     if scale_labels(service.labels):

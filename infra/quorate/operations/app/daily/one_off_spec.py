@@ -13,6 +13,7 @@ from quorate.operations.app.database.identity import relayed_database
 from quorate.operations.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET
 from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.swarm.state.followed_pins import at_current_home, followed_pin
+from quorate.swarm.state.held_services import HELD_REASON, is_held
 from quorate.swarm.state.job_runs import run_spec, schedule_of
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX, one_off_of
 from quorate.swarm.state.pins import pin_of
@@ -49,6 +50,8 @@ def plan_one_off(
     service: SwarmService, services: Sequence[SwarmService], tasks: Sequence[ServiceTask], *, volumes: bool
 ) -> OneOff:
     """`tasks` are those of `services`. Raises Failed if a volume cannot be mounted safely."""
+    if is_held(service.spec):
+        raise Failed(f"cannot run {service.name}: {HELD_REASON}")
     if relayed_database(service.spec):
         service = client_of(service, services)
     service = at_current_home(service, services)

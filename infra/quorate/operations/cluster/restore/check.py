@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import tempfile
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from quorate.contract.backups import BackupError, Manifest
 from quorate.contract.engines import TAG_ENGINE, is_older
 from quorate.contract.plan import Plan
-from quorate.contract.restore import RestoreCode, RestoreFailed
+from quorate.contract.restore import RecordedData, RestoreCode, RestoreFailed
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster.restore.client import RestoreClient
+from quorate.operations.cluster.restore.records import read_records
 from quorate.operations.cluster.restore.zone_outage import (
     describe_outage,
     refusal_in_failed_zone,
@@ -22,6 +23,7 @@ from quorate.swarm.state.fencing import OFF, Survivors, describe_states, known_r
 
 TAG_BUILT = "quorate:built"  # on the AMIs of every release
 TAG_RESTORE = "quorate:restore"  # on AMIs whose agent supports restores
+_TAG_DATA_CHECK = "quorate:records"  # on AMIs whose agent compares a backup with the data records
 
 
 @dataclass(frozen=True)
@@ -35,6 +37,7 @@ class RestoreOptions:
     source: str = ""
     give_up: tuple[str, ...] = ()
     source_is_down: bool = False
+    skip_data_check: bool = False
 
 
 @dataclass(frozen=True)
@@ -44,6 +47,7 @@ class RestorePreview:
     manifest: Manifest
     survivors: Survivors
     warnings: tuple[str, ...] = ()
+    data: RecordedData = field(default_factory=RecordedData)
 
 
 @dataclass(frozen=True)
@@ -72,7 +76,12 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
     except OSError as error:
         message = f"cannot download the backup to verify it: {error}. Free some space, or set TMPDIR"
         raise RestoreFailed(RestoreCode.DISK, message) from error
-    return RestorePreview(manifest, survivors, (*warnings, *_check_images(client, manifest, survivors)))
+    data = RecordedData()
+    if not options.skip_data_check:
+        data, unread = read_records(client, manifest)
+        warnings += tuple(unread)
+    warnings += _check_images(client, manifest, survivors, data)
+    return RestorePreview(manifest, survivors, warnings, data)
 
 
 def require_workers(named: Collection[str], workers: Collection[str]) -> None:
@@ -119,7 +128,9 @@ def _check_instances(
     return survivors, source.warnings
 
 
-def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivors) -> tuple[str, ...]:
+def _check_images(
+    client: RestoreClient, manifest: Manifest, survivors: Survivors, data: RecordedData
+) -> tuple[str, ...]:
     """Return warnings based on AMI tags. The restoring manager also checks its actual engine."""
     try:
         images = client.image_tags([*survivors.waiting, *survivors.workers])
@@ -142,6 +153,14 @@ def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivor
     if affected := sorted(old_agent.intersection(survivors.waiting)):
         warnings.append(
             f"waiting managers have an image that cannot restore: {', '.join(affected)}. {advice}"
+        )
+    unchecking = {
+        instance for instance, tags in images.items() if TAG_RESTORE in tags and _TAG_DATA_CHECK not in tags
+    }
+    if data != RecordedData() and (affected := sorted(unchecking.intersection(survivors.waiting))):
+        warnings.append(
+            "waiting managers have an image that starts every service, even on a database or volume that "
+            f"its stack has left since the backup: {', '.join(affected)}. {advice}"
         )
     if affected := sorted(old_agent.intersection(survivors.workers)):
         warnings.append(

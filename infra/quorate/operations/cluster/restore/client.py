@@ -21,6 +21,7 @@ from quorate.errors import Unknown
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.data.store import RecordStore
 from quorate.swarm.backup.store import S3_CALLS, BackupStore
 from quorate.swarm.cloud.aws import FILTER_VALUES, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, TableItems
@@ -73,6 +74,9 @@ class RestoreClient(RequestTable):
 
     def store(self, bucket: str) -> BackupStore:
         return BackupStore(self.session.client("s3", config=S3_CALLS), bucket)
+
+    def records(self, cluster: str, region: str) -> RecordStore:
+        return RecordStore(self.session, cluster, region)
 
     def groups(self, cluster: str, region: str | None = None) -> list[Group]:
         action = "autoscaling DescribeAutoScalingGroups"

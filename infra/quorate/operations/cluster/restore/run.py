@@ -9,7 +9,14 @@ from dataclasses import dataclass, replace
 from quorate.contract.recovery import RESUME_SECONDS
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.contract.requests import Request
-from quorate.contract.restore import Phase, RestoreCode, RestoreFailed, RestoreProgress, RestoreRequest
+from quorate.contract.restore import (
+    Phase,
+    RecordedData,
+    RestoreCode,
+    RestoreFailed,
+    RestoreProgress,
+    RestoreRequest,
+)
 from quorate.errors import Failed, QuorateError
 from quorate.operations.cluster import follow
 from quorate.operations.cluster.restore.check import RestoreOptions, require_workers
@@ -24,6 +31,10 @@ REBALANCE_SECONDS = 300.0
 RESUME = "Run the same command again to continue"
 CHECK_GROUPS = "Check that the manager groups can launch instances, and that their image supports restores"
 CHECK_STATUS = "The swarm is restored: check `quorate cluster status`"
+_NOT_COMPARED = (
+    "the manager's image is too old to hold services. If an application's database, volumes or password "
+    "changed after the backup, it now uses the old ones: run `quorate deploy` at once"
+)
 PHASES = {
     Phase.DOWNLOADING: "downloading the backup",
     Phase.CONTACTING: "contacting the surviving workers",
@@ -82,7 +93,9 @@ def _is_resumable(client: RestoreClient, request: RestoreRequest, done: RestoreP
     return managers.get(done.owner) == "running"
 
 
-def submit(client: RestoreClient, options: RestoreOptions) -> RestoreRequest:
+def submit(
+    client: RestoreClient, options: RestoreOptions, data: RecordedData | None = None
+) -> RestoreRequest:
     """Request the restore of a backup ID. If another operator has just done so, return that request."""
     report = client.report()
     request = RestoreRequest(
@@ -94,6 +107,7 @@ def submit(client: RestoreClient, options: RestoreOptions) -> RestoreRequest:
         given_up=options.give_up,
         epoch=report.epoch if report else 0,
         source_is_down=options.source_is_down,
+        data=data or RecordedData(),
     )
     while True:
         last = client.restore_request()
@@ -138,6 +152,9 @@ class RestoreFollower:
         """Return the final progress, including any warning about the rebalance. Raises RestoreFailed."""
         self._earlier = self.client.report()
         progress = self._await_swarm()
+        if progress.held is None and self.request.data != RecordedData():
+            self.say(progress.owner, _NOT_COMPARED)  # The remaining steps take minutes.
+            progress = replace(progress, warnings=(*progress.warnings, _NOT_COMPARED))
         self._await_managers()
         self._await_new_workers(progress)
         if problem := self._rebalance():

@@ -50,6 +50,9 @@ class OutageRegion(RestoreClient):
     def progress(self):
         return None
 
+    def records(self, cluster, region):
+        return Mock(stacks=list)
+
     def store(self, bucket):
         nodes = (ManifestNode("n", "i-old", "manager", "10.0.0.1"),)
         manifest = Mock(cluster="old", region="us-east-1", cluster_id="swarm", nodes=nodes)

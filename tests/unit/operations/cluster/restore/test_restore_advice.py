@@ -14,6 +14,7 @@ from quorate.errors import Unknown
 from quorate.operations.cluster.restore import client as clients
 from quorate.operations.cluster.restore import run
 from quorate.operations.cluster.restore.check import RestoreOptions, check_restore
+from quorate.swarm.data.record import DataRecord
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.fencing import Survivors
 
@@ -26,6 +27,7 @@ OLD_ENGINE = CURRENT | {"quorate:engine": "5:20.10.24-1"}
 def client():
     client = Mock(cluster="shop", claim=lambda: None)
     client.report.return_value = None
+    client.records().stacks.return_value = []
     client.store().manifest.return_value = Mock(
         cluster="shop", region=client.session.region_name, nodes=(), engine_version="26.1.5"
     )
@@ -55,6 +57,14 @@ def test_a_restore_dry_run_warns_about_images_with_an_old_agent_or_engine(client
     client.image_tags.side_effect = [tags]
     warnings = check_restore(client, RestoreOptions("latest")).warnings
     assert all(name in warning for name, warning in zip(named, warnings, strict=True))
+
+
+def test_a_restore_dry_run_names_the_managers_that_would_ignore_the_data_records(client):
+    client.store().manifest().services = ["shop_db"]
+    client.records.return_value = Mock(stacks=lambda: ["shop"], read=lambda _: DataRecord(()))
+    client.image_tags.return_value = {"i-a": CURRENT, "i-b": CURRENT | {"quorate:records": "true"}}
+    (warning,) = check_restore(client, RestoreOptions("latest")).warnings
+    assert "has left since the backup: i-a. " in warning
 
 
 def test_checking_a_backup_restore_tolerates_an_instance_whose_ami_is_deregistered():

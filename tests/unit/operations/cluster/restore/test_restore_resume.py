@@ -8,7 +8,7 @@ import pytest
 
 from quorate.cli.cluster import restore
 from quorate.contract.reports import Report, ReportedManager
-from quorate.contract.restore import Phase, RestoreFailed, RestoreProgress, RestoreRequest
+from quorate.contract.restore import Phase, RecordedData, RestoreFailed, RestoreProgress, RestoreRequest
 from quorate.operations.cluster.restore import client as clients
 from quorate.operations.cluster.restore import run
 from quorate.swarm.retry import Deadline
@@ -65,3 +65,14 @@ def test_a_just_finished_restore_is_resumed_and_closed_after_a_new_status_report
     client.report.side_effect = [earlier, earlier, later, later]
     assert restore.run(["latest", "--yes"]) == 0
     client.close_restore.assert_called_once()
+
+
+@pytest.mark.parametrize(
+    ("held", "text"), [(("shop_db",), "these services are held: shop_db"), (None, "too old to hold services")]
+)
+def test_a_resumed_restore_reports_whether_the_manager_has_held_services(client, capsys, held, text):
+    client.restore_request.return_value = replace(client.restore_request(), data=RecordedData({"shop": "{}"}))
+    client.progress.return_value = replace(client.progress(), finished_at=time.time(), held=held)
+    client.report.side_effect = [report(5), report(4), report(1), report(0)]
+    assert restore.run(["latest", "--yes"]) == 0
+    assert text in capsys.readouterr().out
