@@ -7,14 +7,14 @@ import re
 from collections.abc import Iterator
 from difflib import get_close_matches
 
-from yaml import MappingNode
+from yaml import MappingNode, Node
 
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import compose_file_setting
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.read.compose_document import pairs, scalar
+from quorate.operations.deploy.read.compose_document import entries, pairs, scalar
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _COMPOSE_FILE = re.compile(
@@ -25,11 +25,15 @@ _COMPOSE_FILE = re.compile(
 )
 """`tool` is a word that may be a misspelling of quorate."""
 _COMPARED_CHARACTERS = 40
+_JOINED_DATABASE_KEY = re.compile(r"x-quorate[-_.:/]database", re.IGNORECASE)
+_SEARCHED_LEVELS = 4
+"""The deepest keys of a service are those below `deploy.resources.limits`."""
 
 
 def near_misses(draft: Draft) -> Iterator[Finding]:
     application = draft.application
     yield from environment_near_misses(application)
+    yield from _misplaced_databases(application)
     yield from _other_compose_files(application)
     if application.env and not draft.running and not _has_env_overlay(application):
         stacks = {(spec.get("Labels") or {}).get(LABEL_STACK, "") for spec in draft.live.values()}
@@ -73,6 +77,33 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
                     yield Finding(
                         "misspelled-key", application.stack, cause, remedy, file, key.start_mark.line + 1
                     )
+
+
+def _misplaced_databases(application: Application) -> Iterator[Finding]:
+    """These only warn, because the service may already have its data in a container."""
+    sources = Sources(application)
+    for document in sources.documents:
+        file = os.path.relpath(document.name, application.root)
+        for name, service in document.section("services").items():
+            if sources.database(name):
+                continue
+            for key in _misplaced_database_keys(service, level=1):
+                cause = f"{scalar(key):.80} in {file} has no effect there, so {name:.80} does not use RDS"
+                remedy = f"Write `{EXTENSION}: {{database: NAME}}` directly under the service"
+                line = key.start_mark.line + 1
+                yield Finding("ignored-key", application.service(name), cause, remedy, file, line)
+
+
+def _misplaced_database_keys(parent: Node, level: int) -> Iterator[Node]:
+    for key, value in pairs(parent):
+        name = scalar(key)
+        is_extension = _resembles_extension(name)
+        if is_extension and level == 1:
+            continue  # It is in its place, and `environment_near_misses` checks its spelling.
+        if _JOINED_DATABASE_KEY.fullmatch(name) or (is_extension and "database" in entries(value)):
+            yield key
+        elif level < _SEARCHED_LEVELS:
+            yield from _misplaced_database_keys(value, level + 1)
 
 
 def _unread_overlays(application: Application) -> Iterator[Finding]:

@@ -78,3 +78,23 @@ def test_one_run_reports_each_mistake_at_its_own_line(shop):
         ("similar-environment", None, None),
         ("file-ignored", None, None),
     }
+
+
+def test_a_misplaced_database_key_warns_at_its_line(shop):
+    shop.write({"indented": service(), "joined": service(), "plain": service()})
+    services = """services:
+      indented:
+        deploy:
+          x-quorate: {database: db}
+      joined:
+        x-quorate-database: db
+      plain:
+        environment: {database: db}
+    """
+    write(shop.folder, {"compose.quorate.yaml": OVERLAY % 2 + services})
+
+    lines = shop.succeed("deploy", "--check").output.splitlines()
+
+    indented, joined = (line for line in lines if "does not use RDS" in line)
+    assert "indented" in indented and "compose.quorate.yaml:5" in indented
+    assert "joined" in joined and "compose.quorate.yaml:7" in joined
