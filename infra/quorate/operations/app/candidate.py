@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.efs import creators
 from quorate.operations.app.rollback import without_one_shots
 from quorate.operations.app.routes import Route, draft_routes, routes_of
 from quorate.operations.app.serving import StackHistory
@@ -70,6 +71,7 @@ def from_files(
         # Only a task's node knows whether a health check made it exit, so the steward cannot decide that.
         first_runs={name: _STEWARD_SECONDS if name in unchecked else 0 for name in first_runs},
         repeating=repeating,
+        image_independent=creators(draft),
     )
     return Candidate(files, rules, draft_routes(draft))
 

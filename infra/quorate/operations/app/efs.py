@@ -2,6 +2,7 @@
 
 The migration runs in the image of the volume's user, and so needs no other. As Docker does for a new volume,
 it copies the image's files. Docker's own copy is off: replicas would race, and it resets the mode.
+Once it has succeeded, it keeps its image until the directories change. Pruning spares a service's image.
 """
 
 from __future__ import annotations
@@ -16,12 +17,17 @@ from quorate.operations.app.routes.readiness import PROBE_LABEL, PROBE_SOURCE, P
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of, with_container
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.service_state import Phase, service_state
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_IMAGE, StackState
 
 EFS_SERVICE = "efs-directories"
 _LABEL_IMAGE_OF = f"{LABEL_APP_PREFIX}image-of"
 _OPTIONS = "nfsvers=4.1,rsize=1048576,wsize=1048576,hard,timeo=600,retrans=2,noresvport,nosuid,nodev"
+_VOLUME_OPTIONS = f"{_OPTIONS},lookupcache=positive"
+"""By default, a node remembers for a minute that a file is missing, although another node has written it."""
 # The script's $0 is BusyBox or `env`, either of which runs the command that follows it.
 _RUN = '"$0"'
 # The other arguments are pairs of a path in the image and a directory on EFS.
@@ -33,7 +39,7 @@ while [ $# -gt 0 ]; do
   if [ ! -d "{_DIRECTORY}" ]; then
     new=$({_RUN} mktemp -d "{_DIRECTORY}.new-XXXXXX")
     if [ -d "{_SEED}" ]; then {_RUN} cp -a "{_SEED}/." "$new"; fi
-    {_RUN} chmod -R a+rwX "$new"
+    {_RUN} find "$new" -type d -exec {_RUN} chmod a+rwx {{}} +
     {_RUN} mv -T "$new" "{_DIRECTORY}"
   fi
   shift 2
@@ -50,7 +56,7 @@ def mount_on_efs(
     options = {"type": "nfs", "o": f"addr={address},{_OPTIONS}"}
     if lab_helper():
         options["o"] += ",bind"  # The lab has no NFS client, and binds a shared directory instead.
-    volumes[key]["driver_opts"] = dict(existing) or {**options, "device": f":/{name}"}
+    volumes[key]["driver_opts"] = _with_fresh_lookups(existing or {**options, "device": f":/{name}"})
     volumes[EFS_SERVICE] = {"driver_opts": {**options, "device": ":/"}}
     mounts: list[tuple[str, Model]] = []
     for user in dict.fromkeys(users):
@@ -88,6 +94,68 @@ def complete_creators(draft: Draft) -> Iterable[Finding]:
             # The argument after the script becomes its $0.
             service["entrypoint"] = [runner, "sh", "-ec", escaped(_SCRIPT), runner]
     return ()
+
+
+def creators(draft: Draft) -> set[str]:
+    """Return the Swarm names of the migrations that create directories."""
+    return {
+        draft.application.service(name)
+        for name, service in draft.services.items()
+        if any(mount.get("source") == EFS_SERVICE for mount in service.get("volumes", ()))
+    }
+
+
+def finished_creators(draft: Draft, specs: Mapping[str, Raw], current: Mapping[str, Raw]) -> dict[str, Raw]:
+    """Return the migrations that have created their directories, with the image and script that did so."""
+    names = [name for name in creators(draft) & current.keys() if _work(specs[name]) == _work(current[name])]
+    if not names:
+        return {}
+    state = draft.ask(lambda engine: engine.stack(draft.application.stack))
+    return {name: _as_it_ran(specs[name], current[name]) for name in names if _has_succeeded(name, state)}
+
+
+def with_present_lookups(spec: Raw, live: Raw) -> Raw:
+    """Return the spec without `lookupcache` on the volumes that the running service mounts without it."""
+    present = {mount.get("Source"): driver_of(mount)[1] for mount in mounts_of(live)}
+    mounts = []
+    for mount in mounts_of(spec):
+        _, wanted = driver_of(mount)
+        options = present.get(mount.get("Source"), wanted)
+        if options != wanted and _with_fresh_lookups(options) == wanted:
+            volume = mount["VolumeOptions"]
+            driver = {**volume["DriverConfig"], "Options": options}
+            mounts.append({**mount, "VolumeOptions": {**volume, "DriverConfig": driver}})
+        else:
+            mounts.append(mount)
+    return spec if mounts == mounts_of(spec) else with_container(spec, {"Mounts": mounts})
+
+
+def _with_fresh_lookups(options: Mapping[str, str]) -> dict[str, str]:
+    """Mount options that the user has chosen stay as they are."""
+    if "o" not in options or "lookupcache=" in options["o"]:
+        return dict(options)
+    return {**options, "o": options["o"].replace(_OPTIONS, _VOLUME_OPTIONS)}
+
+
+def _work(creator: Raw) -> object:
+    """Return a migration's directories and their file system."""
+    volumes = [driver_of(mount) for mount in mounts_of(creator) if mount["Type"] == "volume"]
+    return container_of(creator).get("Args"), volumes
+
+
+def _has_succeeded(name: str, state: StackState) -> bool:
+    services = (service for service in state.services if service.name == name)
+    slots = (slot for service in services for slot in service_state(service, state.tasks).slots)
+    return any(slot.phase is Phase.FINISHED and slot.task.id not in state.outdated for slot in slots)
+
+
+def _as_it_ran(spec: Raw, live: Raw) -> Raw:
+    present = container_of(live)
+    spec = with_container(spec, {key: present[key] for key in ("Image", "Command", "Mounts")})
+    # The placement lists the image's platforms.
+    template = {**spec["TaskTemplate"], "Placement": live["TaskTemplate"].get("Placement") or {}}
+    labels = {**spec["Labels"], LABEL_IMAGE: live["Labels"].get(LABEL_IMAGE, present["Image"])}
+    return {**spec, "Labels": labels, "TaskTemplate": template}
 
 
 def _creator(draft: Draft, owner: str) -> str:

@@ -12,10 +12,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_KILL_UNREADY, LABEL_PORT
 from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
+from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.efs import finished_creators, with_present_lookups
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
     outdated_nodes,
@@ -29,7 +32,7 @@ from quorate.operations.app.update_order import LABEL_CALLED, called_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, referenced, with_container
 from quorate.operations.deploy.written_data import written_data
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.first_runs import RESTART_DELAY_SECONDS
@@ -44,11 +47,14 @@ _WORKER_STOP_SECONDS = 30
 _LABEL_OWN = f"{LABEL_APP_PREFIX}settings"
 _CONTAINER_KEYS = ("Healthcheck", "Hostname", "StopGracePeriod")
 _SECOND = 10**9
+_KEEPALIVE = "net.ipv4.tcp_keepalive_time"
+_KEEPALIVE_SECONDS = "300"
+"""A virtual IP forgets an idle connection after 900 seconds, and a NAT gateway after 350."""
 
 
 @dataclass
 class TaskDefaults:
-    """The default probes, stop periods and restart policies of one release's services.
+    """The default probes, stop periods, keepalives and restart policies of one release's services.
 
     `first_runs` names the services that may turn out to run once; see `swarm.state.first_runs`.
     """
@@ -62,6 +68,11 @@ class TaskDefaults:
         self, specs: Mapping[str, Raw], current: Mapping[str, Raw], networks: Mapping[str, Raw]
     ) -> tuple[Mapping[str, Raw], Sequence[Finding]]:
         result = dict(specs)
+        for name in (specs.keys() & current.keys()) - self._long_running:
+            # A new mount option alone must not run a job or a migration again.
+            if container_of(specs[name]).get("Image") == container_of(current[name]).get("Image"):
+                result[name] = with_present_lookups(specs[name], current[name])
+        result |= finished_creators(self.draft, specs, current)
         findings = list[Finding]()
         for name in sorted(self._long_running):
             spec = specs[name]
@@ -113,7 +124,9 @@ class TaskDefaults:
             spec = _with_kill_label(spec)
         if name in self.first_runs:
             spec = _with_restart_policy(spec, {"Condition": "any", "Delay": RESTART_DELAY_SECONDS * _SECOND})
-        return spec
+        if _is_relay(spec):
+            spec = with_graceful_stop(spec)
+        return _with_keepalive(spec)
 
     def _may_be_killed(self, spec: Raw) -> bool:
         """An unready server has no requests. A worker may have a job, and a database may be recovering."""
@@ -227,11 +240,32 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
         return None
     if _kill_label(live) == "true":
         spec = _with_kill_label(spec)
+    if _sysctls(live).get(_KEEPALIVE) == _KEEPALIVE_SECONDS:
+        spec = _with_keepalive(spec)
+    if _is_relay(spec):
+        spec = with_present_stop(spec, live)
+    spec = with_present_lookups(spec, live)
     for index, mount in enumerate(mounts_of(live)):
         if mount["Target"] == PROBE_TARGET:  # Swarm also compares the order.
             mounts = mounts_of(spec)
             spec = with_container(spec, {"Mounts": [*mounts[:index], mount, *mounts[index:]]})
     return spec
+
+
+def _is_relay(spec: Raw) -> bool:
+    return LABEL_DATABASE in spec["Labels"] and "haproxy" in (container_of(spec).get("Command") or ())
+
+
+def _sysctls(spec: Raw) -> Mapping[str, str]:
+    return container_of(spec).get("Sysctls") or {}
+
+
+def _with_keepalive(spec: Raw) -> Raw:
+    """The engine refuses this sysctl on the host network, where the node's own value applies."""
+    has_own = any(name.replace("/", ".") == _KEEPALIVE for name in _sysctls(spec))
+    if has_own or "host" in referenced(spec, "network"):
+        return spec
+    return with_container(spec, {"Sysctls": {**_sysctls(spec), _KEEPALIVE: _KEEPALIVE_SECONDS}})
 
 
 def _kill_label(spec: Raw) -> str | None:

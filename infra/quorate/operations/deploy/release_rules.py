@@ -30,6 +30,8 @@ class ReleaseRules:
     """The services that are done if they exit with 0, and the seconds in which the steward may say so."""
     repeating: Set[str] = frozenset()
     """The services that have exited with 0 and restarted before this release, which is then no failure."""
+    image_independent: Set[str] = frozenset()
+    """The migrations that do not run again when a service that waits for them gets another image."""
     strict_addresses: Set[str] = frozenset()
     """See `ProbeTerms.strict`."""
     requires_response: bool = True

@@ -1,10 +1,15 @@
-"""A volume whose files are on EFS does not start empty elsewhere without consent."""
+"""A volume on EFS is created once, and does not start empty elsewhere without consent."""
+
+import stat
+import subprocess
 
 import pytest
 
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.operations.app import efs
 
 from ....memory_swarm.cluster import service
+from .release_services import container
 
 CODE = "files-on-efs"
 WEB = {"web": service() | {"volumes": ["uploads:/uploads"]}}
@@ -96,3 +101,57 @@ def test_replicas_with_their_own_files_or_nodes_stop_first(shop, volume, placeme
     shop.given({"web": web, "caller": caller}, "--allow=not-pinned", volumes={"uploads": volume})
 
     assert shop.engine.stack("shop").specs["shop_web"]["UpdateConfig"]["Order"] == "stop-first"
+
+
+@pytest.mark.parametrize("runner", ["env", pytest.param("busybox", marks=pytest.mark.slow)])
+def test_copied_files_keep_their_modes_and_directories_are_writable(tmp_path, runner):
+    seed = tmp_path / "image"
+    seed.mkdir(mode=0o750)
+    (seed / "my keys").mkdir(mode=0o700)
+    (seed / "my keys/signing.key").touch(mode=0o600)
+    (tmp_path / "outside").mkdir(mode=0o700)
+    (seed / "link").symlink_to(tmp_path / "outside")
+
+    subprocess.run([runner, "sh", "-ec", efs._SCRIPT, runner, seed, tmp_path / "copy"], check=True)
+
+    expected = {"copy": 0o777, "copy/my keys": 0o777, "copy/my keys/signing.key": 0o600, "outside": 0o700}
+    assert {name: stat.S_IMODE((tmp_path / name).stat().st_mode) for name in expected} == expected
+
+
+def test_a_new_image_creates_directories_only_for_a_new_volume(shop):
+    assert release(shop, "efs").code == 0
+    web = WEB["web"] | {"image": "registry.example.com/shop:2"}
+
+    assert release(shop, "efs", services={"web": web}).code == 0
+    assert len(shop.runs("shop_efs-directories")) == 1
+
+    web["volumes"] = ["uploads:/uploads", "media:/media"]
+    shop.given({"web": web}, volumes={key: {"x-quorate": {"storage": "efs"}} for key in ("uploads", "media")})
+    assert len(shop.runs("shop_efs-directories")) == 2
+    assert container(shop, "efs-directories")["Image"] == container(shop, "web")["Image"]
+
+
+@pytest.mark.slow
+def test_directories_that_were_never_created_use_the_next_image(shop):
+    with pytest.MonkeyPatch.context() as patch:
+        creator = efs._creator
+
+        def failing(draft, owner):
+            name = creator(draft, owner)
+            draft.services[name]["environment"] = {"EXIT": "1"}
+            return name
+
+        patch.setattr(efs, "_creator", failing)
+        assert release(shop, "efs").code == 1
+
+    assert (
+        release(
+            shop,
+            "efs",
+            f"--allow={CODE}",
+            services={"web": WEB["web"] | {"image": "registry.example.com/shop:2"}},
+        ).code
+        == 0
+    )
+
+    assert "shop:2" in container(shop, "efs-directories")["Image"]

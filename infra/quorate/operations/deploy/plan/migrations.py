@@ -134,6 +134,8 @@ def plan_stack_migrations(
 
 def _image_change(request: DeployRequest, migration: str, specs: StackSpecs, before: StackState) -> str:
     """Return the reason to run a migration for the new image of a dependent, or an empty string."""
+    if request.rules and migration in request.rules.image_independent:
+        return ""
     if request.migrate_for_images:
         images = {service.name: container_of(service.spec).get("Image") for service in before.services}
         for name, awaited in sorted(request.dependencies.items()):
