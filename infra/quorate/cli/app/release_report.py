@@ -22,6 +22,8 @@ from quorate.cli.progress import Steps, live_steps
 from quorate.cli.terminal import GREEN, paint, paint_label
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.app.application import Application
+from quorate.operations.app.database.identity import CHANGE
+from quorate.operations.app.database.login import PASSWORD_CHANGE
 from quorate.operations.app.release import ReleaseCommand
 from quorate.operations.app.release_state import Ending, ReleaseState
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
@@ -166,7 +168,18 @@ class _Report:
             yield f"The previous release, revision {outcome.serving}, is running"
         elif outcome.ending is Ending.NOT_RESTORED:
             yield f"Not rolled back: {outcome.reason}"
+        if self.state.has_switched:
+            former = common.suggest(self.arguments, "rollback", str(outcome.serving), "--allow", CHANGE)
+            yield "The application stays on the new database"
+            if not self._rollback_command():
+                yield f"To return to the old one: {former}"
+        if setup := self.state.rerun_to_repair:
+            allow = [f"--allow={code}" for code in sorted(self.policy.allowed)]
+            repair = common.suggest(self.arguments, "deploy", "--rerun", setup, *allow)
+            yield f"If the URL is right, the database needs its password. To repair it: {repair}"
         if back := self._rollback_command():
+            if PASSWORD_CHANGE in outcome.allow:
+                yield "Tasks with the other release's database password cannot open new connections"
             yield f"To roll back: {back}"
 
     def _rollback_command(self) -> str | None:

@@ -10,7 +10,8 @@ from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
 Restore the images, variables and settings of an earlier release. Data stays as
-it is, and no migration is run or undone."""
+it is, and no migration is run or undone. The release uses the current
+database, unless --allow database-change returns it to the one that it had."""
 EXAMPLES = """\
 quorate rollback
 quorate rollback 12 --check"""

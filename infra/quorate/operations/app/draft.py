@@ -8,6 +8,7 @@ from pathlib import Path
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.data import StackData
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.cluster import ClusterReaders
@@ -40,6 +41,7 @@ class Draft:
     readers: ClusterReaders = field(default_factory=ClusterReaders)
     allowed: frozenset[str] = frozenset()
     """The hazards that the user has accepted."""
+    data: StackData | None = None
 
     @property
     def services(self) -> dict[str, Model]:

@@ -15,13 +15,15 @@ from functools import partial
 from pathlib import Path
 from tempfile import mkdtemp
 
+from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.app.build.images import build_images
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.candidate import Candidate, from_files, from_revision
-from quorate.operations.app.database.identity import identities
-from quorate.operations.app.database.switch import forget_identities, prepare_switch
+from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
+from quorate.operations.app.database.rebase import rebased, retargeted
+from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
 from quorate.operations.app.private_folder import private_folder
@@ -43,7 +45,6 @@ from quorate.operations.app.steps import for_user, run_steps, stack_files
 from quorate.operations.app.update_order import interruptions
 from quorate.operations.app.variables.resolve import Resolved, resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
-from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
 from quorate.operations.deploy.findings import Finding, InvalidFiles
@@ -51,6 +52,7 @@ from quorate.operations.deploy.read.specs import fingerprints_of
 from quorate.operations.deploy.revisions import Revision
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
@@ -64,14 +66,14 @@ class _CheckedRelease:
     """A candidate that has passed the checks against the stack as it was `before`."""
 
     request: StackDeploy
-    prepared: Prepared
+    transition: Transition
     before: StackState
     digest: str
     has_first_runs: bool
 
     @property
     def specs(self) -> Mapping[str, Raw]:
-        return self.prepared.specs.services
+        return self.transition.prepared.specs.services
 
 
 @dataclass(frozen=True)
@@ -104,6 +106,7 @@ class ReleaseCommand(ReleaseSession):
             images = build_images(draft, self.output.event, self._approve_images, check_draft)
 
             with self.locked():
+                self.data.refresh()
                 history = self.history()
                 changes = history.changes_since(self._seen, self.stack)
                 if (latest := store.read()) != stored:
@@ -113,7 +116,9 @@ class ReleaseCommand(ReleaseSession):
                 draft = self._draft(resolved, folder)
                 with self.leader.snapshot(listing("services"), listing("nodes")):
                     findings = [*self._fill(draft, resolved, images), *changes]
-                    candidate = self._from_files(draft, findings, before, history, with_registry_auth)
+                    candidate = self._from_files(
+                        draft, findings, before, history, with_registry_auth, rerun=rerun
+                    )
                 self._release(candidate, before, history, rerun=rerun, roll_back=roll_back)
                 prune_images(draft, self.output.event)
         self._request_urls()
@@ -124,19 +129,42 @@ class ReleaseCommand(ReleaseSession):
             before = self.look() if self.check else self.wait_until_idle()
             history = self.history()
             require_owner(self.application, before.specs.values())
-            target = self._find_target(number, before, history)
-            self.state.target = target.number
-            risks = self.rollback_risks(target, before, history)
-            candidate = replace(from_revision(target, before, history), findings=risks)
-            for name in former_one_shots(target, before):
-                if name in candidate.rules.untouched:
-                    reason = f"it had finished in revision {target.number} and would run again"
-                    self.output.event(name, f"warning: it is not rolled back, because {reason}")
-            if self.check:
-                self._check(candidate, before)
-                return
-            self._release(candidate, before, history, roll_back=False)
-        self._request_urls()
+            revisions = history.revisions
+            if CHANGE not in self.policy.allowed:
+                revisions = [self.on_current_data(revision, before) for revision in revisions]
+            target = self._find_target(number, before, replace(history, revisions=revisions))
+            self._return_to(target, before, history)
+        if not self.check:
+            self._request_urls()
+
+    def switch(self, relay: str, instance: ManagedDatabase) -> None:
+        """Move the last good release to another instance, without files, a build or its migrations."""
+        with nullcontext() if self.check else self.locked():
+            self.data.refresh()
+            before = self.look() if self.check else self.wait_until_idle()
+            history = self.history()
+            require_owner(self.application, before.specs.values())
+            serving = history.last_good
+            if serving is None or not (present := identities(serving.specs).get(relay)):
+                raise Failed(f"no good release has {relay} on RDS. Run `quorate deploy`")
+            serving = self.on_current_data(serving, before)
+            _, _, database = present.rpartition("/")
+            identity = f"{instance.name}/{instance.resource_id}/{database}"
+            target = replace(serving, specs=retargeted(serving.specs, relay, identity, instance.host))
+            self._return_to(target, before, history)
+
+    def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
+        self.state.target = target.number
+        risks = self.rollback_risks(target, before, history)
+        candidate = replace(from_revision(target, before, history), findings=risks)
+        for name in former_one_shots(target, before):
+            if name in candidate.rules.untouched:
+                reason = f"it had finished in revision {target.number} and would run again"
+                self.output.event(name, f"warning: it is not rolled back, because {reason}")
+        if self.check:
+            self._check(candidate, before, history)
+            return
+        self._release(candidate, before, history, roll_back=False)
 
     def _release(
         self,
@@ -156,7 +184,7 @@ class ReleaseCommand(ReleaseSession):
             observed = find_serving(before, history, time.time(), responds=not verdict.failing)
 
             # A refused release must leave the stack as it was.
-            release = self._check_release(candidate, before, verdict, rerun)
+            release = self._check_release(candidate, before, history, verdict, rerun)
 
             # A repeated command restores what its first attempt would have restored.
             fallback = _choose_fallback(observed, history, release.digest, time.time())
@@ -168,7 +196,7 @@ class ReleaseCommand(ReleaseSession):
             routes_change = self._add_routes(release, serving)
 
             # From here on, an interrupted command must tell its user how to roll back.
-            self.state.outcome = _unfinished(serving)
+            self.state.outcome = _unfinished(serving, release.transition.wanted)
             try:
                 self._roll_out(release, verdict, routes_change)
             except Unknown:
@@ -178,8 +206,10 @@ class ReleaseCommand(ReleaseSession):
                 raise
         self.state.outcome = replace(self.state.outcome, ending=Ending.RELEASED)
 
-        # The services now name the stack's owner and its databases.
-        self._forget_removed_stack(release, history)
+        # The services now name the stack's owner and its data.
+        release.transition.finish()
+        if history.last_good is None:
+            self.leader.ask(partial(forget_owner, application=self.application))
 
     def _observe_routes(
         self, client: InsideClient, candidate: Candidate, before: StackState, history: StackHistory
@@ -190,12 +220,17 @@ class ReleaseCommand(ReleaseSession):
         return verdict
 
     def _check_release(
-        self, candidate: Candidate, before: StackState, verdict: RouteVerdict, rerun: Sequence[str]
+        self,
+        candidate: Candidate,
+        before: StackState,
+        history: StackHistory,
+        verdict: RouteVerdict,
+        rerun: Sequence[str],
     ) -> _CheckedRelease:
         rules = replace(candidate.rules, strict_addresses=verdict.strict)
-        request, prepared = self._check(replace(candidate, rules=rules), before, rerun)
-        digest = content_digest(prepared.specs.services, fingerprints_of(candidate.source))
-        return _CheckedRelease(request, prepared, before, digest, has_first_runs=bool(rules.first_runs))
+        request, transition = self._check(replace(candidate, rules=rules), before, history, rerun)
+        digest = content_digest(transition.prepared.specs.services, fingerprints_of(candidate.source))
+        return _CheckedRelease(request, transition, before, digest, has_first_runs=bool(rules.first_runs))
 
     def _adopt_fallback(self, fallback: _Fallback, verdict: RouteVerdict) -> Revision | None:
         """Store the fallback's revision unless an earlier attempt has, and return the stored one."""
@@ -217,11 +252,12 @@ class ReleaseCommand(ReleaseSession):
         before = release.before
         serving = self.state.outcome.serving
         with release.request.begin(
-            release.prepared, before, content=release.digest, serving=serving
+            release.transition.rollout, before, content=release.digest, serving=serving
         ) as deployment:
-            prepare_switch(self.leader.ask, self.stack, before.specs, release.specs, self.output.event)
+            release.transition.switch()
             deployment.write()
             self._follow(deployment, release, verdict, routes_change)
+            self._verify_logins(deployment, release.transition)
             self._verify_and_retire(deployment, verdict, release.specs, routes_change)
             deployment.finish()
         self._record_responses(deployment, verdict)
@@ -236,6 +272,14 @@ class ReleaseCommand(ReleaseSession):
         else:
             responds = partial(verdict.responds, release.specs)
             deployment.follow(meanwhile=partial(self._request_urls, responds))
+
+    def _verify_logins(self, deployment: Deployment, transition: Transition) -> None:
+        if not deployment.has_converged:
+            return
+        for name, relay in transition.lockouts():
+            deployment.reject({name: f"{relay.name} rejects the password in its URL"})
+            if len(relay.used_passwords) == 1:
+                self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
     def _verify_and_retire(
         self, deployment: Deployment, verdict: RouteVerdict, specs: Mapping[str, Raw], routes_change: bool
@@ -267,23 +311,23 @@ class ReleaseCommand(ReleaseSession):
         if self.state.deployment.written and not is_rollback_command:
             restore(self, serving, verdict, content=release.digest, roll_back=roll_back)
 
-    def _forget_removed_stack(self, release: _CheckedRelease, history: StackHistory) -> None:
-        """Delete the records that `quorate remove` has left under this stack's name."""
-        if history.last_good is None:
-            self.leader.ask(partial(forget_owner, application=self.application))
-        if identities(release.specs):
-            self.leader.ask(partial(forget_identities, stack=self.stack))
-
     def _check(
-        self, candidate: Candidate, before: StackState, rerun: Sequence[str] = ()
-    ) -> tuple[StackDeploy, Prepared]:
+        self, candidate: Candidate, before: StackState, history: StackHistory, rerun: Sequence[str] = ()
+    ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
         request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
         prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]
         findings += interruptions(prepared, before, candidate.rules.removed_last)
+        revision = candidate.source if isinstance(candidate.source, Revision) else None
+        is_settled = not history.log or history.log[-1].stage == Stage.CONVERGED
+        transition = Transition(self.setups, self.data, before, prepared, revision, is_settled)
+        known = {finding.cause for finding in findings}
+        findings += for_user(
+            self.application, (new for new in transition.findings() if new.cause not in known)
+        )
         self.approve(prepared.preview, findings)
-        return request, prepared
+        return request, transition
 
     def _check_draft(
         self, draft: Draft, resolved: Resolved, rerun: Sequence[str], with_registry_auth: bool
@@ -296,8 +340,8 @@ class ReleaseCommand(ReleaseSession):
             findings = self._fill(draft, resolved, images=None)
         if self.check or any(map(self.policy.refuses, findings)):
             before = self.look()
-            candidate = self._from_files(draft, findings, before, self._seen, with_registry_auth)
-            self._check(candidate, before, rerun)
+            candidate = self._from_files(draft, findings, before, self._seen, with_registry_auth, rerun=rerun)
+            self._check(candidate, before, self._seen, rerun)
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
@@ -324,6 +368,7 @@ class ReleaseCommand(ReleaseSession):
             ask=self.leader.ask,
             readers=self.readers,
             allowed=self.policy.allowed,
+            data=self.data,
         )
 
     def _fill(self, draft: Draft, resolved: Resolved, images: Mapping[str, str] | None) -> list[Finding]:
@@ -338,13 +383,24 @@ class ReleaseCommand(ReleaseSession):
         before: StackState,
         history: StackHistory,
         with_registry_auth: bool,
+        *,
+        rerun: Sequence[str],
     ) -> Candidate:
         try:
             files = replace(stack_files(draft), with_registry_auth=with_registry_auth)
         except InvalidFiles as error:
             self.approve(preview=None, findings=[*findings, *for_user(self.application, error.findings)])
             raise
-        return replace(from_files(draft, files, before, history, self.output.event), findings=findings)
+        candidate = from_files(draft, files, before, history, self.output.event)
+        rules = candidate.rules
+        if relays := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
+            setups = {self.application.service(name + SETUP_SUFFIX) for name in relays}
+            rules = replace(
+                rules,
+                complete_setups=partial(self.setups.planner.for_files, before=before, rerun=rerun),
+                image_independent={*rules.image_independent, *setups},
+            )
+        return replace(candidate, rules=rules, findings=findings)
 
     def _find_target(self, number: int | None, state: StackState, history: StackHistory) -> Revision:
         if number is None:
@@ -368,11 +424,12 @@ def _choose_fallback(observed: Revision | None, history: StackHistory, digest: s
     return _Fallback(observed, is_inherited=False)
 
 
-def _unfinished(serving: Revision | None) -> Outcome:
+def _unfinished(serving: Revision | None, wanted: Mapping[str, Raw]) -> Outcome:
     if serving is None:
         return Outcome(Ending.UNFINISHED)
     allow = () if serving.converged else ("revision-not-converged",)
-    return Outcome(Ending.UNFINISHED, serving.number, allow=allow)
+    hazards = {risk.code for risk in database_risks(wanted, rebased(serving, wanted).specs)}
+    return Outcome(Ending.UNFINISHED, serving.number, allow=(*allow, *sorted(hazards)))
 
 
 def _variable_changes(stack: str, seen: StoredVariables, latest: StoredVariables) -> Finding:

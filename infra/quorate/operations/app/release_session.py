@@ -14,7 +14,12 @@ from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.candidate import Candidate
-from quorate.operations.app.database.identity import database_risks
+from quorate.operations.app.data import StackData
+from quorate.operations.app.database.identity import identities
+from quorate.operations.app.database.login import password_risks
+from quorate.operations.app.database.rebase import rebased
+from quorate.operations.app.database.setup_plan import SetupPlanner
+from quorate.operations.app.database.setup_runs import SetupRuns
 from quorate.operations.app.release_state import ReleaseOutput, ReleaseState
 from quorate.operations.app.rollback import downgrades, own_servers
 from quorate.operations.app.routes import Route, RouteCheck
@@ -39,6 +44,9 @@ from quorate.plurals import counted
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.stacks import StackState
+
+_MIN_SETUP_SECONDS = 300.0
+"""A login must be restored even if a short --timeout is why the release failed."""
 
 
 @dataclass(kw_only=True)
@@ -73,6 +81,23 @@ class ReleaseSession:
     @cached_property
     def origin(self) -> Origin:
         return read_origin(self.table, [str(self.application.files[0])])
+
+    @cached_property
+    def data(self) -> StackData:
+        return StackData(self.table, self.leader.ask, self.stack, self.policy, self.output.event)
+
+    @cached_property
+    def setups(self) -> SetupRuns:
+        planner = SetupPlanner(self.stack, self.table, self.leader.ask, self.readers)
+        timeout = max(self.timeout, _MIN_SETUP_SECONDS)
+        return SetupRuns(planner, self.leader, self.output.event, self.state.mask, timeout)
+
+    def on_current_data(self, revision: Revision, state: StackState) -> Revision:
+        """Point a revision at the databases on which the record and the running services agree."""
+        running = state.specs
+        recorded = self.data.read(running).identities.values()
+        disputed = {name for name, identity in identities(running).items() if identity not in recorded}
+        return rebased(revision, {name: spec for name, spec in running.items() if name not in disputed})
 
     def log_in_early(self) -> None:
         """Call it after a first request to AWS, which may have to ask for an MFA code."""
@@ -128,10 +153,11 @@ class ReleaseSession:
         raise Failed(message)
 
     def rollback_risks(self, target: Revision, state: StackState, history: StackHistory) -> list[Finding]:
-        """Return the hazards for data. Any of them prevents an automatic restore."""
+        """Return the hazards for data and logins."""
         exempt = own_servers(target.specs, self.pull_access.is_built)
         return [
-            *database_risks(state.specs, target.specs),
+            *self.data.findings(state.specs, target.specs),
+            *password_risks(state.specs, target.specs),
             *downgrades(target, state, history.revisions, exempt=exempt),
         ]
 

@@ -8,6 +8,8 @@ from functools import partial
 
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.app.candidate import from_revision
+from quorate.operations.app.database.identity import identities
+from quorate.operations.app.database.login import PASSWORD_CHANGE
 from quorate.operations.app.release_session import ReleaseSession
 from quorate.operations.app.release_state import Ending, Outcome
 from quorate.operations.app.rollback import former_one_shots, own_servers, to_restore, without_one_shots
@@ -15,6 +17,7 @@ from quorate.operations.app.routes import routes_of
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.update_order import needed_services
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.follow.convergence import is_ready
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.written_data import written_data
 from quorate.swarm.retry import Deadline
@@ -61,16 +64,19 @@ def _restore(
         session.set_routes(routes, serving=routes)
         return Ending.NOT_RESTORED, "there is no earlier good release"
 
+    serving = _on_current_data(session, serving, present)
     risks = _data_risks(session, serving, present)
     plan = _plan_restore(
         serving,
         present,
-        risks,
+        [risk for risk in risks if risk.code != PASSWORD_CHANGE],
         exempt=own_servers(serving.specs, session.pull_access.is_built),
         is_migrating=state.deployment.is_migrating,
         roll_back=roll_back,
     )
     state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
+    if plan.services or plan.ending is Ending.UNCHANGED:
+        session.setups.restore_logins(serving, present)
     if plan.services:
         is_whole = plan.ending is Ending.RESTORED
         _write(session, serving, verdict, plan.services, content=content, is_whole=is_whole)
@@ -79,9 +85,21 @@ def _restore(
     _settle_routes(session, serving, after)
     if plan.ending is Ending.NOT_RESTORED:
         return plan.ending, plan.reason
+    session.data.finish(present.specs, after.specs)
     if restarting := former_one_shots(serving, after):
         return Ending.NOT_RESTORED, f"{restarting[0]} had finished and now keeps restarting"
     return plan.ending, ""
+
+
+def _on_current_data(session: ReleaseSession, serving: Revision, present: StackState) -> Revision:
+    """A new database may already have writes, so the restored services stay on it, if it has started."""
+    target = session.on_current_data(serving, present)
+    containers = {name for name, identity in identities(present.specs).items() if not identity}
+    moved = {name for name in containers if target.specs.get(name) != serving.specs.get(name)}
+    if not all(is_ready(present, service) for service in present.services if service.name in moved):
+        return serving
+    session.state.has_switched = target is not serving
+    return target
 
 
 def _data_risks(session: ReleaseSession, serving: Revision, present: StackState) -> list[Finding]:
@@ -137,7 +155,7 @@ def _tied_to(guarded: Set[str], serving: Revision, present: StackState, exempt: 
 def _outcome_if_interrupted(outcome: Outcome, plan: _RestorePlan, risks: Sequence[Finding]) -> Outcome:
     ending = Ending.RESTORING if plan.services else outcome.ending
     hazards = sorted({risk.code for risk in risks})
-    return replace(outcome, ending=ending, allow=(*outcome.allow, *hazards))
+    return replace(outcome, ending=ending, allow=tuple(dict.fromkeys([*outcome.allow, *hazards])))
 
 
 def _settle_routes(session: ReleaseSession, serving: Revision, present: StackState) -> None:

@@ -27,6 +27,7 @@ from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.pipelining import Request
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.deployments import LABEL_LOG, LogEntry, Stage
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.service_state import RECOVERY_SECONDS, Phase, service_state
 from quorate.swarm.state.services import Raw, SwarmService
@@ -193,7 +194,7 @@ def _serving_spec(
     def settings(template: Raw) -> object:
         return container_settings(as_released({"TaskTemplate": template})["TaskTemplate"])
 
-    if LABEL_SWITCHING in service.labels:
+    if LABEL_SWITCHING in service.labels or is_held(spec):
         return None
     if is_migration(service) or service.is_job:
         return spec

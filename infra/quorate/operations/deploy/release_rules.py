@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.services import Raw
 
 _ByName = Mapping[str, Raw]
@@ -18,6 +19,8 @@ class ReleaseRules:
     """The rules that an application's release adds to a deployment. Services have their Swarm names."""
 
     add_defaults: AddDefaults | None = None
+    complete_setups: Callable[[StackSpecs], StackSpecs] | None = None
+    """Decides which databases' setup services run, and adds their configs and secrets."""
     untouched: Set[str] = frozenset()
     """The services that a rollback neither writes nor removes."""
     removed_last: Set[str] = frozenset()

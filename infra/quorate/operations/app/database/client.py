@@ -8,6 +8,8 @@ from dataclasses import replace
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.errors import Failed
 from quorate.operations.app.database.identity import MASTER_SECRET, SETUP_SUFFIX
+from quorate.operations.app.database.login import Relay, setup_identity, variables_of, with_variables
+from quorate.operations.app.database.setup_plan import MANUAL_PASSWORD
 from quorate.operations.deploy.stack_specs import container_of, with_container
 from quorate.swarm.state.services import SwarmService
 
@@ -20,24 +22,24 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
             f"{relay.name}{SETUP_SUFFIX} has the image with psql, and is missing. Run `quorate deploy`"
         )
     container = container_of(setup.spec)
-    identity = _environment(setup).get("QUORATE_IDENTITY")
+    identity = setup_identity(setup.spec)
     if identity and _database_digest(identity) != _database_digest(relay.labels[LABEL_DATABASE]):
         raise Failed(
             f"{setup.name} has the POSTGRES_DB of an unfinished release, not the application's. "
             "Run `quorate deploy`"
         )
-    # After a rollback, only the relay has the endpoint that the application uses.
-    host = _environment(relay)["DATABASE_HOST"]
-    variables = [entry for entry in container["Env"] if not entry.startswith(("PGHOST=", "QUORATE_"))]
-    secrets = [entry for entry in container["Secrets"] if entry["File"]["Name"] != MASTER_SECRET]
-    return replace(
-        setup, spec=with_container(setup.spec, {"Env": [*variables, f"PGHOST={host}"], "Secrets": secrets})
+    specs = {service.name: service.spec for service in services if not service.run_of}
+    client = with_variables(
+        setup.spec,
+        {
+            **{name: "" for name in variables_of(setup.spec) if name.startswith("QUORATE_")},
+            # During a switch, only the relay has the endpoint that the application uses.
+            "PGHOST": variables_of(relay.spec)["DATABASE_HOST"],
+            MANUAL_PASSWORD: Relay(relay.name, specs).manual_password,
+        },
     )
-
-
-def _environment(service: SwarmService) -> dict[str, str]:
-    entries = (entry.partition("=") for entry in container_of(service.spec)["Env"])
-    return {name: value for name, _, value in entries}
+    secrets = [entry for entry in container["Secrets"] if entry["File"]["Name"] != MASTER_SECRET]
+    return replace(setup, spec=with_container(client, {"Secrets": secrets}))
 
 
 def _database_digest(identity: str) -> str:

@@ -6,15 +6,15 @@ import hashlib
 from collections.abc import Iterator, Mapping
 
 from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
-from quorate.operations.app.database.postgres import is_postgres_image
+from quorate.operations.app.database import login
+from quorate.operations.data.record import data_of
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.stack_specs import container_of, mounts_of
 from quorate.swarm.state.services import Raw
 
 CHANGE = "database-change"
 CONTAINER = ""
 """The identity of a server that keeps its own data."""
-SETUP_SUFFIX = "-setup"
+SETUP_SUFFIX = login.SETUP_SUFFIX
 MASTER_SECRET = "quorate-master-password"  # noqa: S105 - a file name
 MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs databases move-data`"
 
@@ -34,11 +34,8 @@ def relayed_database(spec: Raw) -> str:
 
 
 def identities(specs: Mapping[str, Raw]) -> dict[str, str]:
-    return {
-        name: (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
-        for name, spec in specs.items()
-        if relayed_database(spec) or _keeps_data(spec)
-    }
+    databases = (entry for entry in data_of(specs) if entry.is_database)
+    return {user.service: entry.identity for entry in databases for user in entry.users}
 
 
 def changes(before: Identities, after: Identities) -> Iterator[Finding]:
@@ -56,39 +53,9 @@ def changes(before: Identities, after: Identities) -> Iterator[Finding]:
 
 
 def database_risks(running: Mapping[str, Raw], target: Mapping[str, Raw]) -> Iterator[Finding]:
-    """A rollback runs no migration, so it cannot restore an earlier password either."""
-    before = identities(running)
-    after = identities(target)
-    yield from changes(before, after)
-    for name, identity in sorted(before.items()):
-        if identity == CONTAINER or identity != after.get(name):
-            continue
-        setups = [specs.get(name + SETUP_SUFFIX) for specs in (running, target)]
-        passwords = {_password(spec) for spec in setups if spec}
-        if len(passwords) > 1:
-            cause = f"the password of {name} has changed, so only a new release can log in"
-            yield Finding("database-password", name, cause, "Deploy a fix, or deploy the earlier commit")
-
-
-def _password(spec: Raw) -> str:
-    """Return the password, or the name of its secret, which changes with the content."""
-    container = container_of(spec)
-    entries = (entry.partition("=") for entry in container.get("Env") or ())
-    variables = {name: value for name, _, value in entries}
-    file = variables.get("POSTGRES_PASSWORD_FILE", "")
-    for secret in container.get("Secrets") or ():
-        if file.endswith(secret["File"]["Name"]):
-            return str(secret["SecretName"])
-    return str(variables.get("POSTGRES_PASSWORD", ""))
-
-
-def _keeps_data(spec: Raw) -> bool:
-    container = container_of(spec)
-    if any(mount.get("Source") and "/postgresql" in mount["Target"] for mount in mounts_of(spec)):
-        return True
-    command = container.get("Command") or container.get("Args")
-    runs_server = not command or command[0].startswith("-") or command[0] == "postgres"
-    return is_postgres_image(container.get("Image", "")) and runs_server
+    """Compare two releases by their specs alone."""
+    yield from changes(identities(running), identities(target))
+    yield from login.password_risks(running, target)
 
 
 def _describe(identity: str, former: str = CONTAINER) -> str:

@@ -18,7 +18,7 @@ from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.proxy_image import source_image
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import LABEL_SOURCE, container_of
+from quorate.operations.deploy.stack_specs import container_of
 
 SETUP_SCRIPT = "/.quorate/setup.sh"
 _RELAY_CONFIG = "/etc/haproxy/relay.cfg"
@@ -50,6 +50,17 @@ def replace_service(draft: Draft, name: str, instance: ManagedDatabase, identity
             # With another database, migrations run again, and servers restart without what they have cached.
             service.setdefault("labels", {})[f"{LABEL_DATABASE}.{name}"] = identity
             service["depends_on"][name]["condition"] = Condition.HEALTHY.value
+
+
+def instance_variables(instance: ManagedDatabase, identity: str) -> dict[str, str]:
+    """Return the variables that point the setup script at an instance."""
+    return {
+        "PGHOST": instance.host,
+        "QUORATE_INSTANCE": instance.resource_id,
+        "QUORATE_IDENTIFIER": instance.identifier,
+        "QUORATE_IDENTITY": identity,
+        "QUORATE_MASTER_USER": instance.master_user,
+    }
 
 
 def _relay(draft: Draft, name: str, instance: ManagedDatabase, identity: str) -> Model:
@@ -88,21 +99,14 @@ def _relay_image(draft: Draft, name: str) -> str:
 
 
 def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) -> Model:
+    """`SetupPlanner` adds the script and the master password if the service has work."""
     original = draft.services[name]
-    secret = f"{name}-master"
-    draft.document["secrets"][secret] = {
-        "labels": {LABEL_SOURCE: f"secretsmanager:{instance.secret}#password"}
-    }
     variables = {
         **original["environment"],
-        "PGHOST": instance.host,
+        **instance_variables(instance, identity),
         "PGSSLMODE": "require",
         "QUORATE_SERVICE": name + SETUP_SUFFIX,
         "QUORATE_STACK": draft.application.stack,
-        "QUORATE_INSTANCE": instance.resource_id,
-        "QUORATE_IDENTIFIER": instance.identifier,
-        "QUORATE_IDENTITY": identity,
-        "QUORATE_MASTER_USER": instance.master_user,
         "QUORATE_MASTER_PASSWORD_FILE": f"/run/secrets/{MASTER_SECRET}",
     }
     if CHANGE in draft.allowed:
@@ -116,8 +120,8 @@ def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
         "image": original["image"],
         "entrypoint": ["bash", SETUP_SCRIPT],
         "environment": variables,
-        "configs": [*original.get("configs", ()), _packaged(draft, name + SETUP_SUFFIX, SETUP_SCRIPT)],
-        "secrets": [*original.get("secrets", ()), {"source": secret, "target": MASTER_SECRET}],
+        "configs": original.get("configs", []),
+        "secrets": original.get("secrets", []),
         "volumes": [*mounts, {"type": "tmpfs", "target": data}],
         "depends_on": original.get("depends_on", {}),
         "deploy": {"labels": {}, "endpoint_mode": "dnsrr", "restart_policy": {"condition": "none"}},

@@ -16,9 +16,15 @@ for name in POSTGRES_USER POSTGRES_PASSWORD POSTGRES_DB; do
 done
 export POSTGRES_USER=${POSTGRES_USER:-postgres}
 export POSTGRES_DB=${POSTGRES_DB:-$POSTGRES_USER}
+export POSTGRES_PASSWORD=${QUORATE_MANUAL_PASSWORD:-$POSTGRES_PASSWORD}
 export PGUSER=$POSTGRES_USER PGPASSWORD=${POSTGRES_PASSWORD%%[$'\r\n']*} PGDATABASE=$POSTGRES_DB
 export PGCONNECT_TIMEOUT=10
 [ $# = 0 ] || exec "$@"
+if [ -n "$QUORATE_CHECK_LOGIN" ]; then
+    output=$(LC_ALL=C psql -XAtw -c 'SELECT 1' 2>&1) && exit
+    [[ $output != *"password authentication failed"* ]] || exit 28
+    fail "$output"
+fi
 [ -n "$PGPASSWORD" ] || fail "POSTGRES_PASSWORD is empty"
 [ "$PGUSER" != "$QUORATE_MASTER_USER" ] || fail "POSTGRES_USER must not be RDS's master user"
 
@@ -57,16 +63,18 @@ SQL
     "Correct POSTGRES_DB, or restore an earlier time"
 
 # Any stack may claim a copy under another name. After `down` and `up`, the name and its owner are the same.
-conflict=$(master quorate_setup -v allowed="${QUORATE_ALLOW_CHANGE:-false}" <<'SQL'
+conflict=$(master quorate_setup -v allowed="${QUORATE_ALLOW_CHANGE:-false}" -v reclaim="${QUORATE_RECLAIM:-false}" <<'SQL'
 INSERT INTO claim VALUES (true, :'instance', :'identifier', :'stack', :'db')
     ON CONFLICT (single) DO UPDATE SET instance = :'instance', identifier = :'identifier', stack = :'stack', db = :'db'
-    WHERE :'allowed' OR (claim.db = :'db' AND (claim.stack = :'stack' OR claim.identifier <> :'identifier'));
+    WHERE :'allowed' OR (:'reclaim' AND claim.stack = :'stack')
+        OR (claim.db = :'db' AND (claim.stack = :'stack' OR claim.identifier <> :'identifier'));
 SELECT format('database %s of stack %s', db, stack) FROM claim WHERE (stack, db) <> (:'stack', :'db');
 SQL
 )
 [ -z "$conflict" ] || fail "this instance holds $conflict, not $POSTGRES_DB of $QUORATE_STACK." \
     "Correct POSTGRES_DB or x-quorate.database, or pass --allow database-change"
 
+has_role=$(master postgres <<<"SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = :'user')")
 master quorate_setup <<'SQL'
 SELECT format('CREATE ROLE %I LOGIN CREATEDB CREATEROLE', :'user')
     WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = :'user') \gexec
@@ -86,14 +94,36 @@ SELECT CASE WHEN pg_get_userbyid(datdba) = CURRENT_USER THEN format('ALTER DATAB
     ELSE format('GRANT %s TO %I', datdba::regrole, :'user') END
     FROM pg_database WHERE datname = :'db' AND NOT pg_has_role(:'user', datdba, 'MEMBER') \gexec
 SQL
-# psql hashes the password, so that the server cannot log it.
-output=$(printf '%s\n' "$PGPASSWORD" "$PGPASSWORD" | master postgres -f <(printf '%s\n' '\password :"user"') 2>&1) ||
-    fail "cannot set the password: $output"
+if [ "$has_role" = f ] || [ "$QUORATE_SET_PASSWORD" != false ]; then
+    # psql hashes the password, so that the server cannot log it.
+    output=$(printf '%s\n' "$PGPASSWORD" "$PGPASSWORD" | master postgres -f <(printf '%s\n' '\password :"user"') 2>&1) ||
+        fail "cannot set the password: $output"
+fi
 
 # Init scripts often drop tables, so they never run on data that came from elsewhere.
-has_tables=$(psql -XAtw -c 'SELECT EXISTS (SELECT FROM pg_stat_user_tables)')
+has_tables=$(master "$POSTGRES_DB" <<<'SELECT EXISTS (SELECT FROM pg_stat_user_tables)')
 master quorate_setup -v has_tables="$has_tables" \
     <<<"INSERT INTO databases VALUES (:'db', :'has_tables') ON CONFLICT DO NOTHING"
+is_initialized=$(master quorate_setup <<<"SELECT initialized FROM databases WHERE db = :'db'")
+
+report_time_zone() { # Two names are the same zone if they agree in winter and in summer.
+    [ -n "$TZ" ] || return 0
+    unset PGTZ
+    local times="SELECT to_timestamp(1735689600), to_timestamp(1751328000)"
+    [ "$(master "$POSTGRES_DB" <<<"$times")" = "$(PGTZ=${TZ#:} master "$POSTGRES_DB" <<<"$times")" ] ||
+        echo "warning: TZ is $TZ, but the database uses $(master "$POSTGRES_DB" <<<'SHOW timezone')." \
+            "To change that, run ALTER DATABASE with SET timezone"
+}
+finish() {
+    report_time_zone
+    echo "the database is ready"
+    exit
+}
+[ "$is_initialized" = f ] || finish
+if [ -n "$TZ" ]; then # As in the image, an unknown zone is no error.
+    master postgres -v zone="${TZ#:}" <<<"ALTER DATABASE :\"db\" SET timezone = :'zone'" || true
+fi
+
 list_tables() { # Prints each table's ID, and a value that changes with its rows.
     psql -XAtw -v ON_ERROR_STOP=1 <<'SQL'
 SELECT ARRAY(
@@ -108,20 +138,74 @@ record_tables() {
     master quorate_setup -v tables="$(list_tables)" <<<"UPDATE databases SET tables = :'tables' WHERE db = :'db'"
 }
 
+# Only a member of a role can give objects to it. Before version 16, its creator must join it explicitly.
+scripts=${QUORATE_INIT_SCRIPTS:-/docker-entrypoint-initdb.d}
+join_new_roles() { # Adds a GRANT to each CREATE USER that begins a line, except in strings and COPY data.
+    awk -v q="'" '
+        BEGIN { create = "^[ \t]*create +(user|role) +"; name = "(\"[^\"]+\"|[a-z0-9_]+)" }
+        { line = tolower($0) }
+        copying { copying = line !~ /^\\\./; print; next }
+        !quoted && line !~ /user +mapping/ && match(line, create name "( ([^;" q "]|" q "[^" q "]*" q ")*)?;") {
+            end = RLENGTH
+            match(line, create); start = RLENGTH
+            match(line, create name); role = substr($0, start + 1, RLENGTH - start)
+            $0 = substr($0, 1, end) " GRANT " role " TO CURRENT_USER;" substr($0, end + 1)
+        }
+        quoted || line !~ /^[ \t]*--/ { quoted = (quoted + gsub(q, q, line)) % 2 }
+        { copying = line ~ /copy .*from +stdin/; print }'
+}
+if [ "$(master postgres <<<'SHOW server_version_num')" -ge 160000 ]; then
+    export PGOPTIONS="$PGOPTIONS -c createrole_self_grant=set,inherit"
+elif grep -Eirqsw 'owner|authorization' "$scripts" && grep -Eirqs 'create +(user|role)' "$scripts"; then
+    psql() {
+        if [[ " $*" =~ \ (-[a-zA-Z]*[cfl]|--command|--file|--list) ]]; then
+            command psql "$@"
+        else
+            join_new_roles | command psql "$@"
+        fi
+    }
+    export -f psql join_new_roles
+    joins_roles=true
+fi
+
+# A table's new owner needs this privilege, unless a superuser assigns it. It lasts for one script.
+lend_schema() {
+    lent=f
+    if grep -Eiq 'owner +to' "$1" && ! grep -Eiq 'schema +public +to +public' "$1"; then
+        lent=$(psql -XAtw -c "SELECT NOT has_schema_privilege('public', to_regnamespace('public'), 'CREATE')")
+    fi
+    [ "$lent" != t ] || psql -Xqw -c 'GRANT CREATE ON SCHEMA public TO PUBLIC'
+}
+return_schema() {
+    [ "$lent" != t ] || psql -Xqw <<<"SELECT 'REVOKE CREATE ON SCHEMA public FROM PUBLIC'
+        WHERE to_regnamespace('public') IS NOT NULL \\gexec"
+}
+
+explain_failure() {
+    echo "RDS has no superuser, no access to the server's files, and only its own extensions." \
+        "If the script needs those, change it, or remove x-quorate.database to keep the container."
+    echo "To give objects to another role, first run: GRANT that_role TO CURRENT_USER"
+    echo "The next release repeats this script. To undo a part: quorate run $QUORATE_SERVICE -- psql"
+}
+
 # Init scripts may use this function and this array, which the image's entrypoint defines.
 docker_process_sql() { psql -Xw -v ON_ERROR_STOP=1 "$@"; }
 psql=(docker_process_sql)
 
 run_sql() { # In one transaction if the file allows it, so that a corrected script can run again.
     local own='(create|drop|alter|reindex)\s+(database|tablespace|system|subscription)|add\s+value'
+    local options=(--single-transaction)
     if grep -Eiqw "$own|concurrently|vacuum|cluster|commit|rollback|call" "$1" || grep -Eq '\\(c|i|gexec)' "$1"; then
-        "${psql[@]}" -f "$1"
+        options=()
+    fi
+    if [ -n "$joins_roles" ] && grep -Eiq 'create +(user|role)' "$1" && ! grep -Eq '\\(ir|include_relative)' "$1"; then
+        join_new_roles <"$1" | "${psql[@]}" "${options[@]}" -f -
     else
-        "${psql[@]}" --single-transaction -f "$1"
+        "${psql[@]}" "${options[@]}" -f "$1"
     fi
 }
 
-for script in "${QUORATE_INIT_SCRIPTS:-/docker-entrypoint-initdb.d}"/*; do
+for script in "$scripts"/*; do
     due=$(master quorate_setup -v script="$script" \
         <<<"SELECT NOT initialized AND :'script' <> ALL (scripts) FROM databases WHERE db = :'db'")
     [ "$due" = t ] || continue
@@ -129,22 +213,23 @@ for script in "${QUORATE_INIT_SCRIPTS:-/docker-entrypoint-initdb.d}"/*; do
     is_loaded=$(master quorate_setup -v tables="$tables" <<<"SELECT NOT tables @> :'tables' FROM databases WHERE db = :'db'")
     [ "$is_loaded" = f ] || fail "$script has not completed, and could drop tables that were created or filled since." \
         "To keep them, deploy without the init scripts. Otherwise drop them: quorate run $QUORATE_SERVICE -- psql"
-    trap 'echo "The next release repeats this script. To undo a part: quorate run $QUORATE_SERVICE -- psql" >&2
-        record_tables' EXIT
+    trap 'explain_failure >&2; return_schema; record_tables' EXIT
+    lend_schema "$script"
     echo "running $script"
     # shellcheck source=/dev/null
     case $script in
         *.sh) if [ -x "$script" ]; then "$script"; else (. "$script"); fi ;;
         *.sql) run_sql "$script" ;;
         *.sql.gz) gzip -dc "$script" | "${psql[@]}" ;;
-        *.sql.xz) xz -dc "$script" | "${psql[@]}" ;;
+        *.sql.xz) xzcat "$script" | "${psql[@]}" ;;
         *.sql.zst) zstd -dc "$script" | "${psql[@]}" ;;
         *) echo "skipped: it is neither a shell script nor SQL" ;;
     esac
+    return_schema
     record_tables
     master quorate_setup -v script="$script" \
         <<<"UPDATE databases SET scripts = array_append(scripts, :'script') WHERE db = :'db'"
 done
 trap - EXIT
 master quorate_setup <<<"UPDATE databases SET initialized = true WHERE db = :'db'"
-echo "the database is ready"
+finish

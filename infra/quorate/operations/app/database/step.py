@@ -5,30 +5,27 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from functools import partial
 from pathlib import Path, PurePosixPath
 
 from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Unknown
+from quorate.operations.app.data import StackData
 from quorate.operations.app.database import postgres
 from quorate.operations.app.database.identity import (
     CHANGE,
     CONTAINER,
     MOVE_REMEDY,
     SETUP_SUFFIX,
-    changes,
-    identities,
     identity_of,
     relayed_database,
 )
 from quorate.operations.app.database.services import replace_service
-from quorate.operations.app.database.switch import recorded_identities
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
 from quorate.operations.app.storage import stored_volumes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.cluster.databases import read_databases
-from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.read.compose_document import read_document
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -121,22 +118,25 @@ def _host_names(draft: Draft, name: str) -> set[tuple[str, str]]:
 
 
 def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) -> Iterator[Finding]:
-    """Compare with the running services, or else with the stack's record, or else with the stored data."""
+    """Compare with the stack's record before the build, or else with the cluster's stored data."""
     application = draft.application
     running = {application.service(name): spec for name, spec in draft.running.items()}
-    before = dict.fromkeys(running.keys() & wanted.keys(), CONTAINER) | identities(running)
     # A service with its own command may be a server too.
     servers = {
         application.service(name)
         for name, own in draft.services.items()
         if postgres.is_postgres_image(own.get("image", "")) or postgres.data_volumes(own)
     }.union(wanted)
-    if new := servers - running.keys():
-        before = {**draft.ask(partial(recorded_identities, stack=application.stack)), **before}
-    if before or not new:
-        yield from changes(before, wanted)
+    if not servers:
         return
-    # The stack is new, or the cluster was created again.
+    data = draft.data or StackData(draft.table, draft.ask, application.stack, RefusalPolicy(), print)
+    recorded = data.read(running).identities
+    yield from data.database_findings(
+        running, {**dict.fromkeys(servers & recorded.keys(), CONTAINER), **wanted}
+    )
+    if recorded or servers <= running.keys():
+        return
+    # The stack is new, or its cluster was removed before stacks had records.
     for name, database in named.items():
         for volume in stored_volumes(draft, postgres.data_volumes(draft.services[name])):
             cause = f"{name} would use database {database} on RDS, but also has data in volume {volume}"
@@ -190,7 +190,7 @@ def _password_remedy(draft: Draft) -> str:
     if application.env:
         command += f" --env {application.env}"
     if variables or "POSTGRES_PASSWORD" in draft.variables:
-        return f"Run `{command}`, and deploy"
+        return f"Run `{command}`, update any variable that repeats the password, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"
 
 

@@ -1,6 +1,6 @@
-"""Leave every switch to an RDS instance to `quorate deploy`.
+"""Leave every switch to an RDS instance to `quorate deploy` and `quorate rollback`.
 
-Only that command checks that the instance exists, that no other stack uses it, and that it has the login.
+Only those commands check that the instance exists, that no other stack uses it, and that it has the login.
 """
 
 from __future__ import annotations
@@ -16,11 +16,8 @@ from quorate.swarm.state.services import Raw
 def unchecked_switches(
     request: DeployRequest, current: Mapping[str, Raw], wanted: Mapping[str, Raw]
 ) -> Iterator[Finding]:
-    """Refuse each service that would get another database without the checks of `quorate deploy`.
-
-    `quorate rollback` may return to a container, because it needs consent and stops the relays first.
-    """
-    if request.rules and not request.rollback:
+    """Refuse each service that would get another database without an application's checks."""
+    if request.rules:
         return
     present = {name: _database(spec) for name, spec in current.items()}
     # A revision without a running relay may have its database in a service of another name.
@@ -31,8 +28,7 @@ def unchecked_switches(
         differs = lacks_relay
         if name in present:
             differs = present[name] != database
-        is_application = request.rules is not None
-        if is_new or (differs and not is_application):
+        if is_new or differs:
             cause = f"{name} would get another database, which this command cannot check"
             remedy = "Set its `x-quorate.database`, and run `quorate deploy --allow database-change`"
             yield Finding("database-switch", name, cause, remedy)

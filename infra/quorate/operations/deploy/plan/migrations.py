@@ -180,7 +180,7 @@ def plan_migrations(
             reasons[name] = "it is new"
         elif not _is_unchanged(wanted, replace(live, spec=_run_once(current[name])), networks):
             reasons[name] = "it has changed"
-        elif is_withdrawn(live) or not _has_succeeded(live, before):
+        elif is_withdrawn(live) or not has_succeeded(live, before):
             reasons[name] = _FAILED
         elif due and due.get(name):
             reasons[name] = due[name]
@@ -280,7 +280,7 @@ def _is_unchanged(wanted: SwarmService, live: SwarmService, networks: Mapping[st
     return settings(wanted) == settings(live) and not replaces_tasks(wanted.spec, live.spec, networks)
 
 
-def _has_succeeded(service: SwarmService, stack: StackState) -> bool:
+def has_succeeded(service: SwarmService, stack: StackState) -> bool:
     state = service_state(service, stack.tasks)
     finished = [
         slot for slot in state.slots if slot.phase is Phase.FINISHED and slot.task.id not in stack.outdated

@@ -93,6 +93,8 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     specs = _with_adjustments(request, images.specs, current) if is_release else images.specs
     specs = _with_autoscaled_counts(request, specs, current)
     specs, findings = _with_defaults(request, specs, current, networks)
+    if request.rules and request.rules.complete_setups:
+        specs = request.rules.complete_setups(specs)
     # Read outside `request.ask`, which would retry an AWS error as a failover.
     report = request.readers.read_report() if has_schedules(specs) else None
     schedules = request.ask(partial(plan_schedules, specs=specs, report=report))

@@ -62,8 +62,9 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         findings += cli_findings(request.stack, specs.warnings, inspected=inspected)
     # An older client stores pins in its revisions.
     specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
+    gets_files = bool(request.rules and request.rules.complete_setups)
     existing = {
-        kind: request.ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
+        kind: request.ask(partial(StackEngine.objects, kind=kind)) if gets_files or specs.uses(kind) else {}
         for kind in specs.objects
     }
     return StackInput(source, specs, existing, findings)

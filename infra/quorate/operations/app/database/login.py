@@ -1,0 +1,171 @@
+"""Find the logins that a stack's specs declare and use. No I/O happens here.
+
+Invariant: a setup service's spec has the login that was last set, or attempted, on its instance.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from pathlib import PurePosixPath
+from urllib.parse import unquote
+
+from quorate.contract.databases import LABEL_DATABASE
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.stack_specs import container_of, referenced, with_container
+from quorate.swarm.state.services import Raw
+
+PASSWORD_CHANGE = "database-password"  # noqa: S105 - a code
+SETUP_SUFFIX = "-setup"
+PASSWORD_KEY = r"(?:PG|POSTGRES(?:QL)?|DB|DATABASE|DATASOURCE)_*(?:PASSWORD|PASSWD|PASS|PWD)"  # noqa: S105
+_URL = re.compile(r"://([^\s:/@]+):([^\s/]+)@([\w.-]+)")  # ://USER:PASSWORD@HOST
+_PLACEHOLDER = re.compile(r"^\$|\{.*\}|^%.*%$")  # such as $NAME, {{name}} or %env(NAME)%
+
+Specs = Mapping[str, Raw]
+
+
+@dataclass(frozen=True)
+class Setting:
+    """A variable's value, or else the name of the secret that has it, which changes with the content."""
+
+    value: str = field(default="", repr=False)
+    secret: str = ""
+
+
+@dataclass(frozen=True, repr=False)
+class Relay:
+    """A relay among the `specs` of its stack."""
+
+    name: str
+    specs: Specs
+
+    @property
+    def identity(self) -> str:
+        return str(self.specs[self.name]["Labels"][LABEL_DATABASE])
+
+    @property
+    def setup(self) -> Raw:
+        return self.specs[self.name + SETUP_SUFFIX]
+
+    @property
+    def clients(self) -> dict[str, Raw]:
+        """The services on the relay's networks."""
+        networks = set(referenced(self.specs[self.name], "network"))
+        return {
+            name: spec
+            for name, spec in sorted(self.specs.items())
+            if name != self.name and not setup_identity(spec) and networks & set(referenced(spec, "network"))
+        }
+
+    def url_passwords(self, text: str) -> set[str]:
+        """Return the passwords of the URLs that lead POSTGRES_USER to this relay."""
+        networks = self.specs[self.name]["TaskTemplate"].get("Networks") or ()
+        hosts = {self.name, *(alias for network in networks for alias in network.get("Aliases") or ())}
+        own_user, declared = login_of(self.setup)
+        return {
+            password if password == declared.value else unquote(password)
+            for user, password, host in _URL.findall(text)
+            if host in hosts and unquote(user) == own_user.value and not _PLACEHOLDER.search(password)
+        }
+
+    @property
+    def client_passwords(self) -> dict[str, set[str]]:
+        """The passwords in each client's URLs, unless it may log in with POSTGRES_PASSWORD instead."""
+        passwords = {}
+        for name, spec in self.clients.items():
+            found = self.url_passwords(settings_text(spec))
+            if found and not self._has_declared_password(spec):
+                passwords[name] = found
+        return passwords
+
+    @property
+    def used_passwords(self) -> set[str]:
+        return set().union(*self.client_passwords.values())
+
+    @property
+    def manual_password(self) -> str:
+        """The password that all clients use instead of POSTGRES_PASSWORD, as they do after ALTER ROLE."""
+        _, declared = login_of(self.setup)
+        used = self.used_passwords
+        if len(used) != 1 or declared.value in used:
+            return ""
+        return "" if any(map(self._has_declared_password, self.clients.values())) else used.pop()
+
+    def setups_in(self, running: Specs) -> dict[str, Raw]:
+        """Return the setup services with this one's name or database, of which a rename can leave two."""
+        return {
+            name: spec
+            for name, spec in running.items()
+            if setup_identity(spec) and (name == self.setup["Name"] or setup_identity(spec) == self.identity)
+        }
+
+    def changes_password(self, running: Specs) -> bool:
+        _, password = login_of(self.setup)
+        setups = self.setups_in(running)
+        if any(setting(spec, "POSTGRES_PASSWORD") != password for spec in setups.values()):
+            return True
+        used = [other.used_passwords for other in relays(running) if other.setup["Name"] in setups]
+        return any(others and self.used_passwords and others != self.used_passwords for others in used)
+
+    def _has_declared_password(self, spec: Raw) -> bool:
+        _, declared = login_of(self.setup)
+        if declared.secret:
+            return declared.secret in referenced(spec, "secret")
+        variables = variables_of(spec).items()
+        return any(value == declared.value and re.search(PASSWORD_KEY, key) for key, value in variables)
+
+
+def relays(specs: Specs) -> list[Relay]:
+    return [
+        Relay(name, specs)
+        for name, spec in sorted(specs.items())
+        if LABEL_DATABASE in (spec.get("Labels") or {}) and name + SETUP_SUFFIX in specs
+    ]
+
+
+def password_risks(running: Specs, target: Specs) -> Iterator[Finding]:
+    """Report each database whose earlier password a rollback would set again."""
+    for relay in relays(target):
+        if relay.changes_password(running):
+            cause = f"the password of {relay.name} has changed, and this would restore the earlier one"
+            remedy = "If that password has leaked, deploy the earlier commit instead"
+            yield Finding(PASSWORD_CHANGE, relay.name, cause, remedy)
+
+
+def setup_identity(spec: Raw) -> str:
+    """Return the database of a setup service, or an empty string for any other service."""
+    return variables_of(spec).get("QUORATE_IDENTITY", "")
+
+
+def login_of(spec: Raw) -> tuple[Setting, Setting]:
+    """Return the user and the password of a setup service or a PostgreSQL container."""
+    return setting(spec, "POSTGRES_USER", Setting("postgres")), setting(spec, "POSTGRES_PASSWORD")
+
+
+def setting(spec: Raw, name: str, default: Setting = Setting()) -> Setting:
+    """Read a variable or its _FILE form, as the image does."""
+    variables = variables_of(spec)
+    if path := variables.get(f"{name}_FILE"):
+        for kind, folder in (("Secret", "/run/secrets"), ("Config", "/")):
+            for entry in container_of(spec).get(f"{kind}s") or ():
+                if PurePosixPath(folder, entry["File"]["Name"]) == PurePosixPath(path):
+                    return Setting(secret=entry[f"{kind}Name"])
+    return Setting(variables[name]) if variables.get(name) else default
+
+
+def settings_text(spec: Raw) -> str:
+    container = container_of(spec)
+    return "\n".join(line for key in ("Env", "Command", "Args") for line in container.get(key) or ())
+
+
+def variables_of(spec: Raw) -> dict[str, str]:
+    entries = (entry.partition("=") for entry in container_of(spec).get("Env") or ())
+    return {name: value for name, _, value in entries}
+
+
+def with_variables(spec: Raw, changes: Mapping[str, str]) -> Raw:
+    """Set variables, in the Docker CLI's order. An empty value removes one."""
+    kept = [entry for entry in container_of(spec).get("Env") or () if entry.partition("=")[0] not in changes]
+    added = [f"{name}={value}" for name, value in changes.items() if value]
+    return with_container(spec, {"Env": sorted([*kept, *added])})

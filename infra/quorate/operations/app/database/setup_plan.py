@@ -1,0 +1,176 @@
+"""Decide whether a setup service has work. Only then does it get the master password."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property, partial
+from pathlib import Path
+
+from quorate.contract.databases import ManagedDatabase, ManagedDatabases
+from quorate.errors import Failed
+from quorate.operations.app.database.identity import MASTER_SECRET, identities
+from quorate.operations.app.database.login import (
+    Relay,
+    login_of,
+    relays,
+    setup_identity,
+    variables_of,
+    with_variables,
+)
+from quorate.operations.app.database.services import SETUP_SCRIPT, instance_variables
+from quorate.operations.cluster.databases import read_databases
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.leader_calls import Ask
+from quorate.operations.deploy.plan.content_names import with_content_names
+from quorate.operations.deploy.plan.migrations import has_succeeded
+from quorate.operations.deploy.read.cluster import ClusterReaders
+from quorate.operations.deploy.read.secret_sources import with_secret_values
+from quorate.operations.deploy.stack_specs import (
+    FILE_KINDS,
+    LABEL_SOURCE,
+    StackSpecs,
+    container_of,
+    with_container,
+    with_force_update,
+)
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_STACK, StackState
+
+SET_PASSWORD = "QUORATE_SET_PASSWORD"  # noqa: S105 - a variable's name
+MANUAL_PASSWORD = "QUORATE_MANUAL_PASSWORD"  # noqa: S105
+ALLOW_CHANGE = "QUORATE_ALLOW_CHANGE"
+
+
+@dataclass
+class SetupPlanner:
+    """Builds the specs with which the setup script runs. It changes nothing."""
+
+    stack: str
+    table: RequestTable
+    ask: Ask
+    readers: ClusterReaders
+
+    def for_files(self, specs: StackSpecs, before: StackState, rerun: Collection[str]) -> StackSpecs:
+        """Complete each setup service that has work, and give the others their present specs."""
+        services = dict(specs.services)
+        objects = specs.objects
+        running = before.specs
+        for relay in relays(specs.services):
+            name = relay.setup["Name"]
+            is_requested = name in rerun or name.removeprefix(f"{self.stack}_") in rerun
+            sets_password = is_requested or not has_login(relay, before)
+            if not sets_password and not _has_other_work(relay.setup, before):
+                services[name] = running[name]
+                continue
+            setups = relay.setups_in(running).values()
+            is_changed = any(login_of(spec) != login_of(relay.setup) for spec in setups)
+            variables = {
+                SET_PASSWORD: str(sets_password).lower(),
+                MANUAL_PASSWORD: "" if is_changed else relay.manual_password,
+            }
+            run = self.run_of(relay, variables)
+            services[name] = as_next_run(run.services[name], running.get(name))
+            objects = {kind: {**objects[kind], **run.objects[kind]} for kind in objects}
+        return replace(specs, services=services, objects=objects)
+
+    def run_of(self, relay: Relay, variables: dict[str, str], *, as_master: bool = True) -> StackSpecs:
+        """Return the relay's setup service, with today's script, instance and master password."""
+        if (instance := self.instance(relay)) is None:
+            raise Failed(f"the instance of {relay.name} no longer exists. Run `quorate cluster status`")
+        name = relay.setup["Name"]
+        labels = {LABEL_STACK: self.stack}
+        script = base64.b64encode(Path(__file__).with_name("setup.sh").read_bytes()).decode()
+        configs = {name: {"Name": name, "Labels": labels, "Data": script}}
+        secrets = {}
+        files = _user_files(relay.setup)
+        files["Configs"].append(_reference("Config", name, SETUP_SCRIPT))
+        if as_master:
+            secret = f"{relay.name}-master"
+            source = {LABEL_SOURCE: f"secretsmanager:{instance.secret}#password"}
+            secrets[secret] = {"Name": secret, "Labels": labels | source}
+            files["Secrets"].append(_reference("Secret", secret, MASTER_SECRET))
+        spec = with_variables(relay.setup, instance_variables(instance, relay.identity) | variables)
+        specs = StackSpecs(
+            {name: with_container(spec, files)}, {"network": {}, "config": configs, "secret": secrets}
+        )
+        specs = with_secret_values(specs, self.readers.read_secret)
+        existing = {"config": {}, "secret": self.ask(partial(StackEngine.objects, kind="secret"))}
+        return self.ask(partial(with_content_names, specs=specs, existing=existing))
+
+    def instance(self, relay: Relay) -> ManagedDatabase | None:
+        """Return None if the relay's instance was deleted or replaced."""
+        name, resource_id, _ = relay.identity.split("/")
+        instance = self._cluster.named(name)
+        return instance if instance and instance.resource_id == resource_id else None
+
+    @cached_property
+    def _cluster(self) -> ManagedDatabases:
+        return read_databases(self.table)
+
+
+def has_login(relay: Relay, state: StackState) -> bool:
+    """Return whether the stack uses the relay's database, and its login is the last that was set there."""
+    running = state.specs
+    setups = relay.setups_in(running)
+    if not setups or relay.identity not in identities(running).values():
+        return False
+    return all(
+        setup_identity(spec) == relay.identity
+        and login_of(spec) == login_of(relay.setup)
+        and (variables_of(spec).get(SET_PASSWORD) == "false" or _has_completed(name, state))
+        for name, spec in setups.items()
+    )
+
+
+def as_next_run(spec: Raw, live: Raw | None) -> Raw:
+    """Swarm starts a task only if the template differs."""
+    return with_force_update(spec, live["TaskTemplate"].get("ForceUpdate", 0) + 1) if live else spec
+
+
+def setup_notes(relay: Relay) -> Iterator[Finding]:
+    variables = variables_of(relay.setup)
+    if SET_PASSWORD not in variables and variables.get("TZ", "") not in {"", "UTC", "Etc/UTC"}:
+        cause = f"the database of {relay.name} was created without its TZ, and may use UTC"
+        remedy = f"To compare them, run `quorate deploy --rerun {relay.setup['Name']}`"
+        yield Finding("other", relay.name, cause, remedy)
+    if relay.manual_password and variables.get("POSTGRES_PASSWORD"):
+        cause = f"the clients of {relay.name} log in with another password than its POSTGRES_PASSWORD"
+        yield Finding("other", relay.name, cause, "Give both the same value")
+
+
+def _has_other_work(wanted: Raw, state: StackState) -> bool:
+    """`exec` takes its image and files from the service, so a change of those counts too."""
+    name = wanted["Name"]
+    if not _has_completed(name, state) or ALLOW_CHANGE in variables_of(wanted):
+        return True
+    live = state.specs[name]
+    return _inputs(wanted) != _inputs(live) or not wanted["Labels"].items() <= live["Labels"].items()
+
+
+def _inputs(spec: Raw) -> set[tuple[str, str]]:
+    variables = variables_of(spec).items()
+    inputs = {(key, value) for key, value in variables if key.startswith(("POSTGRES_", "PG")) or key == "TZ"}
+    for kind in map(str.title, FILE_KINDS):
+        inputs |= {(entry["File"]["Name"], entry[f"{kind}Name"]) for entry in _user_files(spec)[f"{kind}s"]}
+    return inputs
+
+
+def _has_completed(name: str, state: StackState) -> bool:
+    return any(live.name == name and live.replicas and has_succeeded(live, state) for live in state.services)
+
+
+def _user_files(spec: Raw) -> dict[str, list[Raw]]:
+    own = {SETUP_SCRIPT, MASTER_SECRET}
+    return {
+        key: [entry for entry in container_of(spec).get(key) or () if entry["File"]["Name"] not in own]
+        for key in ("Configs", "Secrets")
+    }
+
+
+def _reference(kind: str, name: str, target: str) -> Raw:
+    file = {"Name": target, "UID": "0", "GID": "0", "Mode": 0o444}
+    return {f"{kind}ID": name, f"{kind}Name": name, "File": file}
