@@ -1,6 +1,7 @@
 """The setup script, against real PostgreSQL with RDS's roles."""
 
 import gzip
+import lzma
 import secrets
 import subprocess
 from pathlib import Path
@@ -165,3 +166,34 @@ def test_an_init_script_may_force_row_security(setup):
     )
 
     assert "is ready" in setup()
+
+
+def test_init_scripts_can_give_objects_to_the_roles_that_they_create(setup):
+    Path("1.sql").write_text(
+        "-- It's a second role.\nCREATE USER a PASSWORD 'x;'; CREATE DATABASE a OWNER a;\n"
+        "CREATE TABLE notes AS SELECT '\nCREATE USER b;' note; ALTER TABLE notes OWNER TO a;\n"
+        "COPY notes FROM stdin;\nCREATE USER c;\n\\.\n"
+    )
+    Path("2.sh").write_text(
+        'psql -v ON_ERROR_STOP=1 <<END\n create role "B b";\nCREATE SCHEMA b AUTHORIZATION "B b";\nEND\n'
+    )
+    Path("3.sql.xz").write_bytes(lzma.compress(b"CREATE TABLE b.packed AS SELECT 3"))
+
+    setup()
+
+    assert setup("TABLE notes") == "CREATE USER b;\nCREATE USER c;"
+    assert setup("TABLE b.packed") == "3"
+    assert setup("SELECT has_schema_privilege('public', 'public', 'CREATE')") == "f"
+
+
+def test_a_script_that_needs_a_superuser_gets_a_way_out(setup):
+    Path("1.sql").write_text("CREATE ROLE root SUPERUSER;\nCREATE SCHEMA AUTHORIZATION root;")
+
+    assert "remove x-quorate.database" in setup(fails=True)
+
+
+def test_only_a_new_database_gets_the_time_zone(setup):
+    assert "warning" not in setup(TZ="Asia/Tokyo")
+
+    assert "TZ is Europe/Paris, but the database uses Asia/Tokyo" in setup(TZ="Europe/Paris")
+    assert setup("SHOW timezone") == "Asia/Tokyo"

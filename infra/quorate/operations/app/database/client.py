@@ -35,6 +35,8 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
             **{name: "" for name in variables_of(setup.spec) if name.startswith("QUORATE_")},
             # During a switch, only the relay has the endpoint that the application uses.
             "PGHOST": variables_of(relay.spec)["DATABASE_HOST"],
+            # RDS would end the session of a dump whose reader pauses.
+            "PGOPTIONS": variables_of(setup.spec).get("PGOPTIONS", "-c tcp_user_timeout=0"),
             MANUAL_PASSWORD: Relay(relay.name, specs).manual_password,
         },
     )

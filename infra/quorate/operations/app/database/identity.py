@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 
 from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
 from quorate.operations.app.database import login
-from quorate.operations.data.record import data_of
+from quorate.swarm.data.record import data_of
 from quorate.operations.deploy.findings import Finding
 from quorate.swarm.state.services import Raw
 

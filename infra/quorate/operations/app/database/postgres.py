@@ -5,16 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from quorate.swarm.data.record import POSTGRES_IMAGE
 from quorate.contract.databases import MASTER_USER, OLDEST_VERSION, POSTGRES_PORT
 from quorate.operations.app.compose_cli import Model
 
 _IMAGE = re.compile(
     r"(?:.*/library/|library/|docker\.io/)?postgres"  # the official image, also from a mirror
     r"|(?:.*/)?(?:postgis/postgis|pgvector/pgvector)"  # or these two, from any registry
-)
-_RELATED_IMAGE = re.compile(
-    r"(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)"  # the end of the repository's name
-    r"([:@]|$)"  # then a tag, a digest or nothing
 )
 _DEFAULT_INITDB = re.compile(
     r"--data-checksums"
@@ -26,7 +23,7 @@ _DEFAULT_INITDB = re.compile(
 
 def is_postgres_image(image: str) -> bool:
     """Also true for variants that RDS cannot replace."""
-    return bool(_RELATED_IMAGE.search(image))
+    return bool(POSTGRES_IMAGE.search(image))
 
 
 def is_postgres_server(service: Model) -> bool:

@@ -51,8 +51,11 @@ def test_a_service_becomes_a_relay_and_only_its_setup_has_the_master_password(sh
     relay = next(found for found in state.services if found.name == "shop_db")
     assert "master" not in json.dumps(plan_one_off(relay, state.services, state.tasks, volumes=True).spec)
 
-    shop.aws_secrets["rds!db"] = json.dumps({"password": "rotated"})
+    del shop.aws_secrets["rds!db"]  # A release that read it would fail.
     shop.succeed("deploy")
+    assert len(shop.swarm.history) == 4
+    shop.aws_secrets["rds!db"] = json.dumps({"password": "rotated"})
+    shop.succeed("deploy", "--rerun=db-setup")
     assert [task.name for task in shop.swarm.history][4:] == ["shop_db-setup"]
 
 
@@ -78,9 +81,13 @@ def test_a_switch_never_serves_both_databases_and_is_not_undone_unasked(shop):
 
     assert shop.release(services("copy", service("2", "exit 1")), CONSENT).code == 1
     assert hosts(shop) == {COPY.host}
-    assert_refused(shop.run("rollback", CONSENT), "database-switch")
+    shop.succeed("rollback", "1")
+    assert hosts(shop) == {COPY.host}
     assert_refused(shop.deploy("--revision=1"), "database-switch")
-    shop.given(services(), CONSENT)
+    provide(shop, replace(MAIN, resource_id="db-empty"), COPY)
+    assert_refused(shop.run("rollback", "1", CONSENT), "database-missing")
+    provide(shop, MAIN, COPY)
+    shop.succeed("rollback", "1", CONSENT)
 
     assert hosts(shop) == {MAIN.host}
     assert max(map(len, seen)) == 1
@@ -95,8 +102,9 @@ def test_a_failed_setup_or_an_allowed_rollback_brings_the_container_back(shop):
 
     assert hosts(shop) == {None}
     shop.given(services(), CONSENT)
-    assert_refused(shop.run("rollback"))
-    shop.succeed("rollback", CONSENT)
+    shop.succeed("rollback", "1")
+    assert hosts(shop) == {MAIN.host}
+    shop.succeed("rollback", "1", CONSENT)
     assert hosts(shop) == {None}
 
 
@@ -191,8 +199,7 @@ def test_a_client_does_not_get_the_database_of_a_failed_switch(shop):
 
     state = shop.engine.stack("shop")
     relay = next(found for found in state.services if found.name == "shop_db")
-    with pytest.raises(Failed, match="POSTGRES_DB"):
-        plan_one_off(relay, state.services, state.tasks, volumes=True)
+    assert "POSTGRES_DB" not in json.dumps(plan_one_off(relay, state.services, state.tasks, volumes=True).spec)
 
 
 def test_a_rollback_to_an_earlier_password_is_refused(shop):
