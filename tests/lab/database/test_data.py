@@ -43,7 +43,8 @@ def test_data_moves_to_rds_and_back_and_the_old_copies_stay(shop):
 
     move(shop, "db")
     second = eventually(lambda: shop.upload("rds"))
-    assert "database-change" in str(shop.quorate("rollback", code=1))
+    shop.quorate("rollback", "1")  # The container's revision now runs on RDS.
+    assert eventually(lambda: shop.download(second)) == "rds"
     assert "shop_data" in shop.quorate("cluster", "volume", "list").stdout
     move(shop, None)
 

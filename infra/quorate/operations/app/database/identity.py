@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 
 from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
 from quorate.operations.app.database import login
-from quorate.swarm.data.record import data_of
 from quorate.operations.deploy.findings import Finding
+from quorate.swarm.data.record import data_of
 from quorate.swarm.state.services import Raw
 
 CHANGE = "database-change"

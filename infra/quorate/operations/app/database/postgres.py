@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from quorate.swarm.data.record import POSTGRES_IMAGE
 from quorate.contract.databases import MASTER_USER, OLDEST_VERSION, POSTGRES_PORT
 from quorate.operations.app.compose_cli import Model
+from quorate.swarm.data.record import POSTGRES_IMAGE
 
 _IMAGE = re.compile(
     r"(?:.*/library/|library/|docker\.io/)?postgres"  # the official image, also from a mirror

@@ -8,7 +8,6 @@ import pytest
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, VolumeRegistry
 from quorate.contract.volume_options import parse_options
-from quorate.errors import Failed
 from quorate.operations.app.daily.one_off_spec import plan_one_off
 
 from .....memory_swarm.cluster import service
@@ -199,7 +198,9 @@ def test_a_client_does_not_get_the_database_of_a_failed_switch(shop):
 
     state = shop.engine.stack("shop")
     relay = next(found for found in state.services if found.name == "shop_db")
-    assert "POSTGRES_DB" not in json.dumps(plan_one_off(relay, state.services, state.tasks, volumes=True).spec)
+    assert "POSTGRES_DB" not in json.dumps(
+        plan_one_off(relay, state.services, state.tasks, volumes=True).spec
+    )
 
 
 def test_a_rollback_to_an_earlier_password_is_refused(shop):

@@ -1,0 +1,72 @@
+"""Password changes and switches, with real PostgreSQL behind the in-memory swarm."""
+
+import shlex
+
+import pytest
+
+from quorate.cli.app import rollback
+from quorate.cli.app.release_report import release_command
+from quorate.operations.cluster.databases import read_databases
+
+from .....memory_swarm.cluster import service
+from .managed_databases import CONSENT, assert_refused
+from .real_rds import NEW, OLD, app, url
+
+pytestmark = pytest.mark.slow
+
+
+def test_a_rollback_restores_the_login_with_consent_also_after_a_rotation(shop, rds):
+    shop.given(app(password="shop"))  # The user and the database have that name too.
+    assert "TZ is Asia/Tokyo, but" in shop.given(app("2", NEW, TZ="Asia/Tokyo")).output
+    rds.rotate()
+
+    assert_refused(shop.run("rollback"), "database-password")
+    shop.succeed("rollback", "--allow=database-password")
+
+    assert not rds.locked_out()
+    shop.succeed("deploy")
+    assert not rds.locked_out()
+
+
+def test_a_rejected_url_fails_the_release_and_the_printed_command_repairs_it(shop, rds):
+    shop.given(app())
+
+    result = shop.release(app(address=url(NEW)))
+
+    assert_refused(result, "rejects the password")
+    assert not rds.locked_out()
+    shop.succeed(*shlex.split(result.stderr.rpartition("To repair it: quorate")[2]))
+    assert not rds.locked_out()
+    assert not [name for name in shop.names("service") if "-run-" in name]
+
+
+def test_an_old_password_is_found_in_secrets_although_swarm_never_returns_one(shop, rds):
+    files = {
+        "db": app(password="", POSTGRES_PASSWORD_FILE="/run/secrets/password")["db"],
+        "worker": service(secrets=["settings"], restart="always"),
+    }
+    files["db"]["secrets"] = ["password"]
+    (shop.folder / "password").write_text(f"{OLD}\n")
+    (shop.folder / "settings").write_text(f"password: {OLD}\n")
+    shop.given(files, secrets={name: {"file": name} for name in ("password", "settings")})
+
+    (shop.folder / "password").write_text(f"{NEW}\n")
+    assert_refused(shop.run("deploy"), "would keep the old password")
+
+    (shop.folder / "settings").write_text(f"password: {NEW}\n")
+    shop.succeed("deploy")
+    assert rds.psql(url(NEW), "SELECT 1").returncode == 0
+
+
+def test_a_switch_sets_the_serving_login_and_runs_no_migration(shop, rds):
+    shop.given(app(sql="CREATE TABLE orders AS SELECT 'kept' note"))
+    rds.back_up("main", "copy")
+    shop.given(app("2", NEW, sql="DROP TABLE orders"))
+    rds.create("copy")
+
+    for _ in range(2):
+        with release_command(rollback.parser().parse_args([CONSENT])) as release:
+            release.switch("shop_db", read_databases(release.table).named("copy"))
+
+    assert rds.psql(url(NEW), "TABLE orders").stdout == "kept\n"
+    assert not rds.locked_out()
