@@ -2,10 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from quorate.operations.app.application import Application
-from quorate.operations.app.removed_stack import removed_data, revised_files
-from quorate.swarm.data.record import Storage, data_of
+from quorate.operations.app.removed_stack import (
+    forget_databases,
+    remember_databases,
+    removed_data,
+    revised_files,
+)
+from quorate.swarm.data.record import DataRecord, Storage, data_of
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import Raw
+
+forget_identities = forget_databases
+
+
+def record_identities(engine: StackEngine, stack: str, specs: Mapping[str, Raw]) -> None:
+    remember_databases(engine, stack, DataRecord(data_of(specs)).identities)
+
+
+def recorded_identities(engine: StackEngine, stack: str) -> Mapping[str, str]:
+    return DataRecord(removed_data(engine, stack)).identities
 
 
 def former_shared_volumes(engine: StackEngine, application: Application) -> set[str]:

@@ -11,6 +11,9 @@ Module paths may be old ones. A renamed method or field needs an alias in its cl
 MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.cli.app.release_report": {"reported_release": "quorate.compat.release"},
     "quorate.cli.cluster.render.deploy_outcome": {"require_converged": "quorate.operations.deploy.outcome"},
+    "quorate.operations.app.database.switch": dict.fromkeys(
+        ("record_identities", "recorded_identities", "forget_identities"), "quorate.compat.data"
+    ),
     "quorate.operations.app.ownership": {"former_shared_volumes": "quorate.compat.data"},
     "quorate.operations.app.release": dict.fromkeys(("Release", "ReleaseResult"), "quorate.compat.release"),
     "quorate.operations.app.routes": dict.fromkeys(("add_readiness", "routing"), "quorate.compat.release"),

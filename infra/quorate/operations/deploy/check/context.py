@@ -70,6 +70,7 @@ class Context:
     stack: str
     plan: StackPlan
     rollback: bool = False
+    is_application: bool = False
     documents: Sequence[ComposeDocument] = ()
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     """Those that the Docker CLI substitutes in the documents."""
@@ -169,6 +170,7 @@ def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) ->
         stack=request.stack,
         plan=plan,
         rollback=request.rollback,
+        is_application=request.rules is not None,
         documents=request.documents,
         variables=request.files.sources.docker if request.files and request.files.sources else {},
         delete_volumes=request.delete_volumes,

@@ -74,6 +74,7 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
         if is_held(live):
             continue  # Its mounts are those of an outdated backup.
         sources = {PurePosixPath(mount["Target"]): mount.get("Source") for mount in mounts_of(service.spec)}
+        volumes = {mount.get("Source") for mount in mounts_of(service.spec) if volume_place(mount)}
         for mount in mounts_of(live):
             old = mount.get("Source")
             target = mount["Target"]
@@ -83,6 +84,8 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
             if mount["Type"] == "volume":
                 remedy += f", or give the new volume `name: {old}`"
             if new := sources.get(PurePosixPath(target)):
+                if context.is_application and volume_place(mount) and new in volumes:
+                    continue  # The stack's data record reports it.
                 cause = f"{name} will mount {new} at {target} instead of {old}, which has its data"
                 yield Finding("volume-replaced", name, cause, remedy)
             elif old not in in_use:

@@ -52,6 +52,8 @@ def test_renaming_a_service_with_its_volume_needs_consent_in_both_directions(sho
     assert release(shop, "web", storage=storage).code == 0
 
     assert_refused(release(shop, "app", storage=storage, path="/media"), REPLACED)
+    volumes = {"media": {"x-quorate": {"storage": storage}}}
+    assert_refused(shop.release({"web": service(volumes=["media:/uploads"])}, volumes=volumes), REPLACED)
     assert release(shop, "app", f"--allow={REPLACED}", storage=storage).code == 0
     assert_refused(shop.run("rollback"), REPLACED)
 
