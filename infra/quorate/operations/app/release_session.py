@@ -95,6 +95,8 @@ class ReleaseSession:
     def on_current_data(self, revision: Revision, state: StackState) -> Revision:
         """Point a revision at the databases on which the record and the running services agree."""
         running = state.specs
+        if not identities(running):
+            return revision
         recorded = self.data.read(running).identities.values()
         disputed = {name for name, identity in identities(running).items() if identity not in recorded}
         return rebased(revision, {name: spec for name, spec in running.items() if name not in disputed})

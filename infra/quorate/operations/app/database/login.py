@@ -12,9 +12,13 @@ from pathlib import PurePosixPath
 from urllib.parse import unquote
 
 from quorate.contract.databases import LABEL_DATABASE
+from quorate.contract.labels import LABEL_PORT
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of, referenced, with_container
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.first_runs import is_done
+from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.migrations import is_migration
+from quorate.swarm.state.services import Raw, SwarmService
 
 PASSWORD_CHANGE = "database-password"  # noqa: S105 - a code
 SETUP_SUFFIX = "-setup"
@@ -75,7 +79,7 @@ class Relay:
         passwords = {}
         for name, spec in self.clients.items():
             found = self.url_passwords(settings_text(spec))
-            if found and not self._has_declared_password(spec):
+            if found and not _runs_once(spec) and not self._has_declared_password(spec):
                 passwords[name] = found
         return passwords
 
@@ -169,3 +173,11 @@ def with_variables(spec: Raw, changes: Mapping[str, str]) -> Raw:
     kept = [entry for entry in container_of(spec).get("Env") or () if entry.partition("=")[0] not in changes]
     added = [f"{name}={value}" for name, value in changes.items() if value]
     return with_container(spec, {"Env": sorted([*kept, *added])})
+
+
+def _runs_once(spec: Raw) -> bool:
+    """A rollback leaves such a service alone, so its spec can have the password of any release."""
+    service = SwarmService(id="", version=0, spec=spec)
+    if schedule_of(service) or LABEL_PORT in service.labels:
+        return False
+    return is_migration(service) or is_done(service) or service.is_job or service.restart_condition == "none"

@@ -16,16 +16,17 @@ pytestmark = pytest.mark.slow
 
 
 def test_a_rollback_restores_the_login_with_consent_also_after_a_rotation(shop, rds):
-    shop.given(app(password="shop"))  # The user and the database have that name too.
-    assert "TZ is Asia/Tokyo, but" in shop.given(app("2", NEW, TZ="Asia/Tokyo")).output
+    shop.given(app(password="shop", sql="SELECT 1"))  # The user and the database have that name too.
+    assert "TZ is Asia/Tokyo, but" in shop.given(app("2", NEW, sql="SELECT 1", TZ="Asia/Tokyo")).output
     rds.rotate()
 
     assert_refused(shop.run("rollback"), "database-password")
     shop.succeed("rollback", "--allow=database-password")
 
     assert not rds.locked_out()
-    shop.succeed("deploy")
-    assert not rds.locked_out()
+    for command in (["deploy"], ["rollback", "--allow=database-password"]):
+        shop.succeed(*command)
+        assert not rds.locked_out()
 
 
 def test_a_rejected_url_fails_the_release_and_the_printed_command_repairs_it(shop, rds):
