@@ -176,7 +176,7 @@ class _Report:
         if setup := self.state.rerun_to_repair:
             allow = [f"--allow={code}" for code in sorted(self.policy.allowed)]
             repair = common.suggest(self.arguments, "deploy", "--rerun", setup, *allow)
-            yield f"If the URL is right, the database needs its password. To repair it: {repair}"
+            yield f"If that password is right, the database must get it. To repair it: {repair}"
         if back := self._rollback_command():
             if PASSWORD_CHANGE in outcome.allow:
                 yield "Tasks with the other release's database password cannot open new connections"

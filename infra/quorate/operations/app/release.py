@@ -22,6 +22,7 @@ from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
+from quorate.operations.app.database.login import password_risks
 from quorate.operations.app.database.rebase import rebased, retargeted
 from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
@@ -277,7 +278,7 @@ class ReleaseCommand(ReleaseSession):
         if not deployment.has_converged:
             return
         for name, relay in transition.lockouts():
-            deployment.reject({name: f"{relay.name} rejects the password in its URL"})
+            deployment.reject({name: f"{relay.name} rejects the password that it uses"})
             if len(relay.used_passwords) == 1:
                 self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
@@ -403,6 +404,8 @@ class ReleaseCommand(ReleaseSession):
         return replace(candidate, rules=rules, findings=findings)
 
     def _find_target(self, number: int | None, state: StackState, history: StackHistory) -> Revision:
+        if number is None and (interrupted := _before_password_change(state, history)):
+            number = interrupted.number
         if number is None:
             if (previous := previous_release(history.revisions, history.log, state)) is None:
                 raise Failed(
@@ -412,6 +415,14 @@ class ReleaseCommand(ReleaseSession):
         if target := history.find(number):
             return target
         raise UsageError(f"{self.stack} has no revision {number}. `quorate history` lists its revisions")
+
+
+def _before_password_change(state: StackState, history: StackHistory) -> Revision | None:
+    """Return the last good release if an unfinished one has replaced its password, perhaps nothing else."""
+    good = history.last_good
+    if not good or not history.log or history.log[-1].restores or history.log[-1].stage == Stage.CONVERGED:
+        return None
+    return good if any(password_risks(state.specs, good.specs)) else None
 
 
 def _choose_fallback(observed: Revision | None, history: StackHistory, digest: str, now: float) -> _Fallback:

@@ -64,22 +64,22 @@ class Relay:
 
     def url_passwords(self, text: str) -> set[str]:
         """Return the passwords of the URLs that lead POSTGRES_USER to this relay."""
-        networks = self.specs[self.name]["TaskTemplate"].get("Networks") or ()
-        hosts = {self.name, *(alias for network in networks for alias in network.get("Aliases") or ())}
         own_user, declared = login_of(self.setup)
         return {
             password if password == declared.value else unquote(password)
             for user, password, host in _URL.findall(text)
-            if host in hosts and unquote(user) == own_user.value and not _PLACEHOLDER.search(password)
+            if host in self._hosts and unquote(user) == own_user.value and not _PLACEHOLDER.search(password)
         }
 
     @property
     def client_passwords(self) -> dict[str, set[str]]:
-        """The passwords in each client's URLs, unless it may log in with POSTGRES_PASSWORD instead."""
+        """Each client's passwords. Its URLs do not count if it may use POSTGRES_PASSWORD instead."""
         passwords = {}
         for name, spec in self.clients.items():
-            found = self.url_passwords(settings_text(spec))
-            if found and not _runs_once(spec) and not self._has_declared_password(spec):
+            found = self._variable_passwords(spec)
+            if not self._has_declared_password(spec):
+                found |= self.url_passwords(settings_text(spec))
+            if found and not _runs_once(spec):
                 passwords[name] = found
         return passwords
 
@@ -112,8 +112,37 @@ class Relay:
         used = [other.used_passwords for other in relays(running) if other.setup["Name"] in setups]
         return any(others and self.used_passwords and others != self.used_passwords for others in used)
 
+    def other_users(self, text: str) -> set[str]:
+        """Return the users besides POSTGRES_USER that URLs lead to this relay."""
+        own_user, _ = login_of(self.setup)
+        return {unquote(user) for user, _, host in _URL.findall(text) if host in self._hosts} - {
+            own_user.value
+        }
+
+    @property
+    def _hosts(self) -> set[str]:
+        networks = self.specs[self.name]["TaskTemplate"].get("Networks") or ()
+        return {self.name, *(alias for network in networks for alias in network.get("Aliases") or ())}
+
+    def _variable_passwords(self, spec: Raw) -> set[str]:
+        """Read a variable such as DB_PASSWORD, if others with its prefix name this relay and its user."""
+        user, _ = login_of(self.setup)
+        variables = {key: value for key, value in variables_of(spec).items() if value}
+        passwords = set()
+        for key, password in variables.items():
+            if not re.search(f"{PASSWORD_KEY}$", key) or _PLACEHOLDER.search(password):
+                continue
+            prefix, _, _ = key.rpartition("P")  # PASSWORD, PASS or PWD
+            host, _, _ = variables.get(f"{prefix}HOST", "").partition(":")
+            users = (variables.get(f"{prefix}USER"), variables.get(f"{prefix}USERNAME"))
+            if host in self._hosts and user.value in users and f"{key}_FILE" not in variables:
+                passwords.add(password)
+        return passwords
+
     def _has_declared_password(self, spec: Raw) -> bool:
         _, declared = login_of(self.setup)
+        if passwords := self._variable_passwords(spec):
+            return declared.value in passwords
         if declared.secret:
             return declared.secret in referenced(spec, "secret")
         variables = variables_of(spec).items()

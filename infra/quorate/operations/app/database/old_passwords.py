@@ -1,4 +1,4 @@
-"""Refuse a new password while a service would still log in with the old one."""
+"""Refuse a new password while a service would still log in with the old one, and report unknown logins."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from quorate.operations.app.database.login import (
     Specs,
     login_of,
     relays,
+    settings_text,
     variables_of,
 )
 from quorate.operations.app.database.step import SHORTEST_PASSWORD
@@ -51,6 +52,22 @@ def old_passwords(ask: Ask, running: Specs, wanted: StackSpecs) -> Iterator[Find
                     cause = f"{name} would keep the old password of {relay.name} in {place}"
                     remedy = "Change it there too, and deploy both together"
                     yield Finding(PASSWORD_CHANGE, name, cause, remedy)
+
+
+def untested_logins(running: Specs, wanted: StackSpecs) -> Iterator[Finding]:
+    """Report each new URL that a release cannot test: another user's, or one in a secret or config."""
+    for relay in relays(wanted.services):
+        _, declared = login_of(relay.setup)
+        known = {declared.value or _content(wanted, declared.secret), *relay.used_passwords}
+        for name, spec in relay.clients.items():
+            live = running.get(name, {"TaskTemplate": {}})
+            texts = set(settings_text(spec).splitlines()) - set(settings_text(live).splitlines())
+            for kind in FILE_KINDS:
+                added = set(referenced(spec, kind)) - set(referenced(live, kind))
+                texts |= {_content(wanted, file) for file in added}
+            if any(relay.other_users(text) or relay.url_passwords(text) - known for text in texts):
+                cause = f"{name} has a new login to {relay.name} that Quorate neither sets nor tests"
+                yield Finding("check-skipped", name, cause, "Check its user and password")
 
 
 def _keeps(ask: Ask, relay: Relay, place: str, text: str, *, old: Setting, new: str) -> bool:

@@ -12,7 +12,7 @@ from functools import cached_property, partial
 from quorate.operations.app.data import StackData
 from quorate.operations.app.database.identity import changes, identities, relayed_database
 from quorate.operations.app.database.login import Relay, relays, variables_of
-from quorate.operations.app.database.old_passwords import old_passwords
+from quorate.operations.app.database.old_passwords import old_passwords, untested_logins
 from quorate.operations.app.database.setup_plan import MANUAL_PASSWORD, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import SetupRuns
 from quorate.operations.app.database.switch import prepare_switch
@@ -61,6 +61,7 @@ class Transition:
             yield from self._unavailable_instances()
             return
         yield from old_passwords(self.runs.leader.ask, self._running, self.prepared.specs)
+        yield from untested_logins(self._running, self.prepared.specs)
         for relay in self._relays:
             yield from setup_notes(relay)
 

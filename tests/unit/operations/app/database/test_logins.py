@@ -71,3 +71,35 @@ def test_a_switch_sets_the_serving_login_and_runs_no_migration(shop, rds):
 
     assert rds.psql(url(NEW), "TABLE orders").stdout == "kept\n"
     assert not rds.locked_out()
+
+
+def test_a_switch_keeps_a_manual_password_in_separate_variables(shop, rds):
+    def files(password, database):
+        login = {"DB_HOST": "db", "DB_USER": "shop", "DB_PASSWORD": password, "REPORTS": "pg://bi:x@db/shop"}
+        return {"db": app(database=database)["db"], "worker": service(environment=login, restart="always")}
+
+    assert "neither sets nor tests" in shop.given(files(OLD, "main")).output
+    rds.back_up("main", "copy")
+    rds.create("copy")
+    rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'")
+    assert "neither sets nor tests" not in shop.given(files(NEW, "main")).output
+
+    shop.given(files(NEW, "copy"), CONSENT)
+
+    assert rds.psql(url(NEW), "SELECT 1", "copy").returncode == 0
+
+
+def test_a_rollback_undoes_a_release_that_has_only_set_its_password(shop, rds):
+    def interrupt(*_):
+        if len(rds.setups) == 2:
+            shop.after_call.remove(interrupt)
+            raise KeyboardInterrupt
+
+    shop.given(app())
+    shop.after_call.append(interrupt)
+    assert shop.release(app("2", NEW)).code == 130
+    assert rds.locked_out()
+
+    shop.succeed("rollback", "--allow=database-password")
+
+    assert not rds.locked_out()
