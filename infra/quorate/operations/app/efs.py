@@ -117,7 +117,7 @@ def finished_creators(draft: Draft, specs: Mapping[str, Raw], current: Mapping[s
 def with_present_lookups(spec: Raw, live: Raw) -> Raw:
     """Return the spec without `lookupcache` on the volumes that the running service mounts without it."""
     present = {mount.get("Source"): driver_of(mount)[1] for mount in mounts_of(live)}
-    mounts = []
+    mounts: list[Raw] = []
     for mount in mounts_of(spec):
         _, wanted = driver_of(mount)
         options = present.get(mount.get("Source"), wanted)

@@ -54,11 +54,11 @@ class ReleaseState:
     urls: Sequence[RouteCheck] = ()
     target: int = 0
     """The revision that the user has asked to restore."""
+    masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)
     has_switched: bool = False
     """Whether a failed release has left the stack on its new database."""
     rerun_to_repair: str = ""
     """The setup service that can give a database the password which it has rejected."""
-    masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)
 
     def mask(self, text: str) -> str:
         """Hide the values of every release that the command has read, in any text that comes from a task."""
