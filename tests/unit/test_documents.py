@@ -33,7 +33,7 @@ ALIASES = {
 PROJECT_FILES = {"Pulumi.prod.yaml", "image.pkrvars.hcl", "ingress.yaml"}
 
 # Flags of other programs that the pages mention.
-FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--network"}
+FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--ec2-config", "--network", "--source-db-snapshot-identifier"}
 
 
 def relative(path: Path) -> str:
