@@ -279,7 +279,7 @@ class ReleaseCommand(ReleaseSession):
             return
         for name, relay in transition.lockouts():
             deployment.reject({name: f"{relay.name} rejects the password that it uses"})
-            if len(relay.used_passwords) == 1:
+            if transition.is_repaired_by_rerun(relay):
                 self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
     def _verify_and_retire(

@@ -67,6 +67,11 @@ def with_container(spec: Raw, settings: Raw) -> Raw:
     return {**spec, "TaskTemplate": template}
 
 
+def as_literal(text: str) -> str:
+    """Return the Go template that prints this text. Swarm expands each variable's value as one."""
+    return text.replace("{{", '{{"{{"}}')
+
+
 def with_force_update(spec: Raw, counter: int) -> Raw:
     """Return a service spec with this counter. Swarm replaces all tasks when it changes."""
     return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "ForceUpdate": counter}}

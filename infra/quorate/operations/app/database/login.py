@@ -5,8 +5,9 @@ Invariant: a setup service's spec has the login that was last set, or attempted,
 
 from __future__ import annotations
 
+import base64
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 from urllib.parse import unquote
@@ -14,7 +15,14 @@ from urllib.parse import unquote
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.labels import LABEL_PORT
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.stack_specs import container_of, referenced, with_container
+from quorate.operations.deploy.stack_specs import (
+    FILE_KINDS,
+    StackSpecs,
+    as_literal,
+    container_of,
+    referenced,
+    with_container,
+)
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.migrations import is_migration
@@ -22,9 +30,13 @@ from quorate.swarm.state.services import Raw, SwarmService
 
 PASSWORD_CHANGE = "database-password"  # noqa: S105 - a code
 SETUP_SUFFIX = "-setup"
+SHORTEST_PASSWORD = 16
 PASSWORD_KEY = r"(?:PG|POSTGRES(?:QL)?|DB|DATABASE|DATASOURCE)_*(?:PASSWORD|PASSWD|PASS|PWD)"  # noqa: S105
 _URL = re.compile(r"://([^\s:/@]+):([^\s/]+)@([\w.-]+)")  # ://USER:PASSWORD@HOST
-_PLACEHOLDER = re.compile(r"^\$|\{.*\}|^%.*%$")  # such as $NAME, {{name}} or %env(NAME)%
+_PLACEHOLDER = re.compile(
+    r"""^["']*\$|\{.*\}"""  # such as $NAME, "$NAME" or {{name}}
+    r"|^(%.*%|%s|<.*>|__.*__)$"  # such as %env(NAME)% or __NAME__
+)
 
 Specs = Mapping[str, Raw]
 
@@ -66,7 +78,7 @@ class Relay:
         """Return the passwords of the URLs that lead POSTGRES_USER to this relay."""
         own_user, declared = login_of(self.setup)
         return {
-            password if password == declared.value else unquote(password)
+            password if password == declared.value else as_literal(unquote(password))
             for user, password, host in _URL.findall(text)
             if host in self._hosts and unquote(user) == own_user.value and not _PLACEHOLDER.search(password)
         }
@@ -75,17 +87,28 @@ class Relay:
     def client_passwords(self) -> dict[str, set[str]]:
         """Each client's passwords. Its URLs do not count if it may use POSTGRES_PASSWORD instead."""
         passwords = {}
-        for name, spec in self.clients.items():
+        clients = {name: spec for name, spec in self.clients.items() if not _runs_once(spec)}
+        for name, spec in clients.items():
             found = self._variable_passwords(spec)
             if not self._has_declared_password(spec):
                 found |= self.url_passwords(settings_text(spec))
-            if found and not _runs_once(spec):
+            if found:
                 passwords[name] = found
+        # A stopped service may be long out of use. It counts only if no other can have a login, as in a move.
+        active = {name for name, spec in clients.items() if not is_stopped(spec)}
+        if any(name in passwords or referenced(clients[name], "secret") for name in active):
+            return {name: found for name, found in passwords.items() if name in active}
         return passwords
 
     @property
     def used_passwords(self) -> set[str]:
         return set().union(*self.client_passwords.values())
+
+    @property
+    def possible_passwords(self) -> set[str]:
+        """The passwords in the URLs of clients that also have POSTGRES_PASSWORD, and so may use either."""
+        clients = (spec for spec in self.clients.values() if not _runs_once(spec))
+        return self.url_passwords("\n".join(map(settings_text, filter(self._has_declared_password, clients))))
 
     @property
     def manual_password(self) -> str:
@@ -95,6 +118,23 @@ class Relay:
         if len(used) != 1 or declared.value in used:
             return ""
         return "" if any(map(self._has_declared_password, self.clients.values())) else used.pop()
+
+    def manual_password_in(self, release: StackSpecs) -> str:
+        """Like `manual_password`, but also read the secrets and configs that a release from files has."""
+        declared = self.declared_password_in(release)
+        files = (
+            name for spec in self.clients.values() for kind in FILE_KINDS for name in referenced(spec, kind)
+        )
+        for name in files:
+            text = content_of(release, name)
+            if declared in self.url_passwords(text) or (self._is_distinctive(declared) and declared in text):
+                return ""
+        return self.manual_password
+
+    def declared_password_in(self, release: StackSpecs) -> str:
+        """Return an empty string if it is in an external secret."""
+        _, declared = login_of(self.setup)
+        return declared.value or as_literal(content_of(release, declared.secret))
 
     def setups_in(self, running: Specs) -> dict[str, Raw]:
         """Return the setup services with this one's name or database, of which a rename can leave two."""
@@ -121,8 +161,12 @@ class Relay:
 
     @property
     def _hosts(self) -> set[str]:
-        networks = self.specs[self.name]["TaskTemplate"].get("Networks") or ()
-        return {self.name, *(alias for network in networks for alias in network.get("Aliases") or ())}
+        return _hosts_of(self.specs[self.name])
+
+    def _is_distinctive(self, password: str) -> bool:
+        """A short password can be any word, so only its position identifies it."""
+        user, _ = login_of(self.setup)
+        return len(password) >= SHORTEST_PASSWORD and password != user.value
 
     def _variable_passwords(self, spec: Raw) -> set[str]:
         """Read a variable such as DB_PASSWORD, if others with its prefix name this relay and its user."""
@@ -145,8 +189,8 @@ class Relay:
             return declared.value in passwords
         if declared.secret:
             return declared.secret in referenced(spec, "secret")
-        variables = variables_of(spec).items()
-        return any(value == declared.value and re.search(PASSWORD_KEY, key) for key, value in variables)
+        keys = (key for key, value in variables_of(spec).items() if value == declared.value)
+        return any(self._is_distinctive(declared.value) or re.search(PASSWORD_KEY, key) for key in keys)
 
 
 def relays(specs: Specs) -> list[Relay]:
@@ -202,6 +246,27 @@ def with_variables(spec: Raw, changes: Mapping[str, str]) -> Raw:
     kept = [entry for entry in container_of(spec).get("Env") or () if entry.partition("=")[0] not in changes]
     added = [f"{name}={value}" for name, value in changes.items() if value]
     return with_container(spec, {"Env": sorted([*kept, *added])})
+
+
+def content_of(specs: StackSpecs, name: str) -> str:
+    """Return an empty string for an external secret or config."""
+    stored = specs.objects["secret"].get(name) or specs.objects["config"].get(name) or {}
+    return base64.b64decode(stored.get("Data") or "").decode(errors="replace").rstrip("\r\n")
+
+
+def without_urls_to(servers: Iterable[Raw], text: str) -> str:
+    hosts = {host for spec in servers for host in _hosts_of(spec)}
+    return _URL.sub(lambda url: "" if url[3] in hosts else url[0], text)
+
+
+def is_stopped(spec: Raw) -> bool:
+    service = SwarmService(id="", version=0, spec=spec)
+    return service.replicas == 0 and not schedule_of(service)
+
+
+def _hosts_of(spec: Raw) -> set[str]:
+    networks = spec["TaskTemplate"].get("Networks") or ()
+    return {spec["Name"], *(alias for network in networks for alias in network.get("Aliases") or ())}
 
 
 def _runs_once(spec: Raw) -> bool:

@@ -98,6 +98,9 @@ if [ "$has_role" = f ] || [ "$QUORATE_SET_PASSWORD" != false ]; then
     # psql hashes the password, so that the server cannot log it.
     output=$(printf '%s\n' "$PGPASSWORD" "$PGPASSWORD" | master postgres -f <(printf '%s\n' '\password :"user"') 2>&1) ||
         fail "cannot set the password: $output"
+    master postgres <<'SQL'
+SELECT format('ALTER ROLE %I LOGIN', rolname) FROM pg_roles WHERE rolname = :'user' AND NOT rolcanlogin \gexec
+SQL
 fi
 
 # Init scripts often drop tables, so they never run on data that came from elsewhere.

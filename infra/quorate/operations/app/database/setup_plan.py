@@ -70,7 +70,7 @@ class SetupPlanner:
             is_changed = any(login_of(spec) != login_of(relay.setup) for spec in setups)
             variables = {
                 SET_PASSWORD: str(sets_password).lower(),
-                MANUAL_PASSWORD: "" if is_changed else relay.manual_password,
+                MANUAL_PASSWORD: "" if is_changed else relay.manual_password_in(specs),
             }
             run = self.run_of(relay, variables)
             services[name] = as_next_run(run.services[name], running.get(name))

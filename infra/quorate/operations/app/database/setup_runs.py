@@ -66,6 +66,9 @@ class SetupRuns:
                 "QUORATE_RECLAIM": "true",
             }
             self.run(name, self.planner.run_of(relay, variables))
+            declared = variables_of(relay.setup).get("POSTGRES_PASSWORD")
+            if declared and relay.possible_passwords - {declared}:
+                self.say(relay.name, "warning: it now has POSTGRES_PASSWORD, but a client's URL has another")
             for other in relay.setups_in(state.specs).keys() - target.specs.keys():
                 self.leader.ask(partial(StackEngine.remove_service, service_id=other))
             ran.add(name)

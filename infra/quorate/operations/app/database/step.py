@@ -19,6 +19,7 @@ from quorate.operations.app.database.identity import (
     identity_of,
     relayed_database,
 )
+from quorate.operations.app.database.login import SHORTEST_PASSWORD
 from quorate.operations.app.database.services import replace_service
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
@@ -29,7 +30,6 @@ from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.read.compose_document import read_document
 from quorate.swarm.state.stacks import LABEL_STACK
 
-SHORTEST_PASSWORD = 16
 # Captures NAME in `POSTGRES_PASSWORD: ${NAME}` or `POSTGRES_PASSWORD=$NAME`, with or without quotes.
 _PASSWORD_VARIABLE = re.compile(r"""POSTGRES_PASSWORD["']?[:=] *["']?\$\{?(\w+)""")
 

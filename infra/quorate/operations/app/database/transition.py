@@ -11,8 +11,14 @@ from functools import cached_property, partial
 
 from quorate.operations.app.data import StackData
 from quorate.operations.app.database.identity import changes, identities, relayed_database
-from quorate.operations.app.database.login import Relay, relays, variables_of
-from quorate.operations.app.database.old_passwords import old_passwords, untested_logins
+from quorate.operations.app.database.login import Relay, is_stopped, relays, variables_of
+from quorate.operations.app.database.old_passwords import (
+    container_logins,
+    old_passwords,
+    overwritten_passwords,
+    unrestored_logins,
+    untested_logins,
+)
 from quorate.operations.app.database.setup_plan import MANUAL_PASSWORD, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import SetupRuns
 from quorate.operations.app.database.switch import prepare_switch
@@ -57,13 +63,18 @@ class Transition:
 
     def findings(self) -> Iterator[Finding]:
         yield from self.data.findings(self._running, self.wanted)
+        yield from container_logins(self._running, self.wanted)
         if self.revision:
             yield from self._unavailable_instances()
+            for relay in self._relays:
+                yield from unrestored_logins(relay, self._running)
             return
         yield from old_passwords(self.runs.leader.ask, self._running, self.prepared.specs)
         yield from untested_logins(self._running, self.prepared.specs)
         for relay in self._relays:
             yield from setup_notes(relay)
+            if self._sets_password(relay):
+                yield from overwritten_passwords(relay, self._running, self.prepared.specs)
 
     def switch(self) -> None:
         """Prepare each new database while the old one still serves, and only then stop the old one."""
@@ -82,8 +93,13 @@ class Transition:
             untested = relay.used_passwords - self._working_passwords(relay)
             refused = {password for password in sorted(untested) if self.runs.is_refused(relay, password)}
             for name, passwords in relay.client_passwords.items():
-                if passwords <= refused:
+                if passwords <= refused and not is_stopped(relay.specs[name]):
                     yield name, relay
+
+    def is_repaired_by_rerun(self, relay: Relay) -> bool:
+        """Return whether the setup would set the one password that the clients use."""
+        specs = self.prepared.specs
+        return relay.used_passwords == {relay.manual_password_in(specs) or relay.declared_password_in(specs)}
 
     def finish(self) -> None:
         self.data.finish(self._running, self.wanted)
@@ -111,12 +127,15 @@ class Transition:
     def _is_migrated(self, relay: Relay) -> bool:
         return self.prepared.preview.migrations.get(relay.setup["Name"]) == "run"
 
+    def _sets_password(self, relay: Relay) -> bool:
+        return self._is_migrated(relay) and variables_of(relay.setup).get(SET_PASSWORD) == "true"
+
     def _working_passwords(self, relay: Relay) -> set[str]:
         variables = variables_of(relay.setup)
         declared = variables.get("POSTGRES_PASSWORD", "")
         if relay.setup["Name"] in self._restored:
             return {relay.manual_password or declared}
-        if self._is_migrated(relay) and variables.get(SET_PASSWORD) == "true":
+        if self._sets_password(relay):
             return {variables.get(MANUAL_PASSWORD, declared)}
         for earlier in relays(self._running):
             if earlier.identity == relay.identity and self.is_settled:

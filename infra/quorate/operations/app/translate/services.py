@@ -18,6 +18,7 @@ from quorate.operations.deploy.read.compose import HIDDEN
 from quorate.operations.deploy.read.compose_document import entries, items, scalar
 from quorate.operations.deploy.read.dependencies import Condition
 from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value
+from quorate.operations.deploy.stack_specs import as_literal
 
 ROUTE_LABELS = frozenset({LABEL_HOST, LABEL_PORT})
 _LAPTOP_KEYS = ("attach", "build", "develop", "env_file", "expose", "label_file", "profiles", "pull_policy")
@@ -146,8 +147,7 @@ def _as_text(name: str, value: str) -> str:
     if not value and name in _CLI_VARIABLES:
         # The Docker CLI would fill an empty value from the shell, so use a template that prints nothing.
         return '{{""}}'
-    literal_braces = '{{"{{"}}'  # A template that prints {{.
-    return value.replace("{{", literal_braces)
+    return as_literal(value)
 
 
 def _ports(node: Node, variables: Mapping[str, str]) -> Iterator[Model]:
