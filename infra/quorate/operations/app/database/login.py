@@ -33,6 +33,7 @@ SETUP_SUFFIX = "-setup"
 SHORTEST_PASSWORD = 16
 PASSWORD_KEY = r"(?:PG|POSTGRES(?:QL)?|DB|DATABASE|DATASOURCE)_*(?:PASSWORD|PASSWD|PASS|PWD)"  # noqa: S105
 _URL = re.compile(r"://([^\s:/@]+):([^\s/]+)@([\w.-]+)")  # ://USER:PASSWORD@HOST
+_URL_DATABASE = re.compile(r"(?:@|://)([\w.-]+)(?::\d+)?/([\w.-]+)")  # @HOST:PORT/DATABASE
 _PLACEHOLDER = re.compile(
     r"""^["']*\$|\{.*\}"""  # such as $NAME, "$NAME" or {{name}}
     r"|^(%.*%|%s|<.*>|__.*__)$"  # such as %env(NAME)% or __NAME__
@@ -151,6 +152,12 @@ class Relay:
             return True
         used = [other.used_passwords for other in relays(running) if other.setup["Name"] in setups]
         return any(others and self.used_passwords and others != self.used_passwords for others in used)
+
+    def other_databases(self, text: str) -> set[str]:
+        """Return the databases besides POSTGRES_DB that URLs ask this relay for."""
+        user, _ = login_of(self.setup)
+        own = setting(self.setup, "POSTGRES_DB", user)
+        return {name for host, name in _URL_DATABASE.findall(text) if host in self._hosts} - {own.value}
 
     def other_users(self, text: str) -> set[str]:
         """Return the users besides POSTGRES_USER that URLs lead to this relay."""

@@ -93,7 +93,13 @@ def container_logins(running: Specs, wanted: Specs) -> Iterator[Finding]:
 
 
 def unrestored_logins(relay: Relay, running: Specs) -> Iterator[Finding]:
-    """Report a rollback to URLs whose password ALTER ROLE may have replaced."""
+    """Report a rollback to another user, or to URLs whose password ALTER ROLE may have replaced."""
+    user, _ = login_of(relay.setup)
+    if any(login_of(spec)[0] != user for spec in relay.setups_in(running).values()):
+        cause = f"{relay.name} gets an earlier user, which may lack access to the tables of the present one"
+        yield Finding(
+            "check-skipped", relay.name, cause, "As the newer user, run `REASSIGN OWNED BY new TO old`"
+        )
     if relay.changes_password(running):
         return
     for other in relays(running):
@@ -119,6 +125,10 @@ def untested_logins(running: Specs, wanted: StackSpecs) -> Iterator[Finding]:
             if any(relay.other_users(text) or relay.url_passwords(text) - known for text in texts):
                 cause = f"{name} has a new login to {relay.name} that Quorate neither sets nor tests"
                 yield Finding("check-skipped", name, cause, "Check its user and password")
+            others = relay.other_databases(settings_text(spec)) - relay.other_databases(settings_text(live))
+            if others and name in running:
+                cause = f"{name} has a new URL for {relay.name} with another database than POSTGRES_DB"
+                yield Finding("check-skipped", name, cause, "Check that it exists and has the right data")
 
 
 def _keeps(ask: Ask, relay: Relay, place: str, text: str, *, old: Setting, new: str) -> bool:

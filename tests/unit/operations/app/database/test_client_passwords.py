@@ -68,10 +68,19 @@ def test_a_rollback_enables_the_user_that_was_disabled(shop, rds):
     shop.given(app())
     shop.given(app(address=url(user="next"), POSTGRES_USER="next", POSTGRES_DB="shop"))
     rds.servers["main"].sql("ALTER ROLE shop NOLOGIN")
+    rds.psql(url(user="next"), "CREATE TABLE orders AS SELECT 'kept'")
 
-    shop.succeed("rollback")
+    assert "REASSIGN OWNED" in shop.succeed("rollback").output
 
     assert not rds.locked_out()
+    rds.psql(url(user="next"), "REASSIGN OWNED BY next TO shop").check_returncode()
+    assert rds.psql(url(), "TABLE orders").stdout == "kept\n"
+
+
+def test_a_url_for_another_database_is_reported(shop, rds):
+    shop.given(app())
+
+    assert "another database than" in shop.given(app(address=url(name="typo")), "--check").output
 
 
 def test_another_database_may_keep_the_old_password_and_a_container_warns_of_a_new_one(shop, rds):
