@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -9,7 +10,7 @@ from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.labels import LABEL_APP_PREFIX
 from quorate.contract.restore import UNREADABLE, RecordedData
 from quorate.errors import Unknown
-from quorate.swarm.data.consent import DATABASE_CHANGE, needs_consent
+from quorate.swarm.data.consent import DATABASE_CHANGE, VOLUME_REPLACED, needs_consent, returns
 from quorate.swarm.data.record import Data, DataRecord, Storage, data_of
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, SwarmService
@@ -38,17 +39,26 @@ def find_outdated(
     for name, specs in sorted(stacks.items()):
         stack = _Stack(name, specs, data_of(specs))
         stranded = list(stack.in_source_cluster()) if is_foreign else []
-        causes = [*stranded, *stack.departures(recorded)]
-        held = {service for data, _ in causes for service in stack.users(data)}
+        causes = [*stranded, *stack.departures(recorded, is_foreign=is_foreign)]
+        held = {service for cause in causes for service in stack.users(cause.data)}
         # The backup may have been taken during the hold of an earlier restore.
         held.update(service for service, spec in specs.items() if is_held(spec))
         if held:
             outdated.services |= held
-            outdated.warnings += dict.fromkeys(cause for _, cause in causes)
-            outdated.warnings.append(stack.remedy([data for data, _ in stranded]))
+            outdated.warnings += dict.fromkeys(cause.text for cause in causes)
+            outdated.warnings.append(stack.remedy(causes, is_stranded=bool(stranded)))
         else:
             outdated.warnings += stack.doubts(recorded)
     return outdated
+
+
+@dataclass(frozen=True)
+class _Cause:
+    """Why the users of some data are held, and the `--allow` that the next release needs, if any."""
+
+    data: Data
+    text: str
+    allow: str = ""
 
 
 @dataclass(frozen=True)
@@ -59,29 +69,31 @@ class _Stack:
     specs: Mapping[str, Raw]
     data: Sequence[Data]
 
-    def departures(self, recorded: RecordedData) -> Iterator[tuple[Data, str]]:
+    def departures(self, recorded: RecordedData, *, is_foreign: bool) -> Iterator[_Cause]:
         if self.name not in recorded.records and recorded.is_complete:
             return
         try:
             record = DataRecord.from_json(recorded.records.get(self.name, UNREADABLE))
         except Unknown:
             cause = f"the data of {self.name} may have changed, because its record could not be read"
-            yield from ((data, cause) for data in self.data if data.is_written)
+            yield from (_Cause(data, cause) for data in self.data if data.is_written)
             return
-        # After an unfinished switch, either side may have the latest writes.
-        for side in (record, DataRecord(record.pending)):
-            for departure in needs_consent(side, running=(), wanted=self.data):
-                if departure.new:
-                    yield departure.new, f"with this backup, {departure.hazard.cause}"
+        # `deploy` asks again after an unfinished switch, and does not read another cluster's record.
+        asks_again = is_foreign or bool(record.pending)
+        for departure in (*needs_consent(record, (), self.data), *returns(record, (), self.data)):
+            if data := departure.new:
+                code = DATABASE_CHANGE if data.is_database else VOLUME_REPLACED
+                yield _Cause(data, f"with this backup, {departure.hazard.cause}", code if asks_again else "")
 
-    def in_source_cluster(self) -> Iterator[tuple[Data, str]]:
+    def in_source_cluster(self) -> Iterator[_Cause]:
         """Specs have the addresses of RDS and EFS, which belong to the cluster that took the backup."""
         on_efs = self._volumes_on_efs()
         for data in self.data:
             if data.storage is Storage.RDS:
-                yield data, f"{min(data.services)} would use database {data.instance} of the old cluster"
+                text = f"{min(data.services)} would use database {data.instance} of the old cluster"
+                yield _Cause(data, text, DATABASE_CHANGE)
             elif data.name in on_efs:
-                yield data, f"volume {data.name} is on the file system of the old cluster"
+                yield _Cause(data, f"volume {data.name} is on the file system of the old cluster")
 
     def users(self, data: Data) -> set[str]:
         """Include a database's set-up, which bypasses the relay, and its clients, which could only fail."""
@@ -94,12 +106,12 @@ class _Stack:
                     clients.add(service)
         return data.services | clients
 
-    def remedy(self, stranded: Sequence[Data]) -> str:
+    def remedy(self, causes: Sequence[_Cause], *, is_stranded: bool) -> str:
         command = self._deploy_command()
-        if any(data.is_database for data in stranded):
-            command += f" --allow {DATABASE_CHANGE}"
+        for code in sorted({cause.allow for cause in causes if cause.allow}):
+            command += f" --allow {code}"
         step = f"run `{command}` with its current files"
-        if stranded:
+        if is_stranded:
             step = f"follow `quorate docs restore move-rds-and-efs`, and then {step}"
         return f"{self.name} has held services, which stay stopped. To continue, {step}"
 
@@ -119,14 +131,15 @@ class _Stack:
         return "quorate deploy"
 
     def _volumes_on_efs(self) -> set[str]:
-        """The user's own NFS servers have other mount options than the root of the cluster's file system."""
-        options = {}
+        """The user's own NFS servers have another address than the root of the cluster's file system."""
+        addresses = {}
         for spec in self.specs.values():
             for mount in _container(spec).get("Mounts") or ():
                 driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-                options[mount.get("Source", "")] = (driver.get("Options") or {}).get("o", "")
-        root = options.get(f"{self.name}_efs-directories")
-        return {volume for volume, own in options.items() if own == root}
+                if address := re.search(r"\baddr=([^,]+)", (driver.get("Options") or {}).get("o", "")):
+                    addresses[mount.get("Source", "")] = address[1]
+        root = addresses.get(f"{self.name}_efs-directories")
+        return {volume for volume, own in addresses.items() if own == root}
 
 
 def _container(spec: Raw) -> Raw:

@@ -60,6 +60,14 @@ class StackData:
         """Return the consent that a release needs, including any disagreement."""
         return self._findings(self._departures(running, data_of(wanted)))
 
+    def rollback_findings(self, running: Specs, revision: Specs) -> list[Finding]:
+        """Unlike files, a revision does not show that the user wants an abandoned database back."""
+        findings = self.findings(running, revision)
+        if data := data_of(revision):
+            returns = consent.returns(self._load(running), _present(running), data)
+            findings += self._findings(found for found in returns if found.old.storage is Storage.RDS)
+        return findings
+
     def database_findings(self, running: Specs, identities: Mapping[str, str]) -> list[Finding]:
         """Check only the databases, which needs no specs. `identities` has each wanted service's."""
         wanted = merged(database(service, identity) for service, identity in identities.items())
@@ -123,10 +131,11 @@ class StackData:
             return stored
         if removed := self._ask(partial(removed_data, stack=self._stack)):
             # The command that removed them may have been unable to write the record.
-            known = {entry.key for entry in stored.data}
-            unknown = (entry for entry in removed if entry.key not in known)
-            managed = (entry for entry in unknown if entry.storage in (Storage.RDS, Storage.SHARED))
-            return replace(stored, data=merged([*stored.data, *managed]))
+            entries = {entry.key: entry for entry in removed if entry.storage is Storage.SHARED}
+            entries |= {entry.key: entry for entry in stored.data}
+            # The volumes include those of old revisions, but the databases were in use.
+            entries |= {entry.key: entry for entry in removed if entry.is_database}
+            return replace(stored, data=merged(entries.values()))
         if any(entry.instance for entry in stored.in_use):
             return _with_restored_instances(stored, read_databases(self._table).instances)
         return stored

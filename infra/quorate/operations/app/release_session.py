@@ -158,7 +158,7 @@ class ReleaseSession:
         """Return the hazards for data and logins."""
         exempt = own_servers(target.specs, self.pull_access.is_built)
         return [
-            *self.data.findings(state.specs, target.specs),
+            *self.data.rollback_findings(state.specs, target.specs),
             *password_risks(state.specs, target.specs),
             *downgrades(target, state, history.revisions, exempt=exempt),
         ]

@@ -16,6 +16,7 @@ from quorate.swarm.data.record import Data, DataRecord, State, Storage
 
 Records = Mapping[str, DataRecord]
 """By stack."""
+_EMPTY = DataRecord(())
 
 
 def read_records(account: Account) -> dict[str, DataRecord]:
@@ -28,7 +29,7 @@ def write_records(account: Account, records: Records) -> None:
     """Call this only while the cluster has no swarm, because it takes no lock. An empty record is deleted."""
     store = _store(account)
     for stack, record in records.items():
-        if not record.data:
+        if record == _EMPTY:
             name = f"{records_path(account.cluster)}/{stack}"
             account.call("ssm.delete_parameter", ignore=["ParameterNotFound"], Name=name)
         elif record != store.read(stack):
@@ -37,21 +38,17 @@ def write_records(account: Account, records: Records) -> None:
 
 def surviving(records: Records, retained: Collection[Retained]) -> dict[str, DataRecord]:
     """Return the records without the data that was deleted with the cluster, or since."""
-    result = {}
-    for stack, record in records.items():
-        kept = [entry for entry in record.data if _survives(entry, retained)]
-        mounting = {service for entry in kept if not entry.is_database for service in entry.services}
-        # A container's database is in its volumes.
-        data = (entry for entry in kept if entry.storage is not Storage.CONTAINER or entry.name in mounting)
-        result[stack] = replace(record, data=tuple(data))
-    return result
+    return {
+        stack: DataRecord(_survivors(record.data, retained), _survivors(record.pending, retained))
+        for stack, record in records.items()
+    }
 
 
 def forget_destroyed(account: Account, retained: Collection[Retained]) -> list[Retained]:
     """Update the records of a removed cluster, and return `retained` without those that have ended."""
     records = surviving(read_records(account), retained)
     write_records(account, records)
-    ended = {stack for stack, record in records.items() if not record.data}
+    ended = {stack for stack, record in records.items() if record == _EMPTY}
     return [item for item in retained if item.kind != DATA_RECORD or item.name not in ended]
 
 
@@ -75,6 +72,13 @@ def left_databases(records: Records, instances: Collection[str]) -> Iterator[tup
 def leaving(record: DataRecord, left: Data) -> DataRecord:
     data = (replace(entry, state=State.LEFT) if entry.key == left.key else entry for entry in record.data)
     return replace(record, data=tuple(data))
+
+
+def _survivors(data: Collection[Data], retained: Collection[Retained]) -> tuple[Data, ...]:
+    kept = [entry for entry in data if _survives(entry, retained)]
+    mounting = {service for entry in kept if not entry.is_database for service in entry.services}
+    # A container's database is in its volumes.
+    return tuple(entry for entry in kept if entry.storage is not Storage.CONTAINER or entry.name in mounting)
 
 
 def _survives(entry: Data, retained: Collection[Retained]) -> bool:

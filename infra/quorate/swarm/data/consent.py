@@ -39,10 +39,25 @@ def needs_consent(record: DataRecord, running: Sequence[Data], wanted: Sequence[
 
     If the running services contradict the record, any `wanted` is a choice between them, and needs consent.
     """
-    disputed = disagreements(record, running)
-    keys = {departure.old.key for departure in disputed}
-    departures = _departures(observed(record, running), running, wanted)
-    return [*disputed, *(departure for departure in departures if departure.old.key not in keys)]
+    departures = [*disagreements(record, running), *_departures(observed(record, running), running, wanted)]
+    if not running:
+        # Nothing shows how far an unfinished switch got, so either side may have the latest writes.
+        departures += _departures(DataRecord(record.pending), (), wanted)
+    first: dict[tuple[Storage, str], Departure] = {}
+    for departure in departures:
+        first.setdefault(departure.old.key, departure)
+    return list(first.values())
+
+
+def returns(record: DataRecord, running: Sequence[Data], earlier: Sequence[Data]) -> list[Departure]:
+    """Return the left data that a revision or a backup would write to, unless `needs_consent` names it.
+
+    Its successor may be in no record, such as a database outside the cluster.
+    """
+    left = {entry.key for entry in observed(record, running).data if entry.state is State.LEFT}
+    named = [departure.new for departure in needs_consent(record, running, earlier)]
+    written = (entry for entry in earlier if entry.is_written and entry not in named)
+    return [Departure(entry, entry, _return_to(entry)) for entry in written if entry.key in left]
 
 
 def disagreements(record: DataRecord, running: Sequence[Data]) -> list[Departure]:
@@ -149,8 +164,8 @@ def _leaves_volume(
             if kept and user.service in kept.services:
                 continue
             is_remounted = old.state is State.IN_USE and _has_same_mount(old, user)
-            is_successor = not kept and new in arrivals and user.writes and _resembles(old, user)
-            if is_remounted or is_successor:
+            is_similar = _replaces_writer(old, kept, user) if kept else _resembles(old, user)
+            if is_remounted or (new in arrivals and user.writes and is_similar):
                 return Departure(old, new, _other_volume(code, old, new, user))
     return None
 
@@ -159,6 +174,14 @@ def _has_same_mount(old: Data, user: User) -> bool:
     return (user.service, user.path) in {
         (former.service, former.path) for former in old.users if former.writes
     }
+
+
+def _replaces_writer(old: Data, kept: Data, user: User) -> bool:
+    """Return whether `user` may be a renamed writer of a volume that only its other users still mount."""
+    if kept.services - old.services:
+        return False
+    gone = (former for former in old.users if former.writes and former.service not in kept.services)
+    return any((former.image, former.path) == (user.image, user.path) for former in gone)
 
 
 def _resembles(old: Data, user: User) -> bool:
@@ -189,6 +212,13 @@ def _other_storage(old: Data, new: Data) -> Hazard:
     setting = "efs" if old.storage is Storage.SHARED else old.storage
     remedy = f"To keep its data, restore its driver, or set `x-quorate: {{storage: {setting}}}` on the volume"
     return Hazard(code, min(new.services), cause, remedy)
+
+
+def _return_to(left: Data) -> Hazard:
+    service = min(left.services)
+    code = DATABASE_CHANGE if left.is_database else VOLUME_REPLACED
+    cause = f"{service} would return to {_describe(left)}, which the stack has left"
+    return Hazard(code, service, cause, MOVE_REMEDY)
 
 
 def _disagreement(old: Data, new: Data) -> Hazard:

@@ -45,6 +45,17 @@ def test_down_keeps_the_files_and_their_record_until_delete_data(operator, store
     assert not store.stacks()
 
 
+def test_down_keeps_the_target_of_an_unfinished_switch(operator, store):
+    efs = operator.client("efs")
+    efs.create_file_system(CreationToken=f"{CLUSTER}-efs", Tags=[{"Key": TAG_DATA_OF, "Value": CLUSTER}])
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    store.write("shop", DataRecord((LOCAL,), pending=(UPLOADS,)))
+
+    down.run(["--yes"])
+
+    assert store.read("shop").pending == (UPLOADS,)
+
+
 def test_up_knows_of_a_database_whose_snapshots_it_may_not_list(operator, store, monkeypatch):
     monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
     publish(operator)

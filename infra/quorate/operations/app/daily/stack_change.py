@@ -28,6 +28,7 @@ from quorate.operations.deploy.write.rollout import Rollout
 from quorate.swarm.data.record import DataRecord, data_of
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.migrations import is_migration, is_under_way, is_withdrawn, withdrawn_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
@@ -180,7 +181,8 @@ class StackChange(StackDeploy):
 
     def _remove_services(self, engine: StackEngine) -> None:
         services = engine.services(f"{LABEL_STACK}={self.stack}")
-        running = DataRecord(data_of({service.name: service.spec for service in services}))
+        specs = {service.name: service.spec for service in services if not is_held(service.spec)}
+        running = DataRecord(data_of(specs))
         remember_databases(engine, self.stack, running.identities)
         for service in services:
             engine.remove_service(service.id)
