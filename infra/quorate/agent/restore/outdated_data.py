@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -11,7 +10,7 @@ from quorate.contract.labels import LABEL_APP_PREFIX
 from quorate.contract.restore import UNREADABLE, RecordedData
 from quorate.errors import Unknown
 from quorate.swarm.data.consent import DATABASE_CHANGE, VOLUME_REPLACED, needs_consent, returns
-from quorate.swarm.data.record import Data, DataRecord, Storage, data_of
+from quorate.swarm.data.record import Data, DataRecord, Storage, data_of, efs_addresses
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -87,7 +86,7 @@ class _Stack:
 
     def in_source_cluster(self) -> Iterator[_Cause]:
         """Specs have the addresses of RDS and EFS, which belong to the cluster that took the backup."""
-        on_efs = self._volumes_on_efs()
+        on_efs = efs_addresses(self.specs)
         for data in self.data:
             if data.storage is Storage.RDS:
                 text = f"{min(data.services)} would use database {data.instance} of the old cluster"
@@ -129,17 +128,6 @@ class _Stack:
         if project and self.name.endswith(f"-{environment}"):
             return f"quorate deploy --env {environment}"
         return "quorate deploy"
-
-    def _volumes_on_efs(self) -> set[str]:
-        """The user's own NFS servers have another address than the root of the cluster's file system."""
-        addresses = {}
-        for spec in self.specs.values():
-            for mount in _container(spec).get("Mounts") or ():
-                driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-                if address := re.search(r"\baddr=([^,]+)", (driver.get("Options") or {}).get("o", "")):
-                    addresses[mount.get("Source", "")] = address[1]
-        root = addresses.get(f"{self.name}_efs-directories")
-        return {volume for volume, own in addresses.items() if own == root}
 
 
 def _container(spec: Raw) -> Raw:

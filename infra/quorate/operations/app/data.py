@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
 from quorate.contract.databases import ManagedDatabase
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.app.removed_stack import forget_databases, may_exist, removed_data, revised_files
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
@@ -15,7 +16,16 @@ from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.cluster import read_volume_facts
 from quorate.swarm.data import consent
-from quorate.swarm.data.record import CONTAINER, Data, DataRecord, Storage, data_of, database, merged
+from quorate.swarm.data.record import (
+    CONTAINER,
+    Data,
+    DataRecord,
+    Storage,
+    data_of,
+    database,
+    efs_addresses,
+    merged,
+)
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
 
@@ -66,7 +76,7 @@ class StackData:
         if data := data_of(revision):
             returns = consent.returns(self._load(running), _present(running), data)
             findings += self._findings(found for found in returns if found.old.storage is Storage.RDS)
-        return findings
+        return [*findings, *self._in_another_cluster(running, revision)]
 
     def database_findings(self, running: Specs, identities: Mapping[str, str]) -> list[Finding]:
         """Check only the databases, which needs no specs. `identities` has each wanted service's."""
@@ -157,6 +167,24 @@ class StackData:
             for departure in consent.needs_consent(self._load(running), present, wanted)
             if departure.old.key in active or self._is_at_stake(departure.old)
         ]
+
+    def _in_another_cluster(self, running: Specs, revision: Specs) -> Iterator[Finding]:
+        """The revisions of a restored swarm have the addresses of the cluster that took the backup."""
+        started = {name: spec for name, spec in running.items() if not is_held(spec)}
+        held = data_of({name: spec for name, spec in running.items() if is_held(spec)})
+        unmounted = dict(efs_addresses(revision).items() - efs_addresses(started).items())
+        remedy = "Run `quorate deploy` with the files of that release"
+        for entry in data_of(revision):
+            service = min(entry.services)
+            address = unmounted.get(entry.name)
+            if address and address != self._table.read_item(FILE_SYSTEM_ITEM, str):
+                cause = f"volume {entry.name} would be on {address}, which is not the cluster's file system"
+                yield Finding(consent.VOLUME_REPLACED, service, cause, remedy)
+            if entry.instance and any(other.key == entry.key for other in held):
+                instances = read_databases(self._table).instances
+                if all(instance.resource_id != entry.resource_id for instance in instances):
+                    cause = f"{service} would use an instance that the cluster does not have"
+                    yield Finding("database-missing", service, cause, remedy)
 
     def _is_at_stake(self, unused: Data) -> bool:
         """A volume that no service mounts may have been deleted, or be that of the stack's former project."""

@@ -136,6 +136,23 @@ def data_of(specs: Mapping[str, Raw]) -> tuple[Data, ...]:
     return merged(entry for name in services for entry in _used_by(name, specs[name]))
 
 
+def efs_addresses(specs: Mapping[str, Raw]) -> dict[str, str]:
+    """Map the volumes on a cluster's file system to its address. The user's NFS servers have other ones."""
+    addresses = {}
+    root = None
+    for spec in specs.values():
+        for mount in _container(spec).get("Mounts") or ():
+            driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+            address = re.search(r"\baddr=([^,]+)", (driver.get("Options") or {}).get("o", ""))
+            if not address or not mount.get("Source"):
+                continue
+            if _is_efs_root(mount):
+                root = address[1]
+            else:
+                addresses[mount["Source"]] = address[1]
+    return {volume: own for volume, own in addresses.items() if own == root}
+
+
 def merged(data: Iterable[Data]) -> tuple[Data, ...]:
     """Return one entry for each database and volume, with all of its users."""
     entries: dict[tuple[Storage, str], Data] = {}

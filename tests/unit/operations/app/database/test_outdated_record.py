@@ -1,6 +1,7 @@
 """Data stays protected when the record or the services lag behind a switch."""
 
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -13,7 +14,7 @@ from quorate.swarm.state.held_services import held_spec
 from quorate.swarm.state.migrations import is_migration
 
 from .....memory_swarm.cluster import service
-from .managed_databases import CONSENT, _databases, assert_refused, services
+from .managed_databases import CONSENT, MAIN, _databases, assert_refused, provide, services
 
 __all__ = ["_databases"]
 
@@ -136,3 +137,13 @@ def test_no_revision_returns_to_the_file_system_of_another_cluster(shop, store, 
         assert release(shop, "old", script="exit 1").code == 1
         assert "fs-1" not in str(shop.engine.stack("shop").specs["shop_web"])
     assert release(shop, "old").code == 0
+
+
+@slow
+def test_no_rollback_returns_to_the_database_of_another_cluster(shop, store):
+    shop.given(services())
+    hold(shop, store.read("shop"), is_foreign=True)
+    shop.ssm.delete_parameter(Name="/quorate/memory/variables/_data/shop")
+    provide(shop, replace(MAIN, resource_id="db-moved", host="moved.test", restored=True))
+
+    assert_refused(shop.run("rollback", "1"), "database-missing")
