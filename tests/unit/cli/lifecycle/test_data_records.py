@@ -56,6 +56,23 @@ def test_down_keeps_the_target_of_an_unfinished_switch(operator, store):
     assert store.read("shop").pending == (UPLOADS,)
 
 
+def test_down_keeps_the_record_of_a_database_that_leaves_a_snapshot(operator, store):
+    rds = operator.client("rds")
+    subnets = [subnet["SubnetId"] for subnet in operator.client("ec2").describe_subnets()["Subnets"]]
+    rds.create_db_subnet_group(DBSubnetGroupName="default", DBSubnetGroupDescription="-", SubnetIds=subnets)
+    name = instance_identifier(CLUSTER, "main")
+    rds.create_db_instance(
+        DBInstanceIdentifier=name, Engine="postgres", DBInstanceClass="db.t4g.micro", AllocatedStorage=20
+    )
+    rds.delete_db_instance(DBInstanceIdentifier=name, FinalDBSnapshotIdentifier=f"{name}-final-1")
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    store.write("shop", ON_RDS)
+
+    down.run(["--yes"])
+
+    assert store.read("shop") == ON_RDS
+
+
 def test_up_knows_of_a_database_whose_snapshots_it_may_not_list(operator, store, monkeypatch):
     monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
     publish(operator)
