@@ -7,6 +7,7 @@ import json
 import sys
 from collections.abc import Sequence
 from dataclasses import asdict
+from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
@@ -99,6 +100,8 @@ def adjust(
 
     If the services in `stopped` are running migrations, they are stopped instead.
     """
+    from quorate.operations.app.daily.lockouts import find_lockout
+
     policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
     error = None
 
@@ -124,7 +127,8 @@ def adjust(
                         result = "will be stopped" if arguments.check else "is stopped"
                         job.say(name, f"the migration {result}. The next release runs it again")
                 else:
-                    job.adjust(adjustment, approve, check=arguments.check)
+                    find_fault = partial(find_lockout, job, table)
+                    job.adjust(adjustment, approve, check=arguments.check, find_fault=find_fault)
                 _require_converged(job.outcome, arguments.timeout, verb)
         except QuorateError as raised:
             error = raised

@@ -43,9 +43,17 @@ class StackChange(StackDeploy):
     """A change that is not a release, and so leaves the revisions and the deployment log as they are."""
 
     def adjust(
-        self, adjustment: Adjustment, approve: Callable[[DeployPreview], None], *, check: bool
+        self,
+        adjustment: Adjustment,
+        approve: Callable[[DeployPreview], None],
+        *,
+        check: bool,
+        find_fault: Callable[[Mapping[str, Raw]], str] = lambda _specs: "",
     ) -> None:
-        """Write the specs unless `approve` raises, and wait until none is converging."""
+        """Write the specs unless `approve` raises, and wait until none is converging.
+
+        `find_fault` then gets the stack's specs, and may return a reason to fail.
+        """
         if check:
             approve(self._plan(adjustment, self._look()).preview)
             return
@@ -80,8 +88,11 @@ class StackChange(StackDeploy):
                     break
             self.outcome.services = rollout.services
             self.outcome.not_updated = rollout.waiting
+            fault = find_fault({**before.specs, **prepared.specs.services})
         if all(progress.state == "converged" for progress in rollout.services):
             self._await_surplus_tasks({change.service for change in prepared.preview.changes})
+        if fault:
+            raise Failed(f"the change was submitted, but {fault}")
 
     def _await_surplus_tasks(self, names: set[str]) -> None:
         """A task can write until it exits, and the next command may take a dump or mount its volume."""

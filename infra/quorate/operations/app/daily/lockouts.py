@@ -1,0 +1,69 @@
+"""Find the services that an unfinished deployment has locked out of their database."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from quorate.contract.databases import LABEL_SWITCHING
+from quorate.operations.app.build.pull_access import PullAccess
+from quorate.operations.app.database.identity import changes, identities
+from quorate.operations.app.database.login import Relay, Specs, is_stopped, password_risks, relays
+from quorate.operations.app.database.rebase import rebased
+from quorate.operations.app.database.setup_plan import SetupPlanner
+from quorate.operations.app.database.setup_runs import SetupRuns
+from quorate.operations.app.serving import StackHistory
+from quorate.operations.app.variables.usage import released_mask
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.deploy_stack import StackDeploy
+from quorate.operations.deploy.revisions import Revision
+from quorate.swarm.state.deployments import Stage
+
+
+def find_lockout(job: StackDeploy, table: RequestTable, specs: Specs) -> str:
+    """Return a proven lockout and its repair, or an empty string. Call it under the stack's lock."""
+    if not relays(specs):
+        return ""
+    history = job.leader.ask(partial(StackHistory.read, stack=job.stack))
+    if not history.log or history.log[-1].stage == Stage.CONVERGED:
+        return ""
+    readers = replace(job.readers, registry=PullAccess(table, job.leader, job.say))
+    planner = SetupPlanner(job.stack, table, job.leader.ask, readers)
+    runs = SetupRuns(planner, job.leader, job.say, released_mask(specs), job.deadline.seconds)
+    good = history.last_good
+    for relay in relays(specs):
+        is_changing = good is not None and (relay.changes_password(good.specs) or _is_switching(relay))
+        if good and is_changing:
+            rollback = _rollback_command(good, specs)
+            repair = f"The last deployment has not finished. Repeat it, or undo it with `{rollback}`"
+        else:
+            repair = f"To repair it, run `quorate deploy --rerun {relay.setup['Name']}`"
+        if names := _locked_out(runs, relay):
+            return f"{', '.join(names)} cannot log in to {relay.name}. {repair}"
+        if is_changing:
+            # Neither a password in a secret nor that of an outdated task was tested.
+            runs.say(relay.name, f"warning: some of its clients may be unable to log in. {repair}")
+    return ""
+
+
+def _rollback_command(target: Revision, specs: Specs) -> str:
+    wanted = rebased(target, specs).specs
+    serving = {name: spec for name, spec in specs.items() if LABEL_SWITCHING not in spec["Labels"]}
+    risks = [*changes(identities(serving), identities(wanted)), *password_risks(specs, wanted)]
+    hazards = {risk.code for risk in risks}
+    options = "".join(f" --allow {code}" for code in sorted(hazards))
+    return f"quorate rollback {target.number}{options}"
+
+
+def _locked_out(runs: SetupRuns, relay: Relay) -> list[str]:
+    clients = {name: own for name, own in relay.client_passwords.items() if not is_stopped(relay.specs[name])}
+    if _is_switching(relay):
+        return list(clients)
+    used = {password for own in clients.values() for password in own}
+    refused = {password for password in sorted(used) if runs.is_refused(relay, password)}
+    return [name for name, own in clients.items() if own <= refused]
+
+
+def _is_switching(relay: Relay) -> bool:
+    spec = relay.specs[relay.name]
+    return LABEL_SWITCHING in spec["Labels"] and is_stopped(spec)
