@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
-from quorate.contract.databases import ManagedDatabase
+from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.app.removed_stack import forget_databases, may_exist, removed_data, revised_files
 from quorate.operations.cluster.databases import read_databases
@@ -66,13 +66,16 @@ class StackData:
             return []
         return self._findings(consent.disagreements(self._load(running), _present(running)))
 
-    def findings(self, running: Specs, wanted: Specs) -> list[Finding]:
+    def findings(self, running: Specs, wanted: Specs, *, is_revision: bool = False) -> list[Finding]:
         """Return the consent that a release needs, including any disagreement."""
-        return self._findings(self._departures(running, data_of(wanted)))
+        departures = self._departures(running, data_of(wanted))
+        if is_revision:
+            departures = [found for found in departures if not self._has_switched(running, found)]
+        return self._findings(departures)
 
     def rollback_findings(self, running: Specs, revision: Specs) -> list[Finding]:
         """Unlike files, a revision does not show that the user wants an abandoned database back."""
-        findings = self.findings(running, revision)
+        findings = self.findings(running, revision, is_revision=True)
         if data := data_of(revision):
             returns = consent.returns(self._load(running), _present(running), data)
             findings += self._findings(found for found in returns if found.old.storage is Storage.RDS)
@@ -167,6 +170,14 @@ class StackData:
             for departure in consent.needs_consent(self._load(running), present, wanted)
             if departure.old.key in active or self._is_at_stake(departure.old)
         ]
+
+    def _has_switched(self, running: Specs, departure: consent.Departure) -> bool:
+        """A switch that renames a relay leaves the stopped one beside its successor until it has finished."""
+        stopped = {name: spec for name, spec in running.items() if LABEL_SWITCHING in spec["Labels"]}
+        left = {entry.key for entry in data_of(stopped) if entry.storage is Storage.RDS}
+        agreed = {entry.key for entry in self._load(running).pending}
+        arrived = agreed & {entry.key for entry in _present(running)}
+        return departure.old.key in left and departure.new is not None and departure.new.key in arrived
 
     def _in_another_cluster(self, running: Specs, revision: Specs) -> Iterator[Finding]:
         """The revisions of a restored swarm have the addresses of the cluster that took the backup."""

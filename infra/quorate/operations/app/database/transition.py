@@ -62,7 +62,7 @@ class Transition:
         return replace(self.prepared, preview=replace(preview, migrations=migrations))
 
     def findings(self) -> Iterator[Finding]:
-        yield from self.data.findings(self._running, self.wanted)
+        yield from self.data.findings(self._running, self.wanted, is_revision=self.revision is not None)
         yield from container_logins(self._running, self.wanted)
         if self.revision:
             yield from self._unavailable_instances()
