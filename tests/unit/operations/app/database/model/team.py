@@ -1,12 +1,11 @@
 """What a team does to its application, and the result that it expects from each action."""
 
-import re
 from dataclasses import replace
 from itertools import count
 
 from ......memory_swarm.interruptions import ENDINGS
 from .calls import Interruption
-from .terminal import CONSENTS
+from .terminal import CONSENTS, allow, requested_consents
 
 _MOST_WRITES = {"deploy": 24, "rollback": 12, "remove": 12}
 _SETUP_SUFFIXES = ("-setup", "_efs-directories")
@@ -93,10 +92,25 @@ class Team:
 
     def roll_back(self):
         result = self._run("rollback")
-        if result and (codes := _requested_consents(result)):
+        if result and (codes := requested_consents(result)):
             assert codes <= self._rollback_consents, f"the rollback has no reason to need {codes}"
-            result = self._run("rollback", *_allow(codes))
+            result = self._run("rollback", *allow(codes))
         assert not result or result.code == 0 or "no earlier" in result.stderr, "the rollback has failed"
+
+    def abandon_release(self):
+        """Interrupt a release with several changes, and roll back instead of finishing it."""
+        self._clean_up()
+        before = self._files
+        if self._chance(0.7):
+            self._edit(**self._new_passwords())
+        if self._chance(0.6):
+            self._edit(instance=self._other_instance())
+        if self._chance(0.4):
+            self._edit(relay=self._name("db"))
+        self._edit(version=next(self._numbers))
+        if self._interrupt("deploy", *allow(self._needed_consents())):
+            self.roll_back()
+        self._revert(before)
 
     def remove(self):
         self._clean_up()
@@ -133,16 +147,16 @@ class Team:
         ]
         if left:
             refusal = self._expect_refusal("--allow")
-            requested = _requested_consents(refusal)
+            requested = requested_consents(refusal)
             assert requested <= codes, f"the release has no reason to need {requested}"
             codes = requested
         if self._chance(0.4):
-            if not self._interrupt("deploy", *_allow(codes)):
+            if not self._interrupt("deploy", *allow(codes)):
                 return
             if fallback and self._chance(0.4):
                 self._revert(fallback)
                 codes = self._needed_consents()
-        self._check_release(self._terminal.run("deploy", *_allow(codes)))
+        self._check_release(self._terminal.run("deploy", *allow(codes)))
 
     def _needed_consents(self):
         places = self._files.places
@@ -222,11 +236,3 @@ class Team:
 
     def _chance(self, probability):
         return self._random.random() < probability
-
-
-def _requested_consents(result):
-    return set(re.findall(r"--allow ([\w-]+)", result.stderr)) if result.code else set()
-
-
-def _allow(codes):
-    return [word for code in sorted(codes) for word in ("--allow", code)]

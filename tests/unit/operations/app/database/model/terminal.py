@@ -40,9 +40,13 @@ class Terminal:
         return "\n".join(lines)
 
     def run(self, *arguments):
-        """Run a command to its end, and then each remedy that it prints. Return its own result."""
+        """Run a command to its end, and then each remedy that it prints."""
         result = self._execute(arguments)
-        for remedy in _remedies(result):
+        remedies = _remedies(result)
+        if self._locked_out and not remedies and (codes := requested_consents(result)):
+            # An earlier command was interrupted, and the option that this refusal names is the repair.
+            return self._follow([*arguments, *allow(codes)])
+        for remedy in remedies:
             self._follow(remedy)
         self._check_logins()
         return result
@@ -65,6 +69,7 @@ class Terminal:
         must_fail = arguments[0] == "deploy" and self.files.broken
         assert result.code == 0 or must_fail, "the printed command has failed"
         self._check_logins()
+        return result
 
     def _check_logins(self):
         assert not self._locked_out, f"locked out: {self._locked_out}"
@@ -104,6 +109,14 @@ class Terminal:
                 is_release = arguments[0] == "deploy"
                 targets = {self.files.places[kind]} if is_release else self._markers.known[kind]
                 self._markers.allowed[kind] |= targets
+
+
+def requested_consents(result):
+    return set(re.findall(r"--allow ([\w-]+)", result.stderr)) if result.code else set()
+
+
+def allow(codes):
+    return [word for code in sorted(codes) for word in ("--allow", code)]
 
 
 def _remedies(result):

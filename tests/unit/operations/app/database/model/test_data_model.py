@@ -28,7 +28,7 @@ ACTIONS = (
     Team.roll_back,
     Team.remove,
 )
-FURTHER_ACTIONS = (Team.alter_role, Team.rename_user, Team.rename_database, Team.switch, Team.roll_back)
+FURTHER_ACTIONS = (Team.alter_role, Team.rename_user, Team.rename_database, Team.switch, Team.abandon_release)
 
 
 @pytest.fixture
