@@ -1,6 +1,7 @@
 """Interrupt a command at any of its calls to Docker or AWS."""
 
 import threading
+from copy import deepcopy
 from dataclasses import dataclass
 
 import requests
@@ -13,7 +14,7 @@ from ......memory_swarm.interruptions import run_until
 
 @dataclass
 class Interruption:
-    """Ends a command after a number of writes and further calls. `call` then names the last one."""
+    """Ends a command after some writes to services or AWS, and further calls. `call` names the last one."""
 
     ending: str
     writes: int
@@ -23,13 +24,16 @@ class Interruption:
     def run(self, shop, arguments):
         """Return the command's result, or None if it was killed."""
         caller = threading.current_thread()
+        specs = _specs(shop)
 
         def count(method, path):
+            nonlocal specs
             if self.call or threading.current_thread() is not caller:
                 return
             if not self.writes:
                 self.further_calls -= 1
-            elif method != "GET":
+            elif method != "GET" and (path.startswith("aws:") or specs != _specs(shop)):
+                specs = _specs(shop)
                 self.writes -= 1
             if not self.writes and self.further_calls <= 0:
                 self.call = f"{method} {path}"
@@ -39,6 +43,10 @@ class Interruption:
             return run_until(shop, lambda: self.call, self.ending, *arguments)
         finally:
             shop.after_call.remove(count)
+
+
+def _specs(shop):
+    return deepcopy([service.spec for service in shop.swarm.services.values()])
 
 
 def report_aws_calls(shop, patch):

@@ -7,7 +7,7 @@ from ......memory_swarm.interruptions import ENDINGS
 from .calls import Interruption
 from .terminal import CONSENTS, allow, requested_consents
 
-_MOST_WRITES = {"deploy": 24, "rollback": 12, "remove": 12}
+_MOST_WRITES = {"deploy": 7, "rollback": 4, "remove": 7}
 _SETUP_SUFFIXES = ("-setup", "_efs-directories")
 
 
@@ -184,7 +184,7 @@ class Team:
         return self._terminal.run(*arguments)
 
     def _interrupt(self, *arguments):
-        # Most calls are polls, so a uniform draw would rarely end a command between two writes.
+        # Most calls are polls and checks, so a uniform draw would rarely end a command between two writes.
         writes = self._random.randint(0, _MOST_WRITES[arguments[0]])
         further_calls = self._random.choice([0, int(self._random.expovariate(1 / 20))])
         interruption = Interruption(self._random.choice(ENDINGS), writes, further_calls)
