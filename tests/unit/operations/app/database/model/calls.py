@@ -7,6 +7,7 @@ from dataclasses import dataclass
 import requests
 from botocore.exceptions import EndpointConnectionError
 
+from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster import request_table
 
 from ......memory_swarm.interruptions import run_until
@@ -75,5 +76,8 @@ def report_aws_calls(shop, patch):
     shop.ssm.meta.events.register("after-call", lambda model, **_: notify(shop.after_call, model.name))
     wrap(shop.table.session.client("secretsmanager"), "get_secret_value")
     wrap(shop.table.session.client("sts"), "get_caller_identity")
+    items = request_table._OperatorCalls()
     for operation in ("get_item", "get_items", "put_item"):
-        wrap(request_table._OperatorCalls(), operation)
+        wrap(items, operation)
+        # The table in memory replaces the class that translates boto3's errors.
+        patch.setattr(items, operation, translate_aws_errors(operation)(getattr(items, operation)))
