@@ -184,6 +184,7 @@ return_schema() {
         WHERE to_regnamespace('public') IS NOT NULL \\gexec"
 }
 
+# shellcheck disable=SC2317 # A trap calls it.
 explain_failure() {
     echo "RDS has no superuser, no access to the server's files, and only its own extensions." \
         "If the script needs those, change it, or remove x-quorate.database to keep the container."
@@ -192,6 +193,7 @@ explain_failure() {
 }
 
 # Init scripts may use this function and this array, which the image's entrypoint defines.
+# shellcheck disable=SC2317
 docker_process_sql() { psql -Xw -v ON_ERROR_STOP=1 "$@"; }
 psql=(docker_process_sql)
 
