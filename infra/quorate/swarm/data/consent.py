@@ -130,6 +130,8 @@ def _continues(old: Data, new: Data) -> bool:
     """A container's data is in its volumes, which have their own entries. An import copies a volume."""
     if old.storage is Storage.CONTAINER:
         return new.storage is Storage.CONTAINER
+    if old.export and old.export == new.export:
+        return True
     return old.name == new.name and (old.storage, new.storage) == (Storage.PINNED, Storage.DURABLE)
 
 
@@ -157,6 +159,7 @@ def _leaves_volume(
 ) -> Departure | None:
     code = FILES_ON_EFS if old.storage is Storage.SHARED and not is_running else VOLUME_REPLACED
     kept = next((new for new in wanted if new.name == old.name), None)
+    kept = kept or next((new for new in wanted if _continues(old, new)), None)
     if kept and kept in arrivals and not _continues(old, kept):
         return Departure(old, kept, _other_storage(old, kept))
     for new in wanted:

@@ -72,6 +72,8 @@ class Data:
     """A volume's name, the LABEL_DATABASE of a database on RDS, or the service of one in a container."""
     users: tuple[User, ...] = ()
     state: State = State.IN_USE
+    export: str = ""
+    """The server and directory of an NFS volume whose data does not depend on its name."""
 
     @property
     def key(self) -> tuple[Storage, str]:
@@ -174,7 +176,18 @@ def _used_by(service: str, spec: Raw) -> Iterator[Data]:
         user = User(service, _image_family(spec), posixpath.normpath(mount["Target"]), writes)
         # With this template, renaming the service alone gives it another volume.
         name = mount["Source"].replace("{{.Service.Name}}", service)
-        yield Data(STORAGE_OF_PLACE[place], name, (user,))
+        yield Data(STORAGE_OF_PLACE[place], name, (user,), export=_export(mount))
+
+
+def _export(mount: Raw) -> str:
+    driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+    options = driver.get("Options") or {}
+    device = options.get("device", "")
+    address = re.search(r"\baddr=([^,]+)", options.get("o", ""))
+    if options.get("type") not in ("nfs", "nfs4") or not address or device in ("", f":/{mount['Source']}"):
+        return ""
+    export = f"{address[1]}{device}"
+    return "" if "{{" in export else export
 
 
 def _is_database_server(spec: Raw) -> bool:

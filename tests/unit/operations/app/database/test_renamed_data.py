@@ -2,6 +2,7 @@
 
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
+from .....memory_swarm.cluster import service
 from .....memory_swarm.site import routed
 from .managed_databases import assert_refused
 
@@ -28,3 +29,17 @@ def test_renaming_a_database_with_its_volume_needs_consent(shop, site):
     assert release("db").code == 0
 
     assert_refused(release("postgres"), "volume-replaced")
+
+
+def test_a_renamed_nfs_volume_needs_consent_only_for_another_directory(shop):
+    def release(name, device):
+        volume = {"driver_opts": {"type": "nfs", "o": "addr=nas.test", "device": device}}
+        return shop.release({name: service(volumes=[f"{name}:/uploads"])}, volumes={name: volume})
+
+    assert release("web", ":/uploads").code == 0
+
+    result = release("app", ":/uploads")
+
+    assert result.code == 0, result.output
+    shop.succeed("rollback")
+    assert_refused(release("app", ":/empty"), "volume-replaced")
