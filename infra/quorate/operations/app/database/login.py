@@ -37,6 +37,7 @@ _URL_DATABASE = re.compile(r"(?:@|://)([\w.-]+)(?::\d+)?/([\w.-]+)")  # @HOST:PO
 _PLACEHOLDER = re.compile(
     r"""^["']*\$|\{.*\}"""  # such as $NAME, "$NAME" or {{name}}
     r"|^(%.*%|%s|<.*>|__.*__)$"  # such as %env(NAME)% or __NAME__
+    r"|^[A-Z_]*(PASSWORD|PLACEHOLDER|REPLACE)[A-Z_]*$"
 )
 
 Specs = Mapping[str, Raw]
@@ -74,6 +75,12 @@ class Relay:
             for name, spec in sorted(self.specs.items())
             if name != self.name and not setup_identity(spec) and networks & set(referenced(spec, "network"))
         }
+
+    @property
+    def client_files(self) -> set[str]:
+        """The names of the clients' secrets and configs."""
+        clients = self.clients.values()
+        return {name for spec in clients for kind in FILE_KINDS for name in referenced(spec, kind)}
 
     def url_passwords(self, text: str) -> set[str]:
         """Return the passwords of the URLs that lead POSTGRES_USER to this relay."""
@@ -123,10 +130,7 @@ class Relay:
     def manual_password_in(self, release: StackSpecs) -> str:
         """Like `manual_password`, but also read the secrets and configs that a release from files has."""
         declared = self.declared_password_in(release)
-        files = (
-            name for spec in self.clients.values() for kind in FILE_KINDS for name in referenced(spec, kind)
-        )
-        for name in files:
+        for name in self.client_files:
             text = content_of(release, name)
             if declared in self.url_passwords(text) or (self._is_distinctive(declared) and declared in text):
                 return ""

@@ -13,6 +13,8 @@ from quorate.errors import Failed
 from quorate.operations.app.database.identity import MASTER_SECRET, identities
 from quorate.operations.app.database.login import (
     Relay,
+    Specs,
+    content_of,
     login_of,
     relays,
     setup_identity,
@@ -43,6 +45,8 @@ from quorate.swarm.state.stacks import LABEL_STACK, StackState
 SET_PASSWORD = "QUORATE_SET_PASSWORD"  # noqa: S105 - a variable's name
 MANUAL_PASSWORD = "QUORATE_MANUAL_PASSWORD"  # noqa: S105
 ALLOW_CHANGE = "QUORATE_ALLOW_CHANGE"
+_LOGIN_FILES = "QUORATE_LOGIN_FILES"
+"""Names the clients' files whose URLs have POSTGRES_PASSWORD, because a rollback cannot read a secret."""
 
 
 @dataclass
@@ -71,6 +75,7 @@ class SetupPlanner:
             variables = {
                 SET_PASSWORD: str(sets_password).lower(),
                 MANUAL_PASSWORD: "" if is_changed else relay.manual_password_in(specs),
+                _LOGIN_FILES: " ".join(_login_files(relay, specs)),
             }
             run = self.run_of(relay, variables)
             services[name] = as_next_run(run.services[name], running.get(name))
@@ -126,6 +131,20 @@ def has_login(relay: Relay, state: StackState) -> bool:
     )
 
 
+def uses_later_password(relay: Relay, running: Specs) -> bool:
+    """Return whether a revision's URLs already had today's POSTGRES_PASSWORD, as they do after ALTER ROLE."""
+    live = running.get(relay.setup["Name"])
+    if live is None or setup_identity(live) != relay.identity or relay.used_passwords:
+        return False
+    user, password = login_of(relay.setup)
+    live_user, live_password = login_of(live)
+    if user != live_user or password == live_password:
+        return False
+    if relay.possible_passwords:
+        return relay.possible_passwords == {live_password.value}
+    return not relay.client_files.isdisjoint(variables_of(live).get(_LOGIN_FILES, "").split())
+
+
 def as_next_run(spec: Raw, live: Raw | None) -> Raw:
     """Swarm starts a task only if the template differs."""
     return with_force_update(spec, live["TaskTemplate"].get("ForceUpdate", 0) + 1) if live else spec
@@ -140,6 +159,12 @@ def setup_notes(relay: Relay) -> Iterator[Finding]:
     if relay.manual_password and variables.get("POSTGRES_PASSWORD"):
         cause = f"the clients of {relay.name} log in with another password than its POSTGRES_PASSWORD"
         yield Finding("other", relay.name, cause, "Give both the same value")
+
+
+def _login_files(relay: Relay, release: StackSpecs) -> list[str]:
+    declared = {relay.declared_password_in(release)}
+    files = sorted(relay.client_files)
+    return [name for name in files if relay.url_passwords(content_of(release, name)) == declared]
 
 
 def _has_other_work(wanted: Raw, state: StackState) -> bool:

@@ -18,6 +18,7 @@ from quorate.operations.app.database.setup_plan import (
     SetupPlanner,
     as_next_run,
     has_login,
+    uses_later_password,
 )
 from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -59,15 +60,16 @@ class SetupRuns:
             name = relay.setup["Name"]
             if name in state.specs and has_login(relay, state) and not relay.changes_password(state.specs):
                 continue
+            sets_password = not uses_later_password(relay, state.specs)
             variables = {
-                SET_PASSWORD: "true",
+                SET_PASSWORD: str(sets_password).lower(),
                 MANUAL_PASSWORD: relay.manual_password,
                 ALLOW_CHANGE: "true" if allow_change else "",
                 "QUORATE_RECLAIM": "true",
             }
             self.run(name, self.planner.run_of(relay, variables))
             declared = variables_of(relay.setup).get("POSTGRES_PASSWORD")
-            if declared and relay.possible_passwords - {declared}:
+            if sets_password and declared and relay.possible_passwords - {declared}:
                 self.say(relay.name, "warning: it now has POSTGRES_PASSWORD, but a client's URL has another")
             for other in relay.setups_in(state.specs).keys() - target.specs.keys():
                 self.leader.ask(partial(StackEngine.remove_service, service_id=other))

@@ -30,7 +30,7 @@ def accepts(rds, password):
 
 
 def test_neither_a_template_nor_a_stopped_service_decides_the_password(shop, rds):
-    web = client(TEMPLATE=url("REPLACE_ME"), KEY=OLD)
+    web = client(TEMPLATE=url("fill-me-in"), KEY=OLD)
     retired = client(DATABASE_URL=url("dev")) | {"deploy": {"replicas": 0}}
 
     shop.given(db() | {"web": web, "retired": retired})
@@ -124,7 +124,8 @@ def test_a_rollback_warns_of_a_client_with_two_passwords(shop, rds):
     shop.given(files(OLD, NEW))
     assert "this rollback does not set" in shop.succeed("rollback", "--check").output
 
-    shop.given(files(NEW, NEW))
+    third = "the-third-long-password"
+    shop.given(files(third, third))
     assert "URL has another" in shop.succeed("rollback", "--allow=database-password").output
 
 
@@ -142,3 +143,37 @@ def test_a_setup_with_other_work_repeats_neither_the_password_nor_an_init_script
 
     assert len(rds.setups) == 2
     assert rds.psql(url(NEW), "TABLE orders").stdout == "kept\n"
+
+
+@pytest.mark.parametrize("place", ["secret", "env file"])
+def test_a_failed_release_does_not_undo_alter_role(shop, rds, place):
+    def release(declared, **others):
+        web = client("url") if place == "secret" else client(URL=url(NEW), POSTGRES_PASSWORD=declared)
+        files = db(password=declared) | {"web": web, **others}
+        return shop.release(files, secrets=write_secrets(shop, url=url(NEW)))
+
+    assert release(OLD).code == 0
+    rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'").check_returncode()
+
+    result = release(NEW, broken=service(script="exit 1", restart="always"))
+
+    assert result.code == 1 and len(rds.setups) > 1, result.output
+    assert accepts(rds, NEW), result.output
+
+
+def test_a_placeholder_in_capitals_is_no_password(shop, rds):
+    web = client("password", TEMPLATE=url("DB_PASSWORD"))
+
+    shop.given(db() | {"web": web}, secrets=write_secrets(shop, password=OLD))
+
+    assert accepts(rds, OLD)
+
+
+def test_a_rollback_restores_the_password_of_a_url_in_a_secret(shop, rds):
+    for password in (OLD, NEW):
+        secrets = write_secrets(shop, url=url(password))
+        shop.given(db(password=password) | {"web": client("url")}, secrets=secrets)
+
+    shop.succeed("rollback", "--allow=database-password")
+
+    assert accepts(rds, OLD)
