@@ -235,7 +235,9 @@ class _Assignment:
             return
         with suppress(NotPermitted):
             record = RecordStore(draft.table.session, draft.table.cluster).read(stack)
-            if record and any(entry.storage is Storage.SHARED for entry in record.data):
+            if record and any(
+                entry.storage is Storage.SHARED and not entry.external for entry in record.data
+            ):
                 return
         revisions = draft.ask(partial(read_revisions, stack=stack))
         if draft.running and any(revision.converged for revision in revisions):

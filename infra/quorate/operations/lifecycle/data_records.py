@@ -83,6 +83,8 @@ def _survivors(data: Collection[Data], retained: Collection[Retained]) -> tuple[
 
 def _survives(entry: Data, retained: Collection[Retained]) -> bool:
     """A resource with the ID `*` could not be listed, and so may exist."""
+    if entry.external:
+        return True
     match entry.storage:
         case Storage.RDS:
             snapshots = (item for item in retained if item.kind == DATABASE_SNAPSHOT)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from quorate.contract.codec import Record
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import repository_path
+from quorate.contract.volume_options import DRIVER
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
@@ -74,6 +75,8 @@ class Data:
     state: State = State.IN_USE
     export: str = ""
     """The server and directory of an NFS volume whose data does not depend on its name."""
+    external: bool = False
+    """True for a volume on the user's own server or volume driver, which outlives the cluster."""
 
     @property
     def key(self) -> tuple[Storage, str]:
@@ -135,7 +138,8 @@ def database(service: str, identity: str) -> Data:
 def data_of(specs: Mapping[str, Raw]) -> tuple[Data, ...]:
     """Return the data that a stack's services use, given their specs by their names in the swarm."""
     services = (name for name in sorted(specs) if not job_of_run(specs[name]))
-    return merged(entry for name in services for entry in _used_by(name, specs[name]))
+    on_efs = efs_addresses(specs)
+    return merged(entry for name in services for entry in _used_by(name, specs[name], on_efs))
 
 
 def efs_addresses(specs: Mapping[str, Raw]) -> dict[str, str]:
@@ -144,8 +148,7 @@ def efs_addresses(specs: Mapping[str, Raw]) -> dict[str, str]:
     root = None
     for spec in specs.values():
         for mount in _container(spec).get("Mounts") or ():
-            driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-            address = re.search(r"\baddr=([^,]+)", (driver.get("Options") or {}).get("o", ""))
+            address = re.search(r"\baddr=([^,]+)", (_driver(mount).get("Options") or {}).get("o", ""))
             if not address or not mount.get("Source"):
                 continue
             if _is_efs_root(mount):
@@ -164,7 +167,7 @@ def merged(data: Iterable[Data]) -> tuple[Data, ...]:
     return tuple(entries[key] for key in sorted(entries))
 
 
-def _used_by(service: str, spec: Raw) -> Iterator[Data]:
+def _used_by(service: str, spec: Raw, on_efs: Collection[str]) -> Iterator[Data]:
     identity = (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
     if identity or _is_database_server(spec):
         yield database(service, identity)
@@ -176,15 +179,22 @@ def _used_by(service: str, spec: Raw) -> Iterator[Data]:
         user = User(service, _image_family(spec), posixpath.normpath(mount["Target"]), writes)
         # With this template, renaming the service alone gives it another volume.
         name = mount["Source"].replace("{{.Service.Name}}", service)
-        yield Data(STORAGE_OF_PLACE[place], name, (user,), export=_export(mount))
+        entry = Data(STORAGE_OF_PLACE[place], name, (user,))
+        if place is VolumePlace.NODE or _driver(mount).get("Name") == DRIVER or mount["Source"] in on_efs:
+            yield entry
+        else:
+            yield replace(entry, export=_export(mount), external=True)
+
+
+def _driver(mount: Raw) -> Raw:
+    return (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
 
 
 def _export(mount: Raw) -> str:
-    driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-    options = driver.get("Options") or {}
+    options = _driver(mount).get("Options") or {}
     device = options.get("device", "")
     address = re.search(r"\baddr=([^,]+)", options.get("o", ""))
-    if options.get("type") not in ("nfs", "nfs4") or not address or device in ("", f":/{mount['Source']}"):
+    if options.get("type") not in ("nfs", "nfs4") or not address or not device:
         return ""
     export = f"{address[1]}{device}"
     return "" if "{{" in export else export

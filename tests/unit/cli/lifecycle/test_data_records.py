@@ -9,9 +9,10 @@ import pytest
 from quorate.cli.lifecycle import down, provision, up
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
+from quorate.contract.volume_options import DRIVER
 from quorate.errors import Failed
 from quorate.operations.data.store import RecordStore
-from quorate.swarm.data.record import Data, DataRecord, State, Storage, database
+from quorate.swarm.data.record import Data, DataRecord, State, Storage, data_of, database
 from quorate_lab.cloud import Fault
 
 from .account_resources import CLUSTER, publish, resource
@@ -43,6 +44,34 @@ def test_down_keeps_the_files_and_their_record_until_delete_data(operator, store
     down.run(["--yes", "--delete-data"])
 
     assert not store.stacks()
+
+
+def test_down_ends_only_the_entries_of_the_volumes_that_it_deletes(operator, store):
+    def nfs(server, device):
+        return {"Options": {"type": "nfs", "o": f"addr={server}", "device": device}}
+
+    own = {
+        "nfs": nfs("nas.test", ":/nfs"),
+        "cifs": {"Options": {"type": "cifs", "device": "//nas.test/files"}},
+        "plugin": {"Name": "rexray/ebs"},
+    }
+    deleted = {
+        "pinned": {},
+        "durable": {"Name": DRIVER},
+        "efs": nfs("fs-1.test", ":/efs"),
+        "shop_efs-directories": nfs("fs-1.test", ":/"),
+    }
+    mounts = [
+        {"Type": "volume", "Source": name, "Target": f"/{name}", "VolumeOptions": {"DriverConfig": driver}}
+        for name, driver in (own | deleted).items()
+    ]
+    spec = {"Name": "shop_web", "Labels": {}, "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}}}
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    store.write("shop", DataRecord(data_of({"shop_web": spec})))
+
+    down.run(["--yes"])
+
+    assert {entry.name for entry in store.read("shop").data} == set(own)
 
 
 def test_down_keeps_the_target_of_an_unfinished_switch(operator, store):

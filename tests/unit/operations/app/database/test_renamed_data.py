@@ -36,9 +36,9 @@ def test_a_renamed_nfs_volume_needs_consent_only_for_another_directory(shop):
         volume = {"driver_opts": {"type": "nfs", "o": "addr=nas.test", "device": device}}
         return shop.release({name: service(volumes=[f"{name}:/uploads"])}, volumes={name: volume})
 
-    assert release("web", ":/uploads").code == 0
+    assert release("web", ":/shop_web").code == 0
 
-    result = release("app", ":/uploads")
+    result = release("app", ":/shop_web")
 
     assert result.code == 0, result.output
     shop.succeed("rollback")
