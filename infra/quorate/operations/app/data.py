@@ -12,6 +12,7 @@ from quorate.operations.app.removed_stack import forget_databases, may_exist, re
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.data.store import NotPermitted, RecordStore
+from quorate.operations.data.unwritten import forget_unwritten, keep_unwritten, read_unwritten
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.cluster import read_volume_facts
@@ -50,6 +51,8 @@ class StackData:
         self._policy = policy
         self._report = report
         self._stored: DataRecord | None = None
+        self._version = ""
+        self._unwritten: DataRecord | None = None
         self._record: DataRecord | None = None
         self._may_write = True
 
@@ -124,10 +127,14 @@ class StackData:
         if self._record is not None:
             return self._record
         try:
-            self._stored = self._store.read(self._stack)
+            self._stored, self._version = self._store.read_with_version(self._stack)
         except NotPermitted as error:
             self._go_without_record(error)
-        self._record = self._resume(self._stored, running) if self._stored else self._adopt(running)
+        if self._stored:
+            self._unwritten = self._ask(partial(read_unwritten, stack=self._stack, version=self._version))
+            self._record = self._resume(_latest(self._stored, self._unwritten, running), running)
+        else:
+            self._record = self._adopt(running)
         return self._record
 
     def _adopt(self, running: Specs) -> DataRecord:
@@ -203,6 +210,8 @@ class StackData:
             return True
         if "stack-inherited" in self._policy.allowed:
             return False
+        if unused.external:
+            return True
         facts = read_volume_facts(self._table)
         if facts.registry and not facts.registry.revision:
             facts = replace(facts, registry=None)  # A new cluster has not yet found its volumes.
@@ -223,20 +232,44 @@ class StackData:
 
     def _write(self, record: DataRecord) -> None:
         self._record = record
-        if not self._may_write or record == (self._stored or DataRecord(())):
+        if record == (self._stored or DataRecord(())) and not self._unwritten:
             return
+        if self._may_write:
+            self._write_parameter(record)
+        # Without a parameter, the next command derives the record from the services, which cannot disagree.
+        if not self._may_write and self._version and record != self._unwritten:
+            self._ask(partial(keep_unwritten, stack=self._stack, version=self._version, record=record))
+            self._unwritten = record
+
+    def _write_parameter(self, record: DataRecord) -> None:
         try:
             self._store.write(self._stack, record)
         except NotPermitted as error:
             self._go_without_record(error)
-        else:
-            self._stored = record
+            return
+        self._stored = record
+        self._unwritten = None
+        if self._version:
+            self._ask(partial(forget_unwritten, stack=self._stack))
+            self._version = ""
 
     def _go_without_record(self, error: NotPermitted) -> None:
         if self._may_write:
             remedy = "Run `quorate up` to update the role's permissions"
-            self._report(self._stack, f"warning: its data is not recorded: {error}. {remedy}")
+            self._report(
+                self._stack, f"warning: its data is not recorded outside the swarm: {error}. {remedy}"
+            )
         self._may_write = False
+
+
+def _latest(stored: DataRecord, unwritten: DataRecord | None, running: Specs) -> DataRecord:
+    if unwritten is None:
+        return stored
+    if not any(map(is_held, running.values())):
+        return unwritten
+    # It comes from a backup, and a later one may be lost. As after an unfinished switch, the user chooses.
+    possible = {entry.key: entry for entry in (*stored.pending, *unwritten.in_use, *unwritten.pending)}
+    return replace(stored, pending=merged(possible.values()))
 
 
 def _with_restored_instances(record: DataRecord, instances: Sequence[ManagedDatabase]) -> DataRecord:

@@ -8,10 +8,10 @@ from __future__ import annotations
 import base64
 import json
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from botocore.config import Config
 from botocore.exceptions import ClientError
@@ -48,12 +48,20 @@ class RecordStore:
 
     def stacks(self) -> list[str]:
         """Return the stacks that have a record."""
-        return sorted(self._texts())
+        return sorted(self._parameters())
 
     def read(self, stack: str) -> DataRecord | None:
         """Return None if the stack has no record. Raises Unreadable."""
-        text = self._texts().get(stack)
-        return None if text is None else decode(text, f"{self._path}/{stack}")
+        record, _ = self.read_with_version(stack)
+        return record
+
+    def read_with_version(self, stack: str) -> tuple[DataRecord | None, str]:
+        """The version includes a time, because a recreated parameter counts from 1 again."""
+        parameter = self._parameters().get(stack)
+        if parameter is None:
+            return None, ""
+        version = f"{parameter['Version']}@{parameter['LastModifiedDate'].timestamp():.3f}"
+        return decode(parameter["Value"], parameter["Name"]), version
 
     def write(self, stack: str, record: DataRecord) -> None:
         name = f"{self._path}/{stack}"
@@ -63,11 +71,11 @@ class RecordStore:
                 Name=name, Value=encode(record), Type="String", Overwrite=True, Tier="Intelligent-Tiering"
             )
 
-    def _texts(self) -> dict[str, str]:
+    def _parameters(self) -> dict[str, Mapping[str, Any]]:
         with _calling(f"ssm GetParametersByPath {self._path}"):
             pages = self._ssm.get_paginator("get_parameters_by_path").paginate(Path=self._path)
             parameters = [parameter for page in pages for parameter in page["Parameters"]]
-        return {parameter["Name"].rpartition("/")[2]: parameter["Value"] for parameter in parameters}
+        return {parameter["Name"].rpartition("/")[2]: parameter for parameter in parameters}
 
 
 def encode(record: DataRecord) -> str:
@@ -80,8 +88,12 @@ def encode(record: DataRecord) -> str:
     return json.dumps({"schema": SCHEMA, "zlib": base64.b64encode(zlib.compress(text.encode())).decode()})
 
 
-def decode(text: str, parameter: str) -> DataRecord:
-    """Raises Unreadable."""
+def decode(text: str, name: str, remedy: str = "") -> DataRecord:
+    """Raises Unreadable. The default remedy is for a parameter."""
+    remedy = remedy or (
+        "Restore a value from the parameter's history. To record only the running services' data, run "
+        f"`aws ssm delete-parameter --name {name}`"
+    )
     try:
         raw = parse_object(text)
         schema = raw.get("schema")
@@ -89,17 +101,13 @@ def decode(text: str, parameter: str) -> DataRecord:
             raise ValueError("`schema` is not a number")
         if schema != SCHEMA:
             raise Unreadable(
-                f"the data record {parameter} has schema {schema}, expected {SCHEMA}. Upgrade Quorate"
+                f"the data record {name} has schema {schema}, expected {SCHEMA}. Upgrade Quorate"
             )
         if "zlib" in raw:
             raw = parse_object(zlib.decompress(convert(raw["zlib"], bytes)))
         return convert(without_control_characters(raw), DataRecord)
     except (ValueError, RecursionError, zlib.error) as error:
-        raise Unreadable(
-            f"cannot read the data record {parameter}: {error!s:.200}. Restore a value from the parameter's "
-            f"history. To record only the running services' data, run `aws ssm delete-parameter --name "
-            f"{parameter}`"
-        ) from error
+        raise Unreadable(f"cannot read the data record {name}: {error!s:.200}. {remedy}") from error
 
 
 @contextmanager
