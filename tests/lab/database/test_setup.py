@@ -1,7 +1,8 @@
-"""The setup script, against real PostgreSQL with RDS's roles."""
+"""The setup script, against real PostgreSQL with RDS's roles. POSTGRES_BIN selects another version."""
 
 import gzip
 import lzma
+import os
 import secrets
 import subprocess
 from pathlib import Path
@@ -19,6 +20,8 @@ PASSWORD = 'it\'s "$odd" `id` \\ :x'
 @pytest.fixture
 def setup(tmp_path_factory, monkeypatch):
     """Yield a function that runs the script. The working directory has the init scripts."""
+    programs = os.environ.get("POSTGRES_BIN") or postgres_programs()
+    monkeypatch.setattr("quorate_lab.databases.server.postgres_programs", lambda: programs)
     root = tmp_path_factory.mktemp("pg")
     folder = ServerFolder(root, secrets.token_hex(4))
     server = Server(folder, folder.path / "data")
@@ -28,7 +31,7 @@ def setup(tmp_path_factory, monkeypatch):
     (root / "init").mkdir()
     monkeypatch.chdir(root / "init")
     environment = {
-        "PATH": f"{postgres_programs()}:/usr/bin:/bin",
+        "PATH": f"{programs}:/usr/bin:/bin",
         "PGHOST": str(root / "data"),
         "POSTGRES_PASSWORD": PASSWORD,
         "QUORATE_STACK": "shop",
@@ -78,6 +81,18 @@ def test_each_init_script_runs_once_and_a_failed_one_is_repeated(setup):
     assert "authentication failed" in setup("SELECT 1", fails=True, **names)
     log = "".join(file.read_text() for file in Path("../data/log").iterdir())
     assert "CREATE ROLE" in log and "$odd" not in log and "replaced" not in log
+
+
+def test_a_restore_sets_only_a_candidate_that_the_server_has_accepted(setup):
+    candidates = {"QUORATE_CANDIDATES": "a-template\nmanual", "QUORATE_USABLE": "2"}
+    setup(**candidates)
+    setup("ALTER ROLE postgres PASSWORD 'manual'")
+    setup(**candidates, QUORATE_CHECK_LOGIN="true", fails=True)
+    setup(POSTGRES_PASSWORD="replaced")
+
+    setup(**candidates, QUORATE_SET_PASSWORD="restore")
+
+    assert setup("SELECT 1", POSTGRES_PASSWORD="manual") == "1"
 
 
 def test_another_stack_or_database_name_needs_consent(setup):

@@ -22,7 +22,7 @@ from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
-from quorate.operations.app.database.login import password_risks
+from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
 from quorate.operations.app.database.rebase import rebased, retargeted
 from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
@@ -157,6 +157,10 @@ class ReleaseCommand(ReleaseSession):
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number
         risks = self.rollback_risks(target, before, history)
+        for relay in relays(target.specs):
+            may_ask = relay.name in password_changes(risks) and not self.check
+            if may_ask and self.setups.keeps_password(relay, before.specs):
+                risks = [risk for risk in risks if (risk.code, risk.subject) != (PASSWORD_CHANGE, relay.name)]
         candidate = replace(from_revision(target, before, history), findings=risks)
         for name in former_one_shots(target, before):
             if name in candidate.rules.untouched:
@@ -229,7 +233,9 @@ class ReleaseCommand(ReleaseSession):
         rerun: Sequence[str],
     ) -> _CheckedRelease:
         rules = replace(candidate.rules, strict_addresses=verdict.strict)
-        request, transition = self._check(replace(candidate, rules=rules), before, history, rerun)
+        request, transition = self._check(
+            replace(candidate, rules=rules), before, history, rerun, may_ask=True
+        )
         digest = content_digest(transition.prepared.specs.services, fingerprints_of(candidate.source))
         return _CheckedRelease(request, transition, before, digest, has_first_runs=bool(rules.first_runs))
 
@@ -278,8 +284,9 @@ class ReleaseCommand(ReleaseSession):
         if not deployment.has_converged:
             return
         for name, relay in transition.lockouts():
-            deployment.reject({name: f"{relay.name} rejects the password that it uses"})
-            if transition.is_repaired_by_rerun(relay):
+            remedy = "Use one password in POSTGRES_PASSWORD and in every service"
+            deployment.reject({name: f"{relay.name} rejects the password that it uses. {remedy}"})
+            if relay.password in relay.clients[name].logins:
                 self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
     def _verify_and_retire(
@@ -313,7 +320,13 @@ class ReleaseCommand(ReleaseSession):
             restore(self, serving, verdict, content=release.digest, roll_back=roll_back)
 
     def _check(
-        self, candidate: Candidate, before: StackState, history: StackHistory, rerun: Sequence[str] = ()
+        self,
+        candidate: Candidate,
+        before: StackState,
+        history: StackHistory,
+        rerun: Sequence[str] = (),
+        *,
+        may_ask: bool = False,
     ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
         request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
@@ -322,10 +335,12 @@ class ReleaseCommand(ReleaseSession):
         findings += interruptions(prepared, before, candidate.rules.removed_last)
         revision = candidate.source if isinstance(candidate.source, Revision) else None
         is_settled = not history.log or history.log[-1].stage == Stage.CONVERGED
-        transition = Transition(self.setups, self.data, before, prepared, revision, is_settled)
+        good = history.last_good.specs if history.last_good else {}
+        changed = password_changes(candidate.findings)
+        transition = Transition(self.setups, self.data, before, prepared, revision, is_settled, good, changed)
         known = {finding.cause for finding in findings}
         findings += for_user(
-            self.application, (new for new in transition.findings() if new.cause not in known)
+            self.application, (new for new in transition.findings(may_ask=may_ask) if new.cause not in known)
         )
         self.approve(prepared.preview, findings)
         return request, transition
@@ -394,11 +409,12 @@ class ReleaseCommand(ReleaseSession):
             raise
         candidate = from_files(draft, files, before, history, self.output.event)
         rules = candidate.rules
-        if relays := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
-            setups = {self.application.service(name + SETUP_SUFFIX) for name in relays}
+        if relayed := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
+            setups = {self.application.service(name + SETUP_SUFFIX) for name in relayed}
+            good = history.last_good.specs if history.last_good else {}
             rules = replace(
                 rules,
-                complete_setups=partial(self.setups.planner.for_files, before=before, rerun=rerun),
+                complete_setups=partial(self.setups.planner.for_files, before=before, rerun=rerun, good=good),
                 image_independent={*rules.image_independent, *setups},
             )
         return replace(candidate, rules=rules, findings=findings)

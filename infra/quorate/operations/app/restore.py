@@ -9,7 +9,7 @@ from functools import partial
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.app.candidate import from_revision
 from quorate.operations.app.database.identity import identities
-from quorate.operations.app.database.login import PASSWORD_CHANGE
+from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes
 from quorate.operations.app.release_session import ReleaseSession
 from quorate.operations.app.release_state import Ending, Outcome
 from quorate.operations.app.rollback import former_one_shots, own_servers, to_restore, without_one_shots
@@ -76,7 +76,7 @@ def _restore(
     )
     state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
     if plan.services or plan.ending is Ending.UNCHANGED:
-        session.setups.restore_logins(serving, present)
+        session.setups.restore_logins(serving, present, password_changes(risks))
     if plan.services:
         is_whole = plan.ending is Ending.RESTORED
         _write(session, serving, verdict, plan.services, content=content, is_whole=is_whole)

@@ -7,8 +7,9 @@ from functools import partial
 
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.operations.app.build.pull_access import PullAccess
+from quorate.operations.app.database.clients import is_stopped
 from quorate.operations.app.database.identity import changes, identities
-from quorate.operations.app.database.login import Relay, Specs, is_stopped, password_risks, relays
+from quorate.operations.app.database.login import Relay, Specs, password_risks, relays
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.app.database.setup_runs import SetupRuns
@@ -32,13 +33,13 @@ def find_lockout(job: StackDeploy, table: RequestTable, specs: Specs) -> str:
     runs = SetupRuns(planner, job.leader, job.say, released_mask(specs), job.deadline.seconds)
     good = history.last_good
     for relay in relays(specs):
-        is_changing = good is not None and (relay.changes_password(good.specs) or _is_switching(relay))
+        is_changing = good is not None and (relay.may_change_password(good.specs) or _is_switching(relay))
         if good and is_changing:
             rollback = _rollback_command(good, specs)
             repair = f"The last deployment has not finished. Repeat it, or undo it with `{rollback}`"
         else:
             repair = f"To repair it, run `quorate deploy --rerun {relay.setup['Name']}`"
-        if names := _locked_out(runs, relay):
+        if names := _locked_out(runs, relay, good.specs if good else {}):
             return f"{', '.join(names)} cannot log in to {relay.name}. {repair}"
         if is_changing:
             # Neither a password in a secret nor that of an outdated task was tested.
@@ -55,13 +56,10 @@ def _rollback_command(target: Revision, specs: Specs) -> str:
     return f"quorate rollback {target.number}{options}"
 
 
-def _locked_out(runs: SetupRuns, relay: Relay) -> list[str]:
-    clients = {name: own for name, own in relay.client_passwords.items() if not is_stopped(relay.specs[name])}
+def _locked_out(runs: SetupRuns, relay: Relay, good: Specs) -> list[str]:
     if _is_switching(relay):
-        return list(clients)
-    used = {password for own in clients.values() for password in own}
-    refused = {password for password in sorted(used) if runs.is_refused(relay, password)}
-    return [name for name, own in clients.items() if own <= refused]
+        return [name for name, client in relay.active_clients.items() if client.logins]
+    return runs.locked_out(relay, good)
 
 
 def _is_switching(relay: Relay) -> bool:

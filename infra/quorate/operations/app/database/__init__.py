@@ -11,7 +11,8 @@ transition.py     the checks, the switch and the login test of a release: read t
 identity.py       which data each service serves
 rebase.py         a revision on the current databases
 switch.py         the stop before a change
-login.py          the logins that specs declare and use
+login.py          the logins that specs declare
+clients.py        the passwords that a service may use
 old_passwords.py  the settings that a new password has missed
 setup_plan.py     whether the migration has work, and its spec
 setup_runs.py     its runs outside a rollout

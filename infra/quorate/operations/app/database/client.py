@@ -7,10 +7,11 @@ from dataclasses import replace
 
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.errors import Failed
+from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.identity import MASTER_SECRET, SETUP_SUFFIX
-from quorate.operations.app.database.login import Relay, setup_identity, variables_of, with_variables
-from quorate.operations.app.database.setup_plan import MANUAL_PASSWORD
-from quorate.operations.deploy.stack_specs import container_of, with_container
+from quorate.operations.app.database.login import Relay, setup_identity, with_variables
+from quorate.operations.app.database.setup_plan import CANDIDATES, candidate_lines
+from quorate.operations.deploy.stack_specs import as_literal, container_of, with_container
 from quorate.swarm.state.services import SwarmService
 
 
@@ -29,15 +30,19 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
             "Run `quorate deploy`"
         )
     specs = {service.name: service.spec for service in services if not service.run_of}
+    own = Relay(relay.name, specs)
+    settings = {name for name in variables_of(setup.spec) if name.startswith("QUORATE_")} - {
+        f"{CANDIDATES}_FILE"
+    }
     client = with_variables(
         setup.spec,
         {
-            **{name: "" for name in variables_of(setup.spec) if name.startswith("QUORATE_")},
+            **dict.fromkeys(settings, ""),
             # During a switch, only the relay has the endpoint that the application uses.
             "PGHOST": variables_of(relay.spec)["DATABASE_HOST"],
             # RDS would end the session of a dump whose reader pauses.
             "PGOPTIONS": variables_of(setup.spec).get("PGOPTIONS", "-c tcp_user_timeout=0"),
-            MANUAL_PASSWORD: Relay(relay.name, specs).manual_password,
+            CANDIDATES: as_literal("\n".join(candidate_lines(own, own.candidates))),
         },
     )
     secrets = [entry for entry in container["Secrets"] if entry["File"]["Name"] != MASTER_SECRET]

@@ -52,6 +52,27 @@ def changes(before: Identities, after: Identities) -> Iterator[Finding]:
         yield Finding(CHANGE, name, cause, MOVE_REMEDY)
 
 
+def source_of(relay: login.Relay, running: Mapping[str, Raw]) -> Raw | None:
+    """Return the running relay or container whose clients a switch gives to this relay."""
+    before = identities(running)
+    replaced = [finding.subject for finding in changes(before, identities(relay.specs))]
+    if relay.name in replaced:
+        return running[relay.name]
+    if relay.identity in before.values():
+        return None
+    return next((running[name] for name in replaced if name not in relay.specs), None)
+
+
+def replaced_logins(
+    relay: login.Relay, running: Mapping[str, Raw]
+) -> set[tuple[login.Setting, login.Setting]]:
+    """Return the declared logins that the user has changed into this relay's."""
+    specs = list(relay.setups_in(running).values())
+    if source := source_of(relay, running):
+        specs.append(running.get(source["Name"] + SETUP_SUFFIX, source))
+    return set(map(login.login_of, specs)) - {login.login_of(relay.setup)}
+
+
 def database_risks(running: Mapping[str, Raw], target: Mapping[str, Raw]) -> Iterator[Finding]:
     """Compare two releases by their specs alone."""
     yield from changes(identities(running), identities(target))

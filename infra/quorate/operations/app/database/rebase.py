@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.contract.databases import LABEL_DATABASE, LABEL_SWITCHING
+from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.identity import identities, relayed_database
 from quorate.operations.app.database.login import (
     SETUP_SUFFIX,
@@ -13,7 +14,6 @@ from quorate.operations.app.database.login import (
     Specs,
     login_of,
     setting,
-    variables_of,
     with_variables,
 )
 from quorate.operations.deploy.revisions import Revision

@@ -16,14 +16,49 @@ for name in POSTGRES_USER POSTGRES_PASSWORD POSTGRES_DB; do
 done
 export POSTGRES_USER=${POSTGRES_USER:-postgres}
 export POSTGRES_DB=${POSTGRES_DB:-$POSTGRES_USER}
-export POSTGRES_PASSWORD=${QUORATE_MANUAL_PASSWORD:-$POSTGRES_PASSWORD}
 export PGUSER=$POSTGRES_USER PGPASSWORD=${POSTGRES_PASSWORD%%[$'\r\n']*} PGDATABASE=$POSTGRES_DB
 export PGCONNECT_TIMEOUT=10
-[ $# = 0 ] || exec "$@"
-if [ -n "$QUORATE_CHECK_LOGIN" ]; then
-    output=$(LC_ALL=C psql -XAtw -c 'SELECT 1' 2>&1) && exit
-    [[ $output != *"password authentication failed"* ]] || exit 28
-    fail "$output"
+
+# The candidates come from the clients' settings. None becomes the password unless a server has accepted it.
+declared=$PGPASSWORD
+candidates=()
+[ -z "$QUORATE_CANDIDATES_FILE" ] || mapfile -t candidates <"$QUORATE_CANDIDATES_FILE"
+[ -z "$QUORATE_CANDIDATES" ] || mapfile -t -O "${#candidates[@]}" candidates <<<"$QUORATE_CANDIDATES"
+usable=("${candidates[@]:0:${QUORATE_USABLE:-0}}") # The others belong to the tasks that will be replaced.
+
+working_password() { # Prints the one that the server accepts, if any. Fails if the server does not tell.
+    local password output
+    for password in "$declared" "${candidates[@]}"; do
+        # The server looks for the database only after it has accepted the password.
+        if output=$(PGPASSWORD=$password LC_ALL=C psql -Xw -c '' 2>&1 </dev/null) ||
+            [[ $output == *'database "'*'" does not exist'* ]]; then
+            printf %s "$password"
+            return
+        fi
+        [[ $output == *"password authentication failed"* ]] || return 1
+    done
+}
+digest() { printf '%s\n' "$QUORATE_STACK" "$POSTGRES_USER" "$1" | sha256sum | cut -c-64; }
+history_entry() { # EVENT PASSWORD: prints SQL. The server does not log the data of COPY.
+    printf '%s\n' 'COPY passwords (login, event, digest) FROM STDIN (FORMAT csv);' \
+        "\"${POSTGRES_USER//\"/\"\"}\",$1,$(digest "$2")" '\.'
+}
+
+if [ $# != 0 ]; then
+    if [ "${#candidates[@]}" != 0 ] && working=$(working_password) && [ -n "$working" ]; then
+        export PGPASSWORD=$working POSTGRES_PASSWORD=$working
+    fi
+    exec "$@"
+fi
+if [ -n "$QUORATE_CHECK_LOGIN" ]; then # See SetupRuns.accepted for the exit codes.
+    working=$(working_password) || fail "cannot connect to $PGHOST"
+    [ -n "$working" ] || exit 28
+    # An instance that 0.5.0 has prepared has no history yet.
+    history_entry accepted "$working" | PGPASSWORD=$working psql -Xqw -v ON_ERROR_STOP=1 quorate_setup || true
+    for index in "${!candidates[@]}"; do
+        [ "${candidates[index]}" != "$working" ] || exit $((32 + index))
+    done
+    exit 0
 fi
 [ -n "$PGPASSWORD" ] || fail "POSTGRES_PASSWORD is empty"
 [ "$PGUSER" != "$QUORATE_MASTER_USER" ] || fail "POSTGRES_USER must not be RDS's master user"
@@ -47,6 +82,7 @@ master quorate_setup <<'SQL'
 CREATE TABLE IF NOT EXISTS claim (single bool PRIMARY KEY, instance text, identifier text, stack text, db text);
 CREATE TABLE IF NOT EXISTS databases (
     db text PRIMARY KEY, initialized bool, scripts text[] DEFAULT '{}', tables text[] DEFAULT '{}');
+CREATE TABLE IF NOT EXISTS passwords (id bigint GENERATED ALWAYS AS IDENTITY, login text, event text, digest text);
 SQL
 
 # An instance that has a past on its first use was restored. Nobody restores one to get an empty database.
@@ -80,6 +116,7 @@ SELECT format('CREATE ROLE %I LOGIN CREATEDB CREATEROLE', :'user')
     WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = :'user') \gexec
 GRANT rds_superuser TO :"user";
 GRANT :"user" TO CURRENT_USER;
+GRANT INSERT ON passwords TO rds_superuser;
 SQL
 dropped=$(master quorate_setup <<<"SELECT db FROM databases WHERE db = :'db' AND initialized
     AND db NOT IN (SELECT datname FROM pg_database)")
@@ -94,14 +131,78 @@ SELECT CASE WHEN pg_get_userbyid(datdba) = CURRENT_USER THEN format('ALTER DATAB
     ELSE format('GRANT %s TO %I', datdba::regrole, :'user') END
     FROM pg_database WHERE datname = :'db' AND NOT pg_has_role(:'user', datdba, 'MEMBER') \gexec
 SQL
-if [ "$has_role" = f ] || [ "$QUORATE_SET_PASSWORD" != false ]; then
-    # psql hashes the password, so that the server cannot log it.
-    output=$(printf '%s\n' "$PGPASSWORD" "$PGPASSWORD" | master postgres -f <(printf '%s\n' '\password :"user"') 2>&1) ||
-        fail "cannot set the password: $output"
-    master postgres <<'SQL'
+
+is_usable() {
+    local password
+    for password in "${usable[@]}"; do
+        [ "$password" != "$1" ] || return 0
+    done
+    return 1
+}
+earlier_password() { # Prints the password that a revision's clients had, or nothing if there is none to undo.
+    local history entry password
+    history=$(master quorate_setup <<<"SELECT digest FROM passwords WHERE login = :'user' GROUP BY 1 ORDER BY max(id) DESC")
+    for entry in $history; do
+        for password in "${usable[@]}" ${QUORATE_NEEDS_DECLARED:+"$declared"}; do
+            if [ "$(digest "$password")" = "$entry" ]; then
+                printf %s "$password"
+                return
+            fi
+        done
+    done
+    if [ -z "$QUORATE_NEEDS_DECLARED$QUORATE_SOURCE" ] && [ "$has_role" = t ]; then
+        # Undo only what this script has done, and not the user's ALTER ROLE.
+        entry=$(master quorate_setup <<<"SELECT digest FROM passwords WHERE login = :'user' AND event = 'set' ORDER BY id DESC LIMIT 1")
+        [[ -n $entry && $history == "$entry"* && $entry != "$(digest "$declared")" ]] || return 0
+    fi
+    printf %s "$declared"
+}
+
+present=''
+if [ "$has_role" = t ]; then
+    [ "$QUORATE_SET_PASSWORD" = false ] || master postgres <<'SQL'
 SELECT format('ALTER ROLE %I LOGIN', rolname) FROM pg_roles WHERE rolname = :'user' AND NOT rolcanlogin \gexec
 SQL
+    present=$(working_password) || true
 fi
+serving=$present
+if [ -n "$QUORATE_SOURCE" ]; then # A container may have no TLS.
+    serving=$(PGHOST=$QUORATE_SOURCE PGSSLMODE=prefer working_password) || true
+fi
+[ -z "$serving" ] || history_entry accepted "$serving" | master quorate_setup
+
+if [ "$has_role" = t ] && [ "$QUORATE_SET_PASSWORD" = false ]; then
+    wanted=$present
+elif is_usable "${serving:-$present}"; then
+    wanted=${serving:-$present}
+elif [ "$QUORATE_SET_PASSWORD" = restore ]; then
+    wanted=$(set -e; earlier_password)
+    wanted=${wanted:-$present}
+else
+    wanted=$declared
+fi
+if [ "$wanted" != "$present" ]; then
+    event="set"
+    [ "$wanted" != "$serving" ] || event=copied
+    # psql hashes the password, so that the server cannot log it.
+    output=$(printf '%s\n' "$wanted" "$wanted" |
+        master quorate_setup -1 -f <(history_entry "$event" "$wanted"; printf '%s\n' '\password :"user"') 2>&1) ||
+        fail "cannot set the password: $output"
+fi
+if [ -n "$wanted" ] && [ "$wanted" != "$declared" ]; then
+    export PGPASSWORD=$wanted POSTGRES_PASSWORD=$wanted
+fi
+
+report_password() {
+    if [ "$wanted" != "$declared" ]; then
+        echo "warning: POSTGRES_PASSWORD is not the database's password, so a client that uses it cannot log in." \
+            "Use one password there and in every service"
+    elif [ -n "$QUORATE_SOURCE" ] && [ -z "$serving" ]; then
+        echo "warning: POSTGRES_PASSWORD is now the password, but the old database has not confirmed that the clients use it"
+    elif [ "$QUORATE_SET_PASSWORD" = restore ] && [ "$wanted" != "$present" ] && [ -z "$QUORATE_NEEDS_DECLARED" ]; then
+        echo "warning: POSTGRES_PASSWORD is the password again, but Quorate cannot see whether the clients use it"
+    fi
+}
 
 # Init scripts often drop tables, so they never run on data that came from elsewhere.
 has_tables=$(master "$POSTGRES_DB" <<<'SELECT EXISTS (SELECT FROM pg_stat_user_tables)')
@@ -118,6 +219,7 @@ report_time_zone() { # Two names are the same zone if they agree in winter and i
             "To change that, run ALTER DATABASE with SET timezone"
 }
 finish() {
+    report_password
     report_time_zone
     echo "the database is ready"
     exit

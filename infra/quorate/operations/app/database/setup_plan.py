@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from pathlib import Path
 
 from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Failed
-from quorate.operations.app.database.identity import MASTER_SECRET, identities
+from quorate.operations.app.database.clients import contents_of, variables_of
+from quorate.operations.app.database.identity import MASTER_SECRET, identities, replaced_logins, source_of
 from quorate.operations.app.database.login import (
+    LOGIN_FILES,
     Relay,
     Specs,
-    content_of,
     login_of,
     relays,
     setup_identity,
-    variables_of,
     with_variables,
 )
 from quorate.operations.app.database.services import SETUP_SCRIPT, instance_variables
@@ -39,14 +39,14 @@ from quorate.operations.deploy.stack_specs import (
     with_force_update,
 )
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 
 SET_PASSWORD = "QUORATE_SET_PASSWORD"  # noqa: S105 - a variable's name
-MANUAL_PASSWORD = "QUORATE_MANUAL_PASSWORD"  # noqa: S105
 ALLOW_CHANGE = "QUORATE_ALLOW_CHANGE"
-_LOGIN_FILES = "QUORATE_LOGIN_FILES"
-"""Names the clients' files whose URLs have POSTGRES_PASSWORD, because a rollback cannot read a secret."""
+CANDIDATES = "QUORATE_CANDIDATES"
+_CANDIDATES_SECRET = "quorate-candidates"  # noqa: S105 - a file name
 
 
 @dataclass
@@ -58,31 +58,55 @@ class SetupPlanner:
     ask: Ask
     readers: ClusterReaders
 
-    def for_files(self, specs: StackSpecs, before: StackState, rerun: Collection[str]) -> StackSpecs:
+    def for_files(
+        self, specs: StackSpecs, before: StackState, rerun: Collection[str], good: Specs
+    ) -> StackSpecs:
         """Complete each setup service that has work, and give the others their present specs."""
         services = dict(specs.services)
         objects = specs.objects
         running = before.specs
-        for relay in relays(specs.services):
+        for relay in relays(specs.services, contents_of(specs)):
             name = relay.setup["Name"]
             is_requested = name in rerun or name.removeprefix(f"{self.stack}_") in rerun
             sets_password = is_requested or not has_login(relay, before)
             if not sets_password and not _has_other_work(relay.setup, before):
                 services[name] = running[name]
                 continue
-            setups = relay.setups_in(running).values()
-            is_changed = any(login_of(spec) != login_of(relay.setup) for spec in setups)
-            variables = {
-                SET_PASSWORD: str(sets_password).lower(),
-                MANUAL_PASSWORD: "" if is_changed else relay.manual_password_in(specs),
-                _LOGIN_FILES: " ".join(_login_files(relay, specs)),
-            }
-            run = self.run_of(relay, variables)
+            variables = {SET_PASSWORD: str(sets_password).lower(), LOGIN_FILES: _login_files(relay)}
+            is_changed = bool(replaced_logins(relay, running))
+            if sets_password and not is_requested and relay.repeats_logins(good):
+                # The files may give up an unfinished change of a password that came from ALTER ROLE.
+                variables[SET_PASSWORD] = "restore"
+                is_changed = False
+            run = self.login_run(relay, running, variables, is_changed=is_changed)
             services[name] = as_next_run(run.services[name], running.get(name))
             objects = {kind: {**objects[kind], **run.objects[kind]} for kind in objects}
         return replace(specs, services=services, objects=objects)
 
-    def run_of(self, relay: Relay, variables: dict[str, str], *, as_master: bool = True) -> StackSpecs:
+    def login_run(
+        self, relay: Relay, running: Specs, variables: dict[str, str], *, is_changed: bool = False
+    ) -> StackSpecs:
+        """Return a run that asks for the working password, and keeps it unless it `is_changed`."""
+        clients = relay.active_clients or relay.clients
+        host = ""
+        source = source_of(relay, running)
+        if source and not is_held(source):
+            clients = relay.clients  # A move stops them.
+            host = variables_of(source).get("DATABASE_HOST", str(source["Name"]))
+        candidates = {password for client in clients.values() for password in client.candidates}
+        usable = [] if is_changed else candidate_lines(relay, candidates)
+        serving = relay.predecessor(running) or replace(relay, specs={**relay.specs, **running})
+        others = candidate_lines(relay, serving.candidates.difference(usable))
+        settings = {
+            "QUORATE_SOURCE": host,
+            "QUORATE_USABLE": str(len(usable)),
+            "QUORATE_NEEDS_DECLARED": "true" if relay.needs_declared_password else "",
+        }
+        return self.run_of(relay, variables | settings, [*usable, *others])
+
+    def run_of(
+        self, relay: Relay, variables: dict[str, str], candidates: Sequence[str], *, as_master: bool = True
+    ) -> StackSpecs:
         """Return the relay's setup service, with today's script, instance and master password."""
         if (instance := self.instance(relay)) is None:
             raise Failed(f"the instance of {relay.name} no longer exists. Run `quorate cluster status`")
@@ -90,7 +114,7 @@ class SetupPlanner:
         labels = {LABEL_STACK: self.stack}
         script = base64.b64encode(Path(__file__).with_name("setup.sh").read_bytes()).decode()
         configs = {name: {"Name": name, "Labels": labels, "Data": script}}
-        secrets = {}
+        secrets: dict[str, Raw] = {}
         files = _user_files(relay.setup)
         files["Configs"].append(_reference("Config", name, SETUP_SCRIPT))
         if as_master:
@@ -98,6 +122,13 @@ class SetupPlanner:
             source = {LABEL_SOURCE: f"secretsmanager:{instance.secret}#password"}
             secrets[secret] = {"Name": secret, "Labels": labels | source}
             files["Secrets"].append(_reference("Secret", secret, MASTER_SECRET))
+        if candidates:
+            secret = f"{relay.name}-logins"
+            content = base64.b64encode("\n".join(candidates).encode()).decode()
+            secrets[secret] = {"Name": secret, "Labels": labels, "Data": content}
+            files["Secrets"].append(_reference("Secret", secret, _CANDIDATES_SECRET))
+        path = f"/run/secrets/{_CANDIDATES_SECRET}" if candidates else ""
+        variables = {**variables, f"{CANDIDATES}_FILE": path}
         spec = with_variables(relay.setup, instance_variables(instance, relay.identity) | variables)
         specs = StackSpecs(
             {name: with_container(spec, files)}, {"network": {}, "config": configs, "secret": secrets}
@@ -131,18 +162,9 @@ def has_login(relay: Relay, state: StackState) -> bool:
     )
 
 
-def uses_later_password(relay: Relay, running: Specs) -> bool:
-    """Return whether a revision's URLs already had today's POSTGRES_PASSWORD, as they do after ALTER ROLE."""
-    live = running.get(relay.setup["Name"])
-    if live is None or setup_identity(live) != relay.identity or relay.used_passwords:
-        return False
-    user, password = login_of(relay.setup)
-    live_user, live_password = login_of(live)
-    if user != live_user or password == live_password:
-        return False
-    if relay.possible_passwords:
-        return relay.possible_passwords == {live_password.value}
-    return not relay.client_files.isdisjoint(variables_of(live).get(_LOGIN_FILES, "").split())
+def candidate_lines(relay: Relay, passwords: set[str]) -> list[str]:
+    """Return the passwords that the script must try besides POSTGRES_PASSWORD."""
+    return sorted(filter(str.isprintable, passwords - {relay.password, ""}))
 
 
 def as_next_run(spec: Raw, live: Raw | None) -> Raw:
@@ -156,15 +178,16 @@ def setup_notes(relay: Relay) -> Iterator[Finding]:
         cause = f"the database of {relay.name} was created without its TZ, and may use UTC"
         remedy = f"To compare them, run `quorate deploy --rerun {relay.setup['Name']}`"
         yield Finding("other", relay.name, cause, remedy)
-    if relay.manual_password and variables.get("POSTGRES_PASSWORD"):
-        cause = f"the clients of {relay.name} log in with another password than its POSTGRES_PASSWORD"
-        yield Finding("other", relay.name, cause, "Give both the same value")
 
 
-def _login_files(relay: Relay, release: StackSpecs) -> list[str]:
-    declared = {relay.declared_password_in(release)}
-    files = sorted(relay.client_files)
-    return [name for name in files if relay.url_passwords(content_of(release, name)) == declared]
+def _login_files(relay: Relay) -> str:
+    names = {
+        name
+        for client in relay.clients.values()
+        for name in client.files
+        if client.is_in(relay.contents.get(name, ""), relay.password)
+    }
+    return " ".join(sorted(names))
 
 
 def _has_other_work(wanted: Raw, state: StackState) -> bool:
@@ -189,7 +212,7 @@ def _has_completed(name: str, state: StackState) -> bool:
 
 
 def _user_files(spec: Raw) -> dict[str, list[Raw]]:
-    own = {SETUP_SCRIPT, MASTER_SECRET}
+    own = {SETUP_SCRIPT, MASTER_SECRET, _CANDIDATES_SECRET}
     return {
         key: [entry for entry in container_of(spec).get(key) or () if entry["File"]["Name"] not in own]
         for key in ("Configs", "Secrets")

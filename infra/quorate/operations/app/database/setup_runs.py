@@ -3,22 +3,21 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
 from quorate.contract.labels import LABEL_JOB_NAME
 from quorate.errors import Failed, QuorateError
-from quorate.operations.app.database.login import Relay, relays, variables_of
+from quorate.operations.app.database.login import Relay, Specs, relays
 from quorate.operations.app.database.setup_plan import (
     ALLOW_CHANGE,
-    MANUAL_PASSWORD,
     SET_PASSWORD,
     SetupPlanner,
     as_next_run,
+    candidate_lines,
     has_login,
-    uses_later_password,
 )
 from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -30,14 +29,17 @@ from quorate.operations.deploy.write.single_runs import STALE_NETWORK
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.job_runs import run_spec
 from quorate.swarm.state.migrations import LABEL_MIGRATION, LABEL_WITHDRAWN
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState
 
-_REFUSED = "non-zero exit (28)"
-"""How the script reports that the server has rejected a password."""
+_ALL_REJECTED = 28
+_FIRST_CANDIDATE = 32
+_MOST_CANDIDATES = 90
+"""The script reports the accepted candidate in its exit code. Codes from 125 on have other meanings."""
 _CHECK_SECONDS = 60.0
 _START_ATTEMPTS = 3
 _LOG_LINES = 20
@@ -53,24 +55,20 @@ class SetupRuns:
     mask: Callable[[str], str]
     timeout: float
 
-    def restore_logins(self, target: Revision, state: StackState, *, allow_change: bool = False) -> set[str]:
-        """Give each of a revision's databases the login of its services. Return the setups that ran."""
+    def restore_logins(
+        self, target: Revision, state: StackState, changed: Collection[str], *, allow_change: bool = False
+    ) -> set[str]:
+        """Give a revision's databases their logins. `changed` names the relays with another password.
+
+        Return the setups that ran.
+        """
         ran = set()
         for relay in relays(target.specs):
             name = relay.setup["Name"]
-            if name in state.specs and has_login(relay, state) and not relay.changes_password(state.specs):
+            if name in state.specs and has_login(relay, state) and relay.name not in changed:
                 continue
-            sets_password = not uses_later_password(relay, state.specs)
-            variables = {
-                SET_PASSWORD: str(sets_password).lower(),
-                MANUAL_PASSWORD: relay.manual_password,
-                ALLOW_CHANGE: "true" if allow_change else "",
-                "QUORATE_RECLAIM": "true",
-            }
-            self.run(name, self.planner.run_of(relay, variables))
-            declared = variables_of(relay.setup).get("POSTGRES_PASSWORD")
-            if sets_password and declared and relay.possible_passwords - {declared}:
-                self.say(relay.name, "warning: it now has POSTGRES_PASSWORD, but a client's URL has another")
+            self.run(name, self._restoring(relay, state.specs, allow_change=allow_change))
+            self.report_warnings(relay)
             for other in relay.setups_in(state.specs).keys() - target.specs.keys():
                 self.leader.ask(partial(StackEngine.remove_service, service_id=other))
             ran.add(name)
@@ -92,32 +90,87 @@ class SetupRuns:
         reason = self.mask(task.error or task.state) if task else f"timed out after {self.timeout:g} s"
         raise Failed(f"{name} did not complete: {reason}. See `quorate logs {name}`")
 
-    def is_refused(self, relay: Relay, password: str) -> bool:
-        """Return whether the server rejects a password. An unknown result is a warning."""
+    def copy_login(self, relay: Relay, running: Specs) -> None:
+        """Give a prepared database a further user, and leave its setup service as it is."""
+        task = self._run_once(self._restoring(relay, running, allow_change=False))
+        if task is None or task.state != "complete":
+            self.say(relay.name, "warning: the serving tasks may be unable to log in until they are replaced")
+
+    def accepted(self, relay: Relay, candidates: set[str]) -> set[str] | None:
+        """Ask the server which of these and POSTGRES_PASSWORD works. If unknown, warn and return None."""
+        if is_held(relay.specs[relay.name]):  # It leads to a database that the stack has left.
+            self.say(relay.name, "warning: the login of its clients was not checked: it is held")
+            return None
+        lines = candidate_lines(relay, candidates)
+        tried = lines[:_MOST_CANDIDATES]
+        variables = {"QUORATE_CHECK_LOGIN": "true"}
         try:
-            task = self._log_in(relay, password)
+            task = self._run_once(self.planner.run_of(relay, variables, tried, as_master=False))
         except QuorateError as error:
             self.say(relay.name, f"warning: the login of its clients was not checked: {error}")
-            return False
-        if task and _REFUSED in task.error:
-            return True
-        if task is None or task.state != "complete":
-            self.say(relay.name, "warning: the login of its clients was not checked: no connection was made")
-        return False
+            return None
+        if task and task.state == "complete":
+            return {relay.password}
+        results = {code: {password} for code, password in enumerate(tried, _FIRST_CANDIDATE)}
+        if tried == lines:
+            results[_ALL_REJECTED] = set()
+        for code, result in results.items():
+            if task and f"non-zero exit ({code})" in task.error:
+                return result
+        self.say(relay.name, "warning: the login of its clients was not checked: no connection was made")
+        return None
 
-    def report_time_zone(self, relay: Relay) -> None:
-        """Show the warnings of a completed run, which has compared TZ with the database's setting."""
-        if not variables_of(relay.setup).get("TZ"):
-            return
+    def keeps_password(self, relay: Relay, running: Specs) -> bool:
+        """Return whether the server confirms that a rollback takes no working password from the clients."""
+        serving = relay.predecessor(running)
+        if serving is None or relay.declares_other_password(running):
+            return False
+        dropped = serving.logins - relay.logins
+        accepted = self.accepted(serving, dropped)
+        return accepted is not None and not accepted & dropped
+
+    def locked_out(self, relay: Relay, good: Specs) -> list[str]:
+        """Name the proven lockouts, and warn of other rejected logins. `good` is the last good release."""
+        if not relay.logins:
+            return []
+        earlier = relay.predecessor(good) or relay
+        accepted = self.accepted(relay, relay.candidates | earlier.candidates)
+        if accepted is None:
+            return []
+        if accepted - {relay.password} and relay.password:
+            self.say(relay.name, "warning: its password is not POSTGRES_PASSWORD. Give both the same value")
+        real = {*accepted, relay.password, earlier.password}
+        names = []
+        for name, client in relay.active_clients.items():
+            if not client.logins or client.logins & accepted:
+                continue
+            former = earlier.clients.get(name) if name in good else None
+            if not any(map(client.has, accepted)) and client.depends_on_logins(former, real):
+                names.append(name)
+            else:
+                self.say(
+                    name, f"warning: {relay.name} rejects a password in its settings. Check if it is used"
+                )
+        return names
+
+    def report_warnings(self, relay: Relay) -> None:
+        """Show what a completed run has found out about the password and the time zone."""
         tasks = self.leader.ask(partial(_current_tasks, name=relay.setup["Name"]))
         for line in self._output(tasks):
-            if line.startswith("warning: TZ"):
+            if line.startswith(("warning: TZ", "warning: POSTGRES_PASSWORD")):
                 self.say(relay.name, line)
 
-    def _log_in(self, relay: Relay, password: str) -> ServiceTask | None:
-        variables = {"QUORATE_CHECK_LOGIN": "true", MANUAL_PASSWORD: password}
-        specs = self.planner.run_of(relay, variables, as_master=False)
-        setup = SwarmService(id="", version=0, spec=specs.services[relay.setup["Name"]])
+    def _restoring(self, relay: Relay, running: Specs, *, allow_change: bool) -> StackSpecs:
+        variables = {
+            SET_PASSWORD: "restore",
+            ALLOW_CHANGE: "true" if allow_change else "",
+            "QUORATE_RECLAIM": "true",
+        }
+        return self.planner.login_run(relay, running, variables)
+
+    def _run_once(self, specs: StackSpecs) -> ServiceTask | None:
+        (spec,) = specs.services.values()
+        setup = SwarmService(id="", version=0, spec=spec)
         run = run_spec(setup, secrets.randbelow(10**8))
         # The steward removes a one-off service that an interrupted command has left.
         run = {**run, "Labels": {**run["Labels"], LABEL_JOB_NAME: ONE_OFF_PREFIX + setup.name}}

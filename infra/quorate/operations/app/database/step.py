@@ -11,6 +11,7 @@ from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Unknown
 from quorate.operations.app.data import StackData
 from quorate.operations.app.database import postgres
+from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.identity import (
     CHANGE,
     CONTAINER,
@@ -19,7 +20,6 @@ from quorate.operations.app.database.identity import (
     identity_of,
     relayed_database,
 )
-from quorate.operations.app.database.login import SHORTEST_PASSWORD
 from quorate.operations.app.database.services import replace_service
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK

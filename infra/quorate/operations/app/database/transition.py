@@ -5,21 +5,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
 from quorate.operations.app.data import StackData
+from quorate.operations.app.database.clients import contents_of, variables_of
 from quorate.operations.app.database.identity import changes, identities, relayed_database
-from quorate.operations.app.database.login import Relay, is_stopped, relays, variables_of
+from quorate.operations.app.database.login import Relay, Setting, Specs, login_of, relays
 from quorate.operations.app.database.old_passwords import (
     container_logins,
     old_passwords,
-    overwritten_passwords,
+    replaced_passwords,
     unrestored_logins,
     untested_logins,
 )
-from quorate.operations.app.database.setup_plan import MANUAL_PASSWORD, SET_PASSWORD, setup_notes
+from quorate.operations.app.database.rebase import retargeted
+from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import SetupRuns
 from quorate.operations.app.database.switch import prepare_switch
 from quorate.operations.deploy.check.prepare import Prepared
@@ -41,6 +43,10 @@ class Transition:
     revision: Revision | None
     is_settled: bool
     """Whether the stack's last deployment has succeeded, so that its logins need no second check."""
+    good: Specs
+    """The specs of the last good release."""
+    earlier_passwords: Collection[str]
+    """The relays whose password a rollback restores."""
     _restored: set[str] = field(default_factory=set)
 
     @cached_property
@@ -61,7 +67,8 @@ class Transition:
             migrations[relay.setup["Name"]] = "skip"
         return replace(self.prepared, preview=replace(preview, migrations=migrations))
 
-    def findings(self) -> Iterator[Finding]:
+    def findings(self, *, may_ask: bool) -> Iterator[Finding]:
+        """Asking a server takes a task, which a preview must not start."""
         yield from self.data.findings(self._running, self.wanted, is_revision=self.revision is not None)
         yield from container_logins(self._running, self.wanted)
         if self.revision:
@@ -69,42 +76,37 @@ class Transition:
             for relay in self._relays:
                 yield from unrestored_logins(relay, self._running)
             return
-        yield from old_passwords(self.runs.leader.ask, self._running, self.prepared.specs)
-        yield from untested_logins(self._running, self.prepared.specs)
         for relay in self._relays:
+            yield from self._old_passwords(relay, may_ask=may_ask)
+            yield from untested_logins(relay, self._running)
             yield from setup_notes(relay)
-            if self._sets_password(relay):
-                yield from overwritten_passwords(relay, self._running, self.prepared.specs)
 
     def switch(self) -> None:
         """Prepare each new database while the old one still serves, and only then stop the old one."""
         runs = self.runs
         if self.revision:
-            self._restored = runs.restore_logins(self.revision, self.before, allow_change=bool(self._targets))
+            self._restored = runs.restore_logins(
+                self.revision, self.before, self.earlier_passwords, allow_change=bool(self._targets)
+            )
         else:
             for relay in self._targets:
                 runs.run(relay.setup["Name"], self.prepared.specs)
+        for relay in self._targets:
+            self._copy_serving_user(relay)
         self.data.begin(self._running, self.wanted)
         prepare_switch(runs.leader.ask, runs.planner.stack, self._running, self.wanted, runs.say)
 
     def lockouts(self) -> Iterator[tuple[str, Relay]]:
         """Yield each service whose password the server rejects. Only a changed login is tested."""
-        for relay in self._relays:
-            untested = relay.used_passwords - self._working_passwords(relay)
-            refused = {password for password in sorted(untested) if self.runs.is_refused(relay, password)}
-            for name, passwords in relay.client_passwords.items():
-                if passwords <= refused and not is_stopped(relay.specs[name]):
-                    yield name, relay
-
-    def is_repaired_by_rerun(self, relay: Relay) -> bool:
-        """Return whether the setup would set the one password that the clients use."""
-        specs = self.prepared.specs
-        return relay.used_passwords == {relay.manual_password_in(specs) or relay.declared_password_in(specs)}
+        for relay in filter(self._has_untested_login, self._relays):
+            for name in self.runs.locked_out(relay, self.good):
+                yield name, relay
 
     def finish(self) -> None:
         self.data.finish(self._running, self.wanted)
         for relay in filter(self._is_migrated, self._relays):
-            self.runs.report_time_zone(relay)
+            if variables_of(relay.setup).keys() & {"TZ", "QUORATE_SOURCE", f"{CANDIDATES}_FILE"}:
+                self.runs.report_warnings(relay)
 
     @cached_property
     def _running(self) -> dict[str, Raw]:
@@ -112,7 +114,9 @@ class Transition:
 
     @cached_property
     def _relays(self) -> list[Relay]:
-        return relays(self.revision.specs if self.revision else self.prepared.specs.services)
+        if self.revision:
+            return relays(self.revision.specs)
+        return relays(self.prepared.specs.services, contents_of(self.prepared.specs))
 
     @cached_property
     def _arrivals(self) -> list[Relay]:
@@ -128,19 +132,44 @@ class Transition:
         return self.prepared.preview.migrations.get(relay.setup["Name"]) == "run"
 
     def _sets_password(self, relay: Relay) -> bool:
-        return self._is_migrated(relay) and variables_of(relay.setup).get(SET_PASSWORD) == "true"
+        return self._is_migrated(relay) and variables_of(relay.setup).get(SET_PASSWORD) != "false"
 
-    def _working_passwords(self, relay: Relay) -> set[str]:
-        variables = variables_of(relay.setup)
-        declared = variables.get("POSTGRES_PASSWORD", "")
-        if relay.setup["Name"] in self._restored:
-            return {relay.manual_password or declared}
-        if self._sets_password(relay):
-            return {variables.get(MANUAL_PASSWORD, declared)}
-        for earlier in relays(self._running):
-            if earlier.identity == relay.identity and self.is_settled:
-                return earlier.used_passwords
-        return set()
+    def _has_untested_login(self, relay: Relay) -> bool:
+        if relay.setup["Name"] in self._restored or self._sets_password(relay):
+            return bool(relay.candidates - {relay.password})
+        earlier = relay.predecessor(self._running)
+        if earlier is None or not self.is_settled:
+            return True
+        if relay.logins | earlier.logins <= {relay.password}:
+            return False
+        tested = {name: client.logins for name, client in earlier.clients.items()}
+        return any(client.logins - tested.get(name, set()) for name, client in relay.active_clients.items())
+
+    def _old_passwords(self, relay: Relay, *, may_ask: bool) -> Iterator[Finding]:
+        """After ALTER ROLE, the password to replace is not the declared one."""
+        replaced = replaced_passwords(relay, self._running)
+        if not replaced:
+            return
+        unknown = relay.candidates - {relay.password, *(old.value for old in replaced)}
+        if relay.repeats_logins(self.good):
+            unknown = set()
+        serving = relay.predecessor(self._running)
+        if unknown and serving and relay.password and may_ask:
+            accepted = self.runs.accepted(serving, unknown) or set()
+            replaced |= set(map(Setting, accepted & unknown))
+        elif unknown & relay.logins:
+            cause = f"a client of {relay.name} may have another password than the new POSTGRES_PASSWORD"
+            yield Finding("check-skipped", relay.name, cause, "If it is in use, change it too")
+        yield from old_passwords(self.runs.leader.ask, relay, replaced)
+
+    def _copy_serving_user(self, relay: Relay) -> None:
+        """The serving tasks reach the new database before a release with another user replaces them."""
+        serving = relay.predecessor(self.good)
+        if serving is None or login_of(serving.setup)[0] == login_of(relay.setup)[0]:
+            return
+        if serving.name == relay.name and serving.identity.split("/")[2] == relay.identity.split("/")[2]:
+            specs = retargeted(serving.specs, serving.name, relay.identity, host="")
+            self.runs.copy_login(replace(serving, specs=specs), self._running)
 
     def _unavailable_instances(self) -> Iterator[Finding]:
         remedy = "Name another database in `x-quorate.database`, and deploy"

@@ -136,6 +136,8 @@ def change_by_file(
         details.append(f"replicas {live[REPLICAS]} -> {replicas}")
     if not service.fingerprints:
         details.append("comparing other settings requires Docker CLI 23 or later")
+    elif last and name in last.migrations and name not in last.fingerprints:
+        details.append("other settings cannot be compared, because its last run did not come from the files")
     elif last is None or name not in last.fingerprints:
         details.append(
             "other settings cannot be compared, because the service was last updated by another tool"

@@ -28,7 +28,8 @@ OLD = "the-first-long-password"
 NEW = "the-second-long-password"
 _MASTER = "quorate"
 _SCRIPT = "/.quorate/setup.sh"
-_ACCESS_RULES = "local all rdsadmin trust\nlocal replication all trust\nlocal all all scram-sha-256\n"
+_ACCESS_RULES = "local all rdsadmin trust\nlocal replication all trust\nlocal all all md5\n"
+"""SCRAM is slow by design, and each set-up connects many times. The script's own tests use it."""
 
 
 def url(password=OLD, host="db", user="shop", name="shop"):
@@ -74,6 +75,7 @@ class Rds:
             subprocess.run(["cp", "-a", self._template, self._root / name], check=True)
         self.servers[name] = servers.Server(self._folder, self._folder.path / name)
         settings = {"hba_file": f"{self._folder.path}/hba", "log_min_messages": "panic", "autovacuum": "off"}
+        settings |= {"password_encryption": "md5", "ssl": "off"}
         self.servers[name].start(settings | parameters)
         self.rotate(name)
         names = {"name": name, "identifier": name, "resource_id": f"db-{name}", "host": f"{name}.test"}
@@ -103,7 +105,11 @@ class Rds:
 
     def connect(self, address, instance):
         """Return an idle client, as a context manager that disconnects it."""
-        return subprocess.Popen(self._client(address, instance), env=self._variables, stdin=subprocess.PIPE)
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "bufsize": 0}
+        client = subprocess.Popen(self._client(address, instance), env=self._variables, **pipes)
+        client.stdin.write(b"SELECT 1;\n")
+        assert client.stdout.readline() == b"1\n"
+        return client
 
     def locked_out(self):
         """Return the error of each running service that cannot open a new connection."""
@@ -152,7 +158,8 @@ class Rds:
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
         variables = {name: paths.get(value, value) for name, value in task.env.items()} | self._variables
-        variables["PGHOST"] = self._root / task.env["PGHOST"].removesuffix(".test")
+        for name in task.env.keys() & {"PGHOST", "QUORATE_SOURCE"}:
+            variables[name] = self._root / task.env[name].removesuffix(".test")
         variables["QUORATE_INIT_SCRIPTS"] = root / "docker-entrypoint-initdb.d"
         words = [*task.container["Command"], *(task.container.get("Args") or ())]
         argv = [paths.get(word, word) for word in words]

@@ -2,13 +2,17 @@
 
 import pytest
 
-from quorate.operations.app.database.login import variables_of
+from quorate.operations.app.database.client import client_of
+from quorate.operations.app.database.clients import variables_of
+from quorate.operations.deploy.stack_specs import with_container
 
 from .....memory_swarm.cluster import service
 from .managed_databases import CONSENT, assert_refused
 from .real_rds import NEW, OLD, app, url
 
 pytestmark = pytest.mark.slow
+
+THIRD = "the-third-long-password"
 
 
 def client(*secrets, **variables):
@@ -29,41 +33,123 @@ def accepts(rds, password):
     return rds.psql(url(password), "SELECT 1").returncode == 0
 
 
-def test_neither_a_template_nor_a_stopped_service_decides_the_password(shop, rds):
-    web = client(TEMPLATE=url("fill-me-in"), KEY=OLD)
-    retired = client(DATABASE_URL=url("dev")) | {"deploy": {"replicas": 0}}
+def alter_role(rds, password=NEW):
+    rds.servers["main"].sql(f"ALTER ROLE shop PASSWORD '{password}'")
 
-    shop.given(db() | {"web": web, "retired": retired})
+
+def test_templates_and_stopped_services_neither_decide_the_password_nor_block_a_switch(shop, rds):
+    clients = {
+        "web": client("password", TEMPLATE=url("xxx")),
+        "worker": client(TEMPLATE=url("fill-me-in"), KEY=OLD),
+        "retired": client(DATABASE_URL=url("dev")) | {"deploy": {"replicas": 0}},
+    }
+    secrets = write_secrets(shop, password=OLD)
+    shop.given(db() | clients, secrets=secrets)
+    assert accepts(rds, OLD)
+    rds.create("copy")
+
+    shop.given(db(database="copy") | clients, CONSENT, secrets=secrets)
 
     assert accepts(rds, OLD)
 
 
-def test_a_leftover_url_does_not_replace_the_declared_password(shop, rds):
-    files = db() | {"worker": client(DATABASE_URL=url("dev"))}
-    assert_refused(shop.release(files), "database-exposed")
+@pytest.mark.part("databases")
+def test_a_template_blocks_neither_a_new_password_nor_a_rollback(shop, rds):
+    for password, template in ((OLD, "xxx"), (NEW, "xxx"), (NEW, "yyy")):
+        web = client("password", TEMPLATE=url(template))
+        shop.given(db(password=password) | {"web": web}, secrets=write_secrets(shop, password=password))
 
-    result = shop.release(files | {"web": client("url")}, secrets=write_secrets(shop, url=url()))
+    shop.succeed("rollback")
+
+    assert accepts(rds, NEW)
+    rds.setups.clear()
+    web = client("password", TEMPLATE=url("xxx"), VERSION="2")
+    shop.given(db(password=NEW) | {"web": web}, secrets=write_secrets(shop, password=NEW))
+    assert not rds.setups
+
+
+@pytest.mark.part("databases")
+def test_a_leftover_url_does_not_replace_the_declared_password(shop, rds):
+    result = shop.release(db() | {"worker": client(DATABASE_URL=url("dev"))})
 
     assert_refused(result, "rejects the password")
     assert accepts(rds, OLD)
     assert "--rerun" not in result.stderr
 
 
-def test_a_switch_does_not_undo_alter_role_for_a_secret_or_an_env_file(shop, rds):
-    shop.given(db())
-    rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'")
-    rds.create("copy")
-    clients = {"web": client("url"), "worker": client(DATABASE_URL=url(NEW), POSTGRES_PASSWORD=OLD)}
+def test_a_switch_copies_the_password_that_the_source_accepts(shop, rds):
+    web = {"web": client("url", POSTGRES_PASSWORD=OLD, TEMPLATE=url("a-template"))}
     secrets = write_secrets(shop, url=url(NEW))
+    shop.given(db() | web, secrets=secrets)
+    alter_role(rds)
+    rds.create("copy")
 
-    result = shop.release(db(database="copy") | clients, CONSENT, secrets=secrets)
+    result = shop.given(db(database="copy") | web, CONSENT, secrets=secrets)
 
-    assert_refused(result, "web has in secret")
-    assert_refused(result, "worker has in DATABASE_URL")
-    shop.given(db(database="copy", password=NEW) | {"web": clients["web"]}, CONSENT, secrets=secrets)
+    assert accepts(rds, NEW)
+    assert NEW not in f"{result.output} {shop.engine.stack('shop').specs}"
+
+
+@pytest.mark.part("databases")
+def test_a_switch_from_a_source_that_is_down_sets_the_declared_password_and_warns(shop, rds):
+    shop.given(app())
+    rds.create("copy")
+    rds.servers["main"].kill()
+
+    assert "has not confirmed" in shop.given(app(database="copy"), CONSENT).output
+    assert not rds.locked_out()
+
+
+def test_a_switch_with_a_new_user_also_sets_the_serving_login(shop, rds):
+    shop.given(app())
+    rds.create("copy")
+    login = {"address": url(NEW, user="next"), "POSTGRES_USER": "next", "POSTGRES_DB": "shop"}
+
+    shop.given(app("2", NEW, database="copy", **login), CONSENT)
+
+    assert accepts(rds, OLD)
+    assert not rds.locked_out()
+
+
+def test_a_manual_password_must_change_with_the_declared_one_and_is_restored(shop, rds):
+    shop.given(app())
+    alter_role(rds)
+    shop.given(app(address=url(NEW)))
+
+    assert_refused(shop.release(app(password=THIRD, address=url(NEW))), "would keep the old password")
+    assert shop.release(app(password=THIRD, sql="a mistake")).code == 1
+
+    assert not rds.locked_out()
+
+
+@pytest.mark.part("databases")
+def test_a_rollback_restores_one_manual_password_after_another(shop, rds):
+    shop.given(app())
+    for password in (NEW, THIRD):
+        alter_role(rds, password)
+        shop.given(app(address=url(password)))
+
+    assert_refused(shop.run("rollback"), "database-password")
+    shop.succeed("rollback", "--allow=database-password")
+
     assert accepts(rds, NEW)
 
 
+def test_a_client_of_the_relay_gets_the_password_that_works(shop, rds):
+    shop.given(db() | {"web": client(TEMPLATE=url("a-template"), DATABASE_URL=url(NEW), KEY=OLD)})
+    services = shop.engine.stack("shop").services
+    relay = next(found for found in services if found.name == "shop_db")
+    spec = with_container(client_of(relay, services).spec, {"Args": ["psql", "-Xwc", "SELECT 1"]})
+
+    for password in (OLD, NEW):
+        alter_role(rds, password)
+        shop.engine.write_service(None, {**spec, "Name": password}, "")
+        shop.sleep(10)
+
+        assert (rds.setups[-1].name, rds.setups[-1].state) == (password, "complete")
+
+
+@pytest.mark.part("databases")
 def test_a_rollback_enables_the_user_that_was_disabled(shop, rds):
     shop.given(app())
     shop.given(app(address=url(user="next"), POSTGRES_USER="next", POSTGRES_DB="shop"))
@@ -77,12 +163,14 @@ def test_a_rollback_enables_the_user_that_was_disabled(shop, rds):
     assert rds.psql(url(), "TABLE orders").stdout == "kept\n"
 
 
+@pytest.mark.part("databases")
 def test_a_url_for_another_database_is_reported(shop, rds):
     shop.given(app())
 
     assert "another database than" in shop.given(app(address=url(name="typo")), "--check").output
 
 
+@pytest.mark.part("databases")
 def test_another_database_may_keep_the_old_password_and_a_container_warns_of_a_new_one(shop, rds):
     def release(password, stats_password, *options):
         stats = db(password=stats_password)["db"] | {"volumes": ["data:/var/lib/postgresql/data"]}
@@ -98,6 +186,7 @@ def test_another_database_may_keep_the_old_password_and_a_container_warns_of_a_n
     assert "keeps its login" in release(OLD, NEW, "--check")
 
 
+@pytest.mark.part("databases")
 def test_copies_of_a_password_file_must_change_with_it(shop, rds):
     files = db(password="", POSTGRES_PASSWORD_FILE="/run/secrets/own") | {"web": client("copy", "pgpass")}
     files["db"]["secrets"] = ["own"]
@@ -109,6 +198,7 @@ def test_copies_of_a_password_file_must_change_with_it(shop, rds):
     assert result.code == 1 and result.output.count("would keep the old password") == 2, result.output
 
 
+@pytest.mark.part("databases")
 def test_an_encoded_password_does_not_become_a_template(shop, rds):
     shop.given(app(password="a-password-with-{{-in-it"))
 
@@ -116,17 +206,18 @@ def test_an_encoded_password_does_not_become_a_template(shop, rds):
     assert not [name for name, value in variables.items() if "{{-" in value]
 
 
-def test_a_rollback_warns_of_a_client_with_two_passwords(shop, rds):
+@pytest.mark.part("databases")
+def test_a_rollback_restores_the_one_of_two_passwords_that_had_worked(shop, rds):
     def files(declared, in_url):
         return db(password=declared) | {"web": client(DATABASE_URL=url(in_url), POSTGRES_PASSWORD=declared)}
 
-    shop.given(files(OLD, OLD))
-    shop.given(files(OLD, NEW))
-    assert "this rollback does not set" in shop.succeed("rollback", "--check").output
+    assert "rejects a password in its settings" in shop.given(files(OLD, NEW)).output
+    alter_role(rds)
+    shop.given(files(THIRD, THIRD))
 
-    third = "the-third-long-password"
-    shop.given(files(third, third))
-    assert "URL has another" in shop.succeed("rollback", "--allow=database-password").output
+    shop.succeed("rollback", "--allow=database-password")
+
+    assert accepts(rds, NEW)
 
 
 def test_a_setup_with_other_work_repeats_neither_the_password_nor_an_init_script(shop, rds):
@@ -145,12 +236,15 @@ def test_a_setup_with_other_work_repeats_neither_the_password_nor_an_init_script
     assert rds.psql(url(NEW), "TABLE orders").stdout == "kept\n"
 
 
-@pytest.mark.parametrize("place", ["secret", "env file"])
+@pytest.mark.parametrize(
+    "place",
+    ["bare", *(pytest.param(place, marks=pytest.mark.part("databases")) for place in ("url", "env file"))],
+)
 def test_a_failed_release_does_not_undo_alter_role(shop, rds, place):
     def release(declared, **others):
-        web = client("url") if place == "secret" else client(URL=url(NEW), POSTGRES_PASSWORD=declared)
+        web = client(URL=url(NEW), POSTGRES_PASSWORD=declared) if place == "env file" else client(place)
         files = db(password=declared) | {"web": web, **others}
-        return shop.release(files, secrets=write_secrets(shop, url=url(NEW)))
+        return shop.release(files, secrets=write_secrets(shop, url=url(NEW), bare=NEW))
 
     assert release(OLD).code == 0
     rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'").check_returncode()
@@ -161,14 +255,7 @@ def test_a_failed_release_does_not_undo_alter_role(shop, rds, place):
     assert accepts(rds, NEW), result.output
 
 
-def test_a_placeholder_in_capitals_is_no_password(shop, rds):
-    web = client("password", TEMPLATE=url("DB_PASSWORD"))
-
-    shop.given(db() | {"web": web}, secrets=write_secrets(shop, password=OLD))
-
-    assert accepts(rds, OLD)
-
-
+@pytest.mark.part("databases")
 def test_a_rollback_restores_the_password_of_a_url_in_a_secret(shop, rds):
     for password in (OLD, NEW):
         secrets = write_secrets(shop, url=url(password))
@@ -177,3 +264,13 @@ def test_a_rollback_restores_the_password_of_a_url_in_a_secret(shop, rds):
     shop.succeed("rollback", "--allow=database-password")
 
     assert accepts(rds, OLD)
+
+
+@pytest.mark.part("databases")
+def test_a_preview_does_not_blame_another_tool_for_a_restored_login(shop, rds):
+    shop.given(app())
+    shop.given(app("2", NEW))
+    shop.succeed("rollback", "--allow=database-password")
+
+    for files in (app(), app("2", NEW)):
+        assert "another tool" not in shop.given(files, "--check").output

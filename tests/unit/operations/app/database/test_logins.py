@@ -31,8 +31,10 @@ def test_a_rollback_restores_the_login_with_consent_also_after_a_rotation(shop, 
 
 def test_a_rejected_url_fails_the_release_and_the_printed_command_repairs_it(shop, rds):
     shop.given(app())
+    rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'").check_returncode()
+    shop.given(app(address=url(NEW)))
 
-    result = shop.release(app(address=url(NEW)))
+    result = shop.release(app())
 
     assert_refused(result, "rejects the password")
     assert not rds.locked_out()
@@ -73,6 +75,7 @@ def test_a_switch_sets_the_serving_login_and_runs_no_migration(shop, rds):
     assert not rds.locked_out()
 
 
+@pytest.mark.part("databases")
 def test_a_switch_keeps_a_manual_password_in_separate_variables(shop, rds):
     def files(password, database):
         login = {"DB_HOST": "db", "DB_USER": "shop", "DB_PASSWORD": password, "REPORTS": "pg://bi:x@db/shop"}
@@ -89,6 +92,7 @@ def test_a_switch_keeps_a_manual_password_in_separate_variables(shop, rds):
     assert rds.psql(url(NEW), "SELECT 1", "copy").returncode == 0
 
 
+@pytest.mark.part("databases")
 def test_a_rollback_undoes_a_release_that_has_only_set_its_password(shop, rds):
     def interrupt(*_):
         if len(rds.setups) == 2:

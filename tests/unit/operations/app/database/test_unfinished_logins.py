@@ -76,3 +76,17 @@ def test_a_rollback_stays_on_the_database_of_a_killed_switch_that_renames_the_re
 
     assert rds.relayed() == "other"
     assert not rds.locked_out()
+
+
+@pytest.mark.part("databases")
+def test_giving_up_a_killed_password_change_restores_a_manual_password(shop, rds):
+    shop.given(app())
+    rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'").check_returncode()
+    shop.given(app(address=url(NEW)))
+    rds.setups.clear()
+    kill_release(shop, app("2", "the-third-long-password"), lambda: rds.setups)
+    assert rds.locked_out()
+
+    shop.given(app(address=url(NEW)))
+
+    assert not rds.locked_out()

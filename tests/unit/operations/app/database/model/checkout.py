@@ -26,6 +26,8 @@ class Checkout:
     relay: str = "db"
     server: str = "web"
     volume: str = "uploads"
+    decoy: str = ""
+    """The password of a URL that the worker has, but does not use."""
     broken: str = ""
     """The part that fails, if any: "migration" or "server"."""
 
@@ -41,6 +43,8 @@ class Checkout:
         (shop.folder / "init.sql").write_text(_INIT_SCRIPT)
         (shop.folder / "url.txt").write_text(self.url(self.worker_password))
         worker = service(restart="always", secrets=["url"], depends_on=[self.relay])
+        if self.decoy:
+            worker["environment"] = {"EXAMPLE_URL": self.url(self.decoy)}
         shop.write(
             {
                 self.relay: self._database(),

@@ -62,9 +62,16 @@ class Team:
         self._terminal.note(f"{statement}, and RDS rotates the master password")
         self._rds.psql(files.url(files.password), statement).check_returncode()
         self._rds.rotate(files.instance)
-        for changes in (passwords, {"password": password}):
-            self._edit(**changes)
-            self._check_release(self._terminal.run("deploy"))
+        self._edit(**passwords)
+        self._check_release(self._terminal.run("deploy"))
+        if self._chance(0.7):
+            self._random.choice([self.switch, self.fail_with_new_password])()
+        if self._files.password == files.password:
+            self._edit(password=password)
+            self._deploy()
+
+    def add_decoy(self):
+        self._change(decoy=self._name("example"))
 
     def rename_user(self):
         self._rollback_consents.add("database-password")

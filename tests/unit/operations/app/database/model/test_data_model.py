@@ -28,7 +28,14 @@ ACTIONS = (
     Team.roll_back,
     Team.remove,
 )
-FURTHER_ACTIONS = (Team.alter_role, Team.rename_user, Team.rename_database, Team.switch, Team.abandon_release)
+FURTHER_ACTIONS = (
+    Team.alter_role,
+    Team.add_decoy,
+    Team.rename_user,
+    Team.rename_database,
+    Team.switch,
+    Team.abandon_release,
+)
 
 
 @pytest.fixture
@@ -49,10 +56,23 @@ def play(shop, rds, tmp_path_factory, monkeypatch):
     return run
 
 
+def test_the_application_keeps_its_data_through_a_few_actions(play):
+    play(Random(0), [Team.fail_with_new_password, Team.rename_server_and_volume, Team.roll_back])
+
+
+@pytest.mark.part("databases")
 def test_the_application_keeps_its_data_through_each_common_action(play):
     random = Random(0)
 
     play(random, random.sample(ACTIONS, len(ACTIONS)))
+
+
+@pytest.mark.part("databases")
+@pytest.mark.parametrize("seed", range(3))
+def test_a_manual_password_beside_a_decoy_survives_any_action(play, seed):
+    random = Random(seed)
+
+    play(random, [Team.add_decoy, Team.alter_role, Team.roll_back, random.choice(ACTIONS)])
 
 
 @pytest.mark.part("databases")
