@@ -18,11 +18,11 @@ PASSWORD = 'it\'s "$odd" `id` \\ :x'
 
 
 @pytest.fixture
-def setup(tmp_path_factory, monkeypatch):
+def setup(scratch, monkeypatch):
     """Yield a function that runs the script. The working directory has the init scripts."""
     programs = os.environ.get("POSTGRES_BIN") or postgres_programs()
     monkeypatch.setattr("quorate_lab.databases.server.postgres_programs", lambda: programs)
-    root = tmp_path_factory.mktemp("pg")
+    root = scratch / "pg"
     folder = ServerFolder(root, secrets.token_hex(4))
     server = Server(folder, folder.path / "data")
     server.initialize("quorate")
