@@ -24,6 +24,7 @@ from quorate.operations.app.candidate import Candidate, from_files, from_revisio
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
 from quorate.operations.app.database.rebase import rebased, retargeted
+from quorate.operations.app.database.setup_runs import ONE_PASSWORD
 from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
@@ -283,10 +284,10 @@ class ReleaseCommand(ReleaseSession):
     def _verify_logins(self, deployment: Deployment, transition: Transition) -> None:
         if not deployment.has_converged:
             return
-        for name, relay in transition.lockouts():
-            remedy = "Use one password in POSTGRES_PASSWORD and in every service"
-            deployment.reject({name: f"{relay.name} rejects the password that it uses. {remedy}"})
-            if relay.password in relay.clients[name].logins:
+        for relay, lockout in transition.lockouts():
+            reason = f"{relay.name} rejects the password that it uses. {ONE_PASSWORD}"
+            deployment.reject(dict.fromkeys(lockout.services, reason))
+            if lockout.needs_rerun:
                 self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
     def _verify_and_retire(

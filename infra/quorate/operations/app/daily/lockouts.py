@@ -12,7 +12,7 @@ from quorate.operations.app.database.identity import changes, identities
 from quorate.operations.app.database.login import Relay, Specs, password_risks, relays
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
-from quorate.operations.app.database.setup_runs import SetupRuns
+from quorate.operations.app.database.setup_runs import ONE_PASSWORD, Lockout, SetupRuns
 from quorate.operations.app.serving import StackHistory
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.request_table import RequestTable
@@ -34,13 +34,16 @@ def find_lockout(job: StackDeploy, table: RequestTable, specs: Specs) -> str:
     good = history.last_good
     for relay in relays(specs):
         is_changing = good is not None and (relay.may_change_password(good.specs) or _is_switching(relay))
+        lockout = _locked_out(runs, relay, good.specs if good else {})
         if good and is_changing:
             rollback = _rollback_command(good, specs)
             repair = f"The last deployment has not finished. Repeat it, or undo it with `{rollback}`"
-        else:
+        elif lockout.needs_rerun:
             repair = f"To repair it, run `quorate deploy --rerun {relay.setup['Name']}`"
-        if names := _locked_out(runs, relay, good.specs if good else {}):
-            return f"{', '.join(names)} cannot log in to {relay.name}. {repair}"
+        else:
+            repair = f"{ONE_PASSWORD}, and run `quorate deploy`"
+        if lockout.services:
+            return f"{', '.join(lockout.services)} cannot log in to {relay.name}. {repair}"
         if is_changing:
             # Neither a password in a secret nor that of an outdated task was tested.
             runs.say(relay.name, f"warning: some of its clients may be unable to log in. {repair}")
@@ -56,9 +59,9 @@ def _rollback_command(target: Revision, specs: Specs) -> str:
     return f"quorate rollback {target.number}{options}"
 
 
-def _locked_out(runs: SetupRuns, relay: Relay, good: Specs) -> list[str]:
+def _locked_out(runs: SetupRuns, relay: Relay, good: Specs) -> Lockout:
     if _is_switching(relay):
-        return [name for name, client in relay.active_clients.items() if client.logins]
+        return Lockout([name for name, client in relay.active_clients.items() if client.logins])
     return runs.locked_out(relay, good)
 
 

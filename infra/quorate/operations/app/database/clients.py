@@ -70,11 +70,9 @@ class Client:
 
         `former` is the service in the last good release, and `real` has the accepted and declared passwords.
         """
-        if former is None:
-            return not self.hidden_sources and not self.files
-        if former.logins & real:
+        if former and former.logins & real:
             return self.hidden_sources <= former.hidden_sources
-        return self.logins != former.logins and not self.hidden_sources and not self.files
+        return bool(self.logins & real) and not self.hidden_sources and not self.files
 
     def has(self, password: str) -> bool:
         return any(self.is_in(text, password) for _, text in self.texts())

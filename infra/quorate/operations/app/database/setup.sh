@@ -166,13 +166,18 @@ SQL
     present=$(working_password) || true
 fi
 serving=$present
+is_unseen=false
 if [ -n "$QUORATE_SOURCE" ]; then # A container may have no TLS.
-    serving=$(PGHOST=$QUORATE_SOURCE PGSSLMODE=prefer working_password) || true
+    if serving=$(PGHOST=$QUORATE_SOURCE PGSSLMODE=prefer working_password); then
+        [ -n "$serving$QUORATE_NEEDS_DECLARED" ] || is_unseen=true
+    fi
 fi
 [ -z "$serving" ] || history_entry accepted "$serving" | master quorate_setup
 
 if [ "$has_role" = t ] && [ "$QUORATE_SET_PASSWORD" = false ]; then
     wanted=$present
+elif [ "$has_role" = t ] && [ "$is_unseen" = true ]; then
+    wanted=$present # The source rejects every known password, so only a copy's own can be right.
 elif is_usable "${serving:-$present}"; then
     wanted=${serving:-$present}
 elif [ "$QUORATE_SET_PASSWORD" = restore ]; then

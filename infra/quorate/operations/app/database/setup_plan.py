@@ -78,15 +78,24 @@ class SetupPlanner:
                 # The files may give up an unfinished change of a password that came from ALTER ROLE.
                 variables[SET_PASSWORD] = "restore"
                 is_changed = False
-            run = self.login_run(relay, running, variables, is_changed=is_changed)
+            run = self.login_run(relay, running, variables, earlier=good, is_changed=is_changed)
             services[name] = as_next_run(run.services[name], running.get(name))
             objects = {kind: {**objects[kind], **run.objects[kind]} for kind in objects}
         return replace(specs, services=services, objects=objects)
 
     def login_run(
-        self, relay: Relay, running: Specs, variables: dict[str, str], *, is_changed: bool = False
+        self,
+        relay: Relay,
+        running: Specs,
+        variables: dict[str, str],
+        *,
+        earlier: Specs,
+        is_changed: bool = False,
     ) -> StackSpecs:
-        """Return a run that asks for the working password, and keeps it unless it `is_changed`."""
+        """Return a run that asks for the working password, and keeps it unless it `is_changed`.
+
+        `earlier` has the login of a switch's source, which an unfinished attempt can replace in `running`.
+        """
         clients = relay.active_clients or relay.clients
         host = ""
         source = source_of(relay, running)
@@ -97,10 +106,13 @@ class SetupPlanner:
         usable = [] if is_changed else candidate_lines(relay, candidates)
         serving = relay.predecessor(running) or replace(relay, specs={**relay.specs, **running})
         others = candidate_lines(relay, serving.candidates.difference(usable))
+        needs_declared = relay.needs_declared_password or _undoes_unrecorded_change(relay, serving)
+        if source and replaced_logins(relay, earlier):
+            needs_declared = True
         settings = {
             "QUORATE_SOURCE": host,
             "QUORATE_USABLE": str(len(usable)),
-            "QUORATE_NEEDS_DECLARED": "true" if relay.needs_declared_password else "",
+            "QUORATE_NEEDS_DECLARED": "true" if needs_declared else "",
         }
         return self.run_of(relay, variables | settings, [*usable, *others])
 
@@ -178,6 +190,14 @@ def setup_notes(relay: Relay) -> Iterator[Finding]:
         cause = f"the database of {relay.name} was created without its TZ, and may use UTC"
         remedy = f"To compare them, run `quorate deploy --rerun {relay.setup['Name']}`"
         yield Finding("other", relay.name, cause, remedy)
+
+
+def _undoes_unrecorded_change(relay: Relay, serving: Relay) -> bool:
+    """Return whether 0.5.0, which kept no history, has changed the password along with a client's files."""
+    if SET_PASSWORD in variables_of(serving.setup) or not relay.declares_other_password(serving.specs):
+        return False
+    present = {name for client in serving.clients.values() for name in client.files}
+    return any(client.files - present for client in relay.active_clients.values())
 
 
 def _login_files(relay: Relay) -> str:

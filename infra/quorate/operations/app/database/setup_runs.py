@@ -43,6 +43,15 @@ _MOST_CANDIDATES = 90
 _CHECK_SECONDS = 60.0
 _START_ATTEMPTS = 3
 _LOG_LINES = 20
+ONE_PASSWORD = "Use one password in POSTGRES_PASSWORD and in every service"  # noqa: S105 - a remedy
+
+
+@dataclass(frozen=True)
+class Lockout:
+    """The services that cannot log in, and whether a rerun of the setup would set their password."""
+
+    services: Sequence[str] = ()
+    needs_rerun: bool = False
 
 
 @dataclass
@@ -129,14 +138,14 @@ class SetupRuns:
         accepted = self.accepted(serving, dropped)
         return accepted is not None and not accepted & dropped
 
-    def locked_out(self, relay: Relay, good: Specs) -> list[str]:
+    def locked_out(self, relay: Relay, good: Specs) -> Lockout:
         """Name the proven lockouts, and warn of other rejected logins. `good` is the last good release."""
         if not relay.logins:
-            return []
+            return Lockout()
         earlier = relay.predecessor(good) or relay
         accepted = self.accepted(relay, relay.candidates | earlier.candidates)
         if accepted is None:
-            return []
+            return Lockout()
         if accepted - {relay.password} and relay.password:
             self.say(relay.name, "warning: its password is not POSTGRES_PASSWORD. Give both the same value")
         real = {*accepted, relay.password, earlier.password}
@@ -151,7 +160,10 @@ class SetupRuns:
                 self.say(
                     name, f"warning: {relay.name} rejects a password in its settings. Check if it is used"
                 )
-        return names
+        clients = relay.active_clients
+        is_in_use = any(client.candidates & accepted for client in clients.values())
+        have_declared = all(relay.password in clients[name].logins for name in names)
+        return Lockout(names, needs_rerun=have_declared and not is_in_use)
 
     def report_warnings(self, relay: Relay) -> None:
         """Show what a completed run has found out about the password and the time zone."""
@@ -166,7 +178,7 @@ class SetupRuns:
             ALLOW_CHANGE: "true" if allow_change else "",
             "QUORATE_RECLAIM": "true",
         }
-        return self.planner.login_run(relay, running, variables)
+        return self.planner.login_run(relay, running, variables, earlier=running)
 
     def _run_once(self, specs: StackSpecs) -> ServiceTask | None:
         (spec,) = specs.services.values()

@@ -22,7 +22,7 @@ from quorate.operations.app.database.old_passwords import (
 )
 from quorate.operations.app.database.rebase import retargeted
 from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
-from quorate.operations.app.database.setup_runs import SetupRuns
+from quorate.operations.app.database.setup_runs import Lockout, SetupRuns
 from quorate.operations.app.database.switch import prepare_switch
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
@@ -96,11 +96,12 @@ class Transition:
         self.data.begin(self._running, self.wanted)
         prepare_switch(runs.leader.ask, runs.planner.stack, self._running, self.wanted, runs.say)
 
-    def lockouts(self) -> Iterator[tuple[str, Relay]]:
-        """Yield each service whose password the server rejects. Only a changed login is tested."""
+    def lockouts(self) -> Iterator[tuple[Relay, Lockout]]:
+        """Yield each relay whose server rejects a service. Only a changed login is tested."""
         for relay in filter(self._has_untested_login, self._relays):
-            for name in self.runs.locked_out(relay, self.good):
-                yield name, relay
+            lockout = self.runs.locked_out(relay, self.good)
+            if lockout.services:
+                yield relay, lockout
 
     def finish(self) -> None:
         self.data.finish(self._running, self.wanted)

@@ -4,6 +4,7 @@ import pytest
 
 from quorate.operations.app.database.client import client_of
 from quorate.operations.app.database.clients import variables_of
+from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.deploy.stack_specs import with_container
 
 from .....memory_swarm.cluster import service
@@ -70,11 +71,57 @@ def test_a_template_blocks_neither_a_new_password_nor_a_rollback(shop, rds):
 
 @pytest.mark.part("databases")
 def test_a_leftover_url_does_not_replace_the_declared_password(shop, rds):
-    result = shop.release(db() | {"worker": client(DATABASE_URL=url("dev"))})
+    """The image may have the password, or the service may never connect."""
+    for leftover in ("dev", "xxx"):
+        result = shop.given(db() | {"worker": client(DATABASE_URL=url(leftover))})
 
-    assert_refused(result, "rejects the password")
+        assert "rejects a password in its settings" in result.output
+        assert accepts(rds, OLD)
+
+
+@pytest.mark.part("databases")
+def test_no_rerun_is_advised_if_it_would_keep_the_password_of_another_service(shop, rds):
+    shop.given(app())
+    alter_role(rds)
+    shop.given(app(address=url(NEW)))
+
+    result = shop.release(app(address=url(NEW)) | {"worker": client(DATABASE_URL=url())}, "--no-rollback")
+
+    for failure in (result, shop.run("restart", "worker")):
+        assert_refused(failure, "Use one password")
+        assert "--rerun" not in failure.output
+    shop.given(app(password=NEW) | {"worker": client(DATABASE_URL=url(NEW))})
+    assert not rds.locked_out()
+
+
+@pytest.mark.part("databases")
+@pytest.mark.parametrize(("declared", "expected"), [(OLD, NEW), (THIRD, THIRD)])
+def test_a_switch_to_a_copy_keeps_an_unseen_password_unless_it_is_changed(shop, rds, declared, expected):
+    shop.given(db() | {"web": client()})
+    alter_role(rds)
+    rds.back_up("main", "copy")
+    rds.create("copy")
+
+    shop.given(db(database="copy", password=declared) | {"web": client()}, CONSENT)
+
+    assert accepts(rds, expected)
+
+
+@pytest.mark.part("databases")
+def test_a_rollback_undoes_a_password_change_that_left_no_history(shop, rds, monkeypatch):
+    def run_as_0_5_0(planner, relay, *_, **__):
+        return planner.run_of(relay, {}, [])
+
+    with monkeypatch.context() as patch:
+        patch.setattr(SetupPlanner, "login_run", run_as_0_5_0)
+        for password in (OLD, NEW):
+            secrets = write_secrets(shop, url=url(password))
+            shop.given(db(password=password) | {"web": client("url")}, secrets=secrets)
+    rds.psql(url(user="rdsadmin", name="quorate_setup"), "DROP TABLE passwords").check_returncode()
+
+    shop.succeed("rollback", "--allow=database-password")
+
     assert accepts(rds, OLD)
-    assert "--rerun" not in result.stderr
 
 
 def test_a_switch_copies_the_password_that_the_source_accepts(shop, rds):
