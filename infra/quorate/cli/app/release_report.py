@@ -156,7 +156,8 @@ class _Report:
         outcome = self.state.outcome
         deployment = self.state.deployment
         for name in self.state.migrated:
-            yield f"Migration {self.application.short_name(name)} has run, and its changes stay applied"
+            if name not in self.state.restored_setups:
+                yield f"Migration {self.application.short_name(name)} has run, and its changes stay applied"
         migrations = deployment.preview.migrations if deployment.preview else {}
         if any(p.state == "failed" and p.service in migrations for p in deployment.services):
             yield "Any changes that the failed migration has committed stay applied"

@@ -57,6 +57,8 @@ class ReleaseState:
     masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)
     has_switched: bool = False
     """Whether a failed release has left the stack on its new database."""
+    restored_setups: set[str] = field(default_factory=set)
+    """The setup services that have restored a login after a failed release."""
     rerun_to_repair: str = ""
     """The setup service that can give a database the password which it has rejected."""
 

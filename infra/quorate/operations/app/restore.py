@@ -76,7 +76,7 @@ def _restore(
     )
     state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
     if plan.services or plan.ending is Ending.UNCHANGED:
-        session.setups.restore_logins(serving, present, password_changes(risks))
+        state.restored_setups = session.setups.restore_logins(serving, present, password_changes(risks))
     if plan.services:
         is_whole = plan.ending is Ending.RESTORED
         _write(session, serving, verdict, plan.services, content=content, is_whole=is_whole)

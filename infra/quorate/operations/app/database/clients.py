@@ -35,12 +35,17 @@ class Client:
 
     @property
     def is_active(self) -> bool:
+        return not self.runs_once and not is_stopped(self.spec)
+
+    @property
+    def runs_once(self) -> bool:
         """A rollback leaves a service alone that runs once, so its spec can be that of any release."""
         service = SwarmService(id="", version=0, spec=self.spec)
         if schedule_of(service) or LABEL_PORT in service.labels:
-            return not is_stopped(self.spec)
-        runs_once = is_migration(service) or service.is_job or service.restart_condition == "none"
-        return not (runs_once or is_done(service) or is_stopped(self.spec))
+            return False
+        return (
+            is_migration(service) or service.is_job or service.restart_condition == "none" or is_done(service)
+        )
 
     @property
     def files(self) -> set[str]:

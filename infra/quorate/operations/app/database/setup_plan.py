@@ -102,6 +102,8 @@ class SetupPlanner:
         if source and not is_held(source):
             clients = relay.clients  # A move stops them.
             host = variables_of(source).get("DATABASE_HOST", str(source["Name"]))
+        if variables[SET_PASSWORD] == "restore":
+            clients = {name: client for name, client in clients.items() if not client.runs_once}
         candidates = {password for client in clients.values() for password in client.candidates}
         usable = [] if is_changed else candidate_lines(relay, candidates)
         serving = relay.predecessor(running) or replace(relay, specs={**relay.specs, **running})

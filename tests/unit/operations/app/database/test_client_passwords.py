@@ -164,8 +164,9 @@ def test_a_manual_password_must_change_with_the_declared_one_and_is_restored(sho
     shop.given(app(address=url(NEW)))
 
     assert_refused(shop.release(app(password=THIRD, address=url(NEW))), "would keep the old password")
-    assert shop.release(app(password=THIRD, sql="a mistake")).code == 1
+    result = shop.release(app(password=THIRD, sql="a mistake"))
 
+    assert result.code == 1 and "db-setup has run" not in result.stderr
     assert not rds.locked_out()
 
 
