@@ -343,7 +343,7 @@ class ReleaseCommand(ReleaseSession):
         findings += for_user(
             self.application, (new for new in transition.findings(may_ask=may_ask) if new.cause not in known)
         )
-        self.approve(prepared.preview, findings)
+        self.approve(transition.preview, findings)
         return request, transition
 
     def _check_draft(

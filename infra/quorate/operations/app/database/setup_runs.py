@@ -72,10 +72,8 @@ class SetupRuns:
         Return the setups that ran.
         """
         ran = set()
-        for relay in relays(target.specs):
+        for relay in logins_to_restore(target, state, changed):
             name = relay.setup["Name"]
-            if name in state.specs and has_login(relay, state) and relay.name not in changed:
-                continue
             self.run(name, self._restoring(relay, state.specs, allow_change=allow_change))
             self.report_warnings(relay)
             for other in relay.setups_in(state.specs).keys() - target.specs.keys():
@@ -221,6 +219,14 @@ class SetupRuns:
             self.say(self.planner.stack, f"warning: cannot read the setup's log: {error}")
             return []
         return [self.mask(line.text) for line in log.lines]
+
+
+def logins_to_restore(target: Revision, state: StackState, changed: Collection[str]) -> list[Relay]:
+    return [
+        relay
+        for relay in relays(target.specs)
+        if relay.setup["Name"] not in state.specs or not has_login(relay, state) or relay.name in changed
+    ]
 
 
 def _start(engine: StackEngine, spec: Raw, login: str) -> None:

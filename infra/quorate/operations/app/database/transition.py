@@ -22,10 +22,11 @@ from quorate.operations.app.database.old_passwords import (
 )
 from quorate.operations.app.database.rebase import retargeted
 from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
-from quorate.operations.app.database.setup_runs import Lockout, SetupRuns
+from quorate.operations.app.database.setup_runs import Lockout, SetupRuns, logins_to_restore
 from quorate.operations.app.database.switch import prepare_switch
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.revisions import Revision
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
@@ -57,6 +58,19 @@ class Transition:
         if self.revision:
             kept |= {relay.setup["Name"]: relay.setup for relay in self._relays}
         return {**kept, **self.prepared.specs.services}
+
+    @property
+    def preview(self) -> DeployPreview:
+        """The preview to show, which includes the setups that `switch` runs for a revision."""
+        preview = self.prepared.preview
+        if self.revision is None:
+            return preview
+        migrations = dict(preview.migrations)
+        reasons = dict(preview.migration_reasons)
+        for relay in logins_to_restore(self.revision, self.before, self.earlier_passwords):
+            migrations[relay.setup["Name"]] = "run"
+            reasons[relay.setup["Name"]] = "it restores the login"
+        return replace(preview, migrations=migrations, migration_reasons=reasons)
 
     @property
     def rollout(self) -> Prepared:

@@ -21,8 +21,9 @@ def test_a_rollback_restores_the_login_with_consent_also_after_a_rotation(shop, 
     rds.rotate()
 
     assert_refused(shop.run("rollback"), "database-password")
-    shop.succeed("rollback", "--allow=database-password")
+    result = shop.succeed("rollback", "--allow=database-password")
 
+    assert "shop_db-setup will run" in result.output
     assert not rds.locked_out()
     for command in (["deploy"], ["rollback", "--allow=database-password"]):
         shop.succeed(*command)
