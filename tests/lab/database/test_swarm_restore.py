@@ -54,3 +54,7 @@ def test_a_backup_from_before_a_switch_writes_nothing_to_the_old_database(shop):
     shop.upload("after the restore")
     assert query(shop, "db2", "SELECT count(*) FROM files") == "2"
     assert query(shop, "db", rows) == left
+
+    shop.quorate("rollback", "1", "--allow=database-change")
+    shop.upload("after the return")
+    assert query(shop, "db", "SELECT count(*) FROM files") == "1"

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from quorate.operations.app.database.identity import identities
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import creators
 from quorate.operations.app.rollback import without_one_shots
@@ -14,6 +15,7 @@ from quorate.operations.app.serving import StackHistory
 from quorate.operations.app.task_defaults import WATCH_SECONDS, TaskDefaults, may_run_once
 from quorate.operations.app.update_order import needed_services
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.follow.convergence import is_ready
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.release_rules import ReleaseRules
@@ -80,11 +82,23 @@ def from_revision(target: Revision, state: StackState, history: StackHistory) ->
     target, untouched = without_one_shots(target, state)
     rules = ReleaseRules(
         untouched=untouched,
+        started_first=_arriving_databases(target, state),
         watch_seconds={} if target.converged else dict.fromkeys(target.specs, WATCH_SECONDS),
         removed_last=needed_services(state.specs),
         verified=history.verified(state),
     )
     return Candidate(target, rules, routes_of(target.specs))
+
+
+def _arriving_databases(target: Revision, state: StackState) -> set[str]:
+    """Name the databases that a switch has yet to start. Their clients would exit without them."""
+    present = identities(state.specs)
+    for service in state.services:
+        # An unready container may be in a lost zone, and must not delay the other services.
+        is_starting_relay = bool(present.get(service.name)) and not is_ready(state, service)
+        if service.replicas == 0 or is_starting_relay:
+            present.pop(service.name, None)
+    return {name for name, identity in identities(target.specs).items() if present.get(name) != identity}
 
 
 def _has_kept_running(service: SwarmService, state: StackState) -> bool:

@@ -23,6 +23,8 @@ class ReleaseRules:
     """Decides which databases' setup services run, and adds their configs and secrets."""
     untouched: Set[str] = frozenset()
     """The services that a rollback neither writes nor removes."""
+    started_first: Set[str] = frozenset()
+    """The services that the others wait for in a rollback, which has no `depends_on`."""
     removed_last: Set[str] = frozenset()
     """The services that, if the release drops them, stay until it is verified."""
     verified: Set[str] = frozenset()

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from quorate.contract.labels import LABEL_PORT
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import ServiceProgress
-from quorate.operations.deploy.read.dependencies import Condition, Dependencies, migrations_of
+from quorate.operations.deploy.read.dependencies import Condition, Dependencies, Dependency, migrations_of
 from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.stack_specs import container_of, published
 from quorate.swarm.state.pins import starts_first
@@ -38,6 +38,7 @@ class RolloutOrder:
         self._removed_last: set[str] = set()
         self._successors: set[str] = set()
         if rules:
+            self._dependencies = dependencies or _waiting_for(rules.started_first, prepared)
             self._removed_last = set(rules.removed_last) - set(prepared.order)
             self._successors = set(prepared.order) - self._before.keys() - self._migrations
 
@@ -158,6 +159,16 @@ def taken_over(dropped: Raw, specs: Iterable[Raw], before: Mapping[str, Raw]) ->
             acquired &= published(spec.get("EndpointSpec")).keys()
         needed |= acquired
     return sorted(needed & held(dropped))
+
+
+def _waiting_for(first: Collection[str], prepared: Prepared) -> Dependencies:
+    """Make the other services wait, except for one that needs their ports. A failure ends the wait."""
+    awaited = {
+        name: Dependency(Condition.HEALTHY, required=False)
+        for name in prepared.order
+        if name in first and not prepared.port_holders.get(name)
+    }
+    return {name: awaited for name in prepared.order if name not in awaited}
 
 
 def _has_started(name: str, stack: StackState) -> bool:

@@ -93,6 +93,31 @@ def test_a_switch_never_serves_both_databases_and_is_not_undone_unasked(shop):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("database", ["main", ""])
+def test_a_rollback_starts_the_other_database_before_it_restarts_the_clients(shop, database):
+    first = services(database)
+    first["db"]["healthcheck"] = {"test": "true", "interval": "5s"}
+    shop.given(first)
+    shop.given(services("copy"), CONSENT)
+    expected = {MAIN.host if database else None}
+
+    def web_tasks():
+        return {task.id for task in shop.swarm.tasks if task.name == "shop_web"}
+
+    def observe(*_):
+        if web_tasks() - old_tasks:
+            seen.append(hosts(shop))
+
+    old_tasks = web_tasks()
+    seen = []
+    shop.after_call.append(observe)
+
+    shop.succeed("rollback", "1", CONSENT)
+
+    assert seen[0] == expected
+
+
+@pytest.mark.slow
 def test_a_failed_setup_or_an_allowed_rollback_brings_the_container_back(shop):
     shop.given(services(""))
     assert_refused(shop.release(services()))
