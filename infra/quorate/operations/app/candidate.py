@@ -15,7 +15,6 @@ from quorate.operations.app.serving import StackHistory
 from quorate.operations.app.task_defaults import WATCH_SECONDS, TaskDefaults, may_run_once
 from quorate.operations.app.update_order import needed_services
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.follow.convergence import is_ready
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.release_rules import ReleaseRules
@@ -94,8 +93,9 @@ def _arriving_databases(target: Revision, state: StackState) -> set[str]:
     """Name the databases that a switch has yet to start. Their clients would exit without them."""
     present = identities(state.specs)
     for service in state.services:
+        is_serving = any(task.stays and task.state == "running" for task in state.tasks_of(service))
         # An unready container may be in a lost zone, and must not delay the other services.
-        is_starting_relay = bool(present.get(service.name)) and not is_ready(state, service)
+        is_starting_relay = bool(present.get(service.name)) and not is_serving
         if service.replicas == 0 or is_starting_relay:
             present.pop(service.name, None)
     return {name for name, identity in identities(target.specs).items() if present.get(name) != identity}

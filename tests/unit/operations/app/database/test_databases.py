@@ -118,6 +118,49 @@ def test_a_rollback_starts_the_other_database_before_it_restarts_the_clients(sho
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("database", ["main", ""])
+def test_a_stuck_task_of_an_unchanged_database_does_not_hold_up_a_rollback(shop, database):
+    shop.given(services(database))
+    shop.given(services(database, service("2")))
+    stuck = next(task for task in shop.swarm.tasks if task.name == "shop_db")
+    stuck.state = "ready"
+    stuck.start_at = shop.swarm.now + 3600
+
+    result = shop.run("rollback", "--timeout=1m")
+
+    assert shop.environment("shop_web")["VERSION"] == "1", result.output
+
+
+@pytest.mark.slow
+def test_a_repeated_rollback_waits_for_the_relays_that_are_still_starting(shop):
+    def tasks(name):
+        return [task for task in shop.swarm.history[earlier:] if task.name == name]
+
+    shop.given(services())
+    shop.given(services("copy", service("2")), CONSENT)
+    earlier = len(shop.swarm.history)
+    shop.swarm.pull_seconds = 20
+    interrupt(shop, lambda _: tasks("shop_db"))
+    assert shop.run("rollback", "1", CONSENT).code == 130
+
+    shop.succeed("rollback", "1", CONSENT)
+
+    assert tasks("shop_web")[0].created > tasks("shop_db")[0].started
+
+
+@pytest.mark.slow
+def test_a_rollback_restores_the_clients_of_a_database_that_fails_to_start(shop):
+    shop.given(services(""))
+    shop.given(services("main", service("2")), CONSENT)
+    shop.on_sleep.append(lambda: shop.swarm.registry.missing.add("postgres:17"))
+
+    result = shop.run("rollback", "1", CONSENT)
+
+    assert_refused(result, "No such image")
+    assert shop.environment("shop_web")["VERSION"] == "1"
+
+
+@pytest.mark.slow
 def test_a_failed_setup_or_an_allowed_rollback_brings_the_container_back(shop):
     shop.given(services(""))
     assert_refused(shop.release(services()))
