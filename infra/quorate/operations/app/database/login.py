@@ -111,11 +111,16 @@ class Relay:
         return bool((earlier.logins & self.logins) - {self.password})
 
     def setups_in(self, running: Specs) -> dict[str, Raw]:
-        """Return the setup services with this one's name or database, of which a rename can leave two."""
+        """Return the setup services with this one's name or instance, of which a rename can leave two.
+
+        All databases of an instance share its logins.
+        """
+        instance, _, _ = self.identity.rpartition("/")
         return {
             name: spec
             for name, spec in running.items()
-            if setup_identity(spec) and (name == self.setup["Name"] or setup_identity(spec) == self.identity)
+            if setup_identity(spec)
+            and (name == self.setup["Name"] or setup_identity(spec).startswith(f"{instance}/"))
         }
 
     def declares_other_password(self, running: Specs) -> bool:

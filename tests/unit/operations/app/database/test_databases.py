@@ -316,3 +316,16 @@ def test_deleting_only_the_database_line_moves_to_a_container_with_consent(shop)
     shop.given(edited, CONSENT)
 
     assert hosts(shop) == {None}
+
+
+@pytest.mark.slow
+def test_a_rollback_undoes_a_password_that_was_set_for_another_database_of_the_instance(shop):
+    shop.given(services())
+    renamed = services(POSTGRES_DB="other", POSTGRES_PASSWORD="another-long-password")["db"]
+    broken = service("2", "exit 1", depends_on=["store"])
+    assert shop.release({"store": renamed, "web": broken}, CONSENT).code == 1
+
+    assert_refused(shop.run("rollback", "1", CONSENT), "database-password")
+    result = shop.succeed("rollback", "1", CONSENT, "--allow=database-password")
+
+    assert "preparing the database and its login" in result.output
