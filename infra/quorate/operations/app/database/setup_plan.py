@@ -73,6 +73,8 @@ class SetupPlanner:
                 services[name] = running[name]
                 continue
             variables = {SET_PASSWORD: str(sets_password).lower(), LOGIN_FILES: _login_files(relay)}
+            if _has_lost_claim(relay, running):
+                variables["QUORATE_RECLAIM"] = "true"
             is_changed = bool(replaced_logins(relay, running))
             if sets_password and not is_requested and relay.repeats_logins(good):
                 # The files may give up an unfinished change of a password that came from ALTER ROLE.
@@ -192,6 +194,12 @@ def setup_notes(relay: Relay) -> Iterator[Finding]:
         cause = f"the database of {relay.name} was created without its TZ, and may use UTC"
         remedy = f"To compare them, run `quorate deploy --rerun {relay.setup['Name']}`"
         yield Finding("other", relay.name, cause, remedy)
+
+
+def _has_lost_claim(relay: Relay, running: Specs) -> bool:
+    """Return whether an unfinished release has prepared another database, which the stack does not use."""
+    prepared = set(map(setup_identity, relay.setups_in(running).values()))
+    return relay.identity in identities(running).values() and bool(prepared - {relay.identity})
 
 
 def _undoes_unrecorded_change(relay: Relay, serving: Relay) -> bool:

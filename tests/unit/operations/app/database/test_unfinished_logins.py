@@ -90,3 +90,15 @@ def test_giving_up_a_killed_password_change_restores_a_manual_password(shop, rds
     shop.given(app(address=url(NEW)))
 
     assert not rds.locked_out()
+
+
+@pytest.mark.part("databases")
+@pytest.mark.parametrize("name", ["db", "store"])
+def test_the_original_files_deploy_after_a_killed_change_of_the_database_name(shop, rds, name):
+    shop.given(app())
+    files = {name: app(POSTGRES_DB="other")["db"]}
+    kill_release(shop, files, lambda: len(rds.setups) == 2, CONSENT)
+
+    shop.given(app())
+
+    assert not rds.locked_out()
