@@ -8,6 +8,7 @@ from functools import cached_property, partial
 
 from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.errors import Failed
 from quorate.operations.app.removed_stack import forget_databases, may_exist, removed_data, revised_files
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
@@ -19,9 +20,11 @@ from quorate.operations.deploy.read.cluster import read_volume_facts
 from quorate.swarm.data import consent
 from quorate.swarm.data.record import (
     CONTAINER,
+    Copy,
     Data,
     DataRecord,
     Storage,
+    Switch,
     data_of,
     database,
     efs_addresses,
@@ -118,6 +121,25 @@ class StackData:
         """Store what `read` returns. This settles no disagreement."""
         if data_of(running):
             self._write(self.read(running))
+
+    def require_no_switch(self, running: Specs, env: str = "") -> None:
+        """Raise Failed if an interrupted `quorate data` may have replaced only part of the data."""
+        switch = self._load(running).switch if data_of(running) else None
+        if switch and not switch.is_renamed:
+            option = f" --env {env}" if env else ""
+            raise Failed(
+                f"the switch of {self._stack} to copy {switch.incoming} is unfinished, so its data may be "
+                f"inconsistent. Finish it with `quorate data restore {switch.incoming}{option}`"
+            )
+
+    def record_copies(self, running: Specs, copies: Iterable[Copy], switch: Switch | None = None) -> None:
+        """Store the list of copies and the unfinished switch. Raises Failed if the role may not."""
+        self._write(replace(self.read(running), copies=tuple(copies), switch=switch))
+        if not self._may_write and not self._version:
+            raise Failed(
+                f"cannot record the copies of {self._stack}. Run `quorate up` to update the role's "
+                "permissions, and repeat the command"
+            )
 
     @cached_property
     def _store(self) -> RecordStore:

@@ -87,7 +87,7 @@ def released(record: DataRecord, before: Sequence[Data], after: Sequence[Data]) 
     for entry in _updated(observed(record, before), before, after):
         is_removed = entry.state is State.IN_USE and entry.key not in used
         data.append(replace(entry, state=State.UNUSED) if is_removed else entry)
-    return DataRecord(tuple(data))
+    return replace(record, data=tuple(data), pending=())
 
 
 def _updated(record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]) -> tuple[Data, ...]:

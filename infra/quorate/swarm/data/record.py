@@ -110,12 +110,40 @@ class Data:
 
 
 @dataclass(frozen=True)
+class Copy:
+    """Data that is kept beside the live data. `time` is a Unix time, and `cause` says what the copy is."""
+
+    name: str
+    time: float
+    cause: str
+    stores: tuple[Data, ...]
+    is_whole: bool = True
+    """False while it is being loaded or deleted."""
+
+
+@dataclass(frozen=True)
+class Switch:
+    """An unfinished exchange of the live data, which becomes `kept`, for the copy named `incoming`."""
+
+    incoming: str
+    kept: Copy
+    request: str
+    """A digest of the command's source, by which a repeat is recognized."""
+    starts: bool
+    """Whether the application is to be started afterwards."""
+    is_renamed: bool = False
+    """True once the data is consistent again, and only the start remains."""
+
+
+@dataclass(frozen=True)
 class DataRecord(Record):
     """Everything that a stack has stored data in. It has no password, and no hash of one."""
 
     data: tuple[Data, ...]
     pending: tuple[Data, ...] = ()
     """The data that an unfinished command has consent to switch to."""
+    copies: tuple[Copy, ...] = ()
+    switch: Switch | None = None
 
     @property
     def in_use(self) -> tuple[Data, ...]:

@@ -17,6 +17,8 @@ from quorate.swarm.state.services import ServiceTask, SwarmService
 ONE_OFF_PREFIX = "one-off:"
 """Precedes the original service in the place of a job's name. No service name has a colon."""
 LABEL_ATTACHED = "quorate-attached"
+LABEL_TRANSFER = "quorate-transfer"
+"""Marks the tasks of `quorate data`, which keep running while it stops the application."""
 START_SECONDS = 600.0
 _ATTACH_SECONDS = 120.0
 _ERROR_SECONDS = 30.0  # for the client to read why the task did not start

@@ -1,0 +1,1 @@
+"""`quorate data` and its subcommands."""

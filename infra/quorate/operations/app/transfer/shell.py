@@ -1,0 +1,113 @@
+"""Run commands in a task, and pipe one task's command into another's.
+
+If a callback raises, or this process dies, the command in the task sees only the end of its input, and may
+run until the task is removed. So commit its work with a separate command.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing
+from dataclasses import dataclass
+
+from quorate.errors import Failed
+from quorate.operations.app.routes.readiness import PROBE_TARGET
+from quorate.operations.app.transfer.processes import Processes, Result
+from quorate.swarm.retry import Deadline
+
+__all__ = ["BUSYBOX", "Result", "Shell", "pipe"]
+
+BUSYBOX = PROBE_TARGET
+"""Every one-off task has its node's BusyBox at this path."""
+_PORTS = range(20_000, 32_000)
+_CONNECT_SECONDS = 30
+_EXIT_SECONDS = 5.0
+# `nc -e` gives its program the socket as both input and output. Descriptor 3 keeps the original output.
+_RECEIVE = """
+port=$1; shift
+exec "$0" nc -l -p "$port" -e "$0" sh -c 'exec "$@" >&3 3>&-' sh "$@" 3>&1
+"""
+_SEND = 'exec "$@" </dev/null'
+_AWAIT_RECEIVER = f"""
+for _ in $("$0" seq {_CONNECT_SECONDS * 10}); do
+    "$0" netstat -ltn 2>/dev/null | "$0" grep -q ":$1 " && exit
+    "$0" usleep 100000
+done
+exit 1
+"""
+
+
+@dataclass(frozen=True)
+class Shell:
+    """Runs commands in one task, without its entrypoint."""
+
+    command: Callable[[Sequence[str]], Sequence[str]]
+    """Returns the local command line that runs a command in the task."""
+    address: Callable[[], str]
+    """Returns the address at which the other tasks of a copy reach this one."""
+    require_connection: Callable[[], None] = lambda: None
+    keep_lock: Callable[[], None] = lambda: None
+
+    def run(
+        self,
+        argv: Sequence[str],
+        *,
+        stdin: Iterable[bytes] = (),
+        stdout: Callable[[bytes], object] | None = None,
+        on_error_line: Callable[[str], None] | None = None,
+        meanwhile: Callable[[], None] | None = None,
+    ) -> Result:
+        """Run a command to its end. Raises Unknown if the connection is lost.
+
+        `meanwhile` is called about once a second. It may run other commands, and raise to stop waiting.
+        """
+        self.keep_lock()
+        with closing(Processes(self.keep_lock, meanwhile)) as processes:
+            result = processes.wait(processes.start(self.command(argv), stdin, stdout, on_error_line))
+        if result.status:
+            self.require_connection()
+        return result
+
+
+def pipe(
+    source: Shell,
+    source_argv: Sequence[str],
+    target: Shell,
+    target_argv: Sequence[str],
+    *,
+    on_error_line: Callable[[str], None] | None = None,
+    meanwhile: Callable[[], None] | None = None,
+) -> tuple[Result, Result]:
+    """Send one command's output to another's input, inside the cluster, and return both results.
+
+    The data is whole only if both have succeeded. `on_error_line` gets the target's lines. BusyBox starts
+    both commands, and prefers its own applets to programs of the same name.
+    """
+    port = str(secrets.choice(_PORTS))
+    receive = [BUSYBOX, "sh", "-c", _RECEIVE, BUSYBOX, port, *target_argv]
+    send = [BUSYBOX, "nc", target.address(), port, "-e", BUSYBOX, "sh", "-c", _SEND, "sh", *source_argv]
+    with closing(Processes(target.keep_lock, source.require_connection, meanwhile)) as processes:
+        receiver = processes.start(target.command(receive), on_error_line=on_error_line)
+        probe = processes.start(target.command([BUSYBOX, "sh", "-c", _AWAIT_RECEIVER, BUSYBOX, port]))
+        if processes.wait(probe).status:
+            receiver.kill()
+            target.require_connection()
+            raise Failed(f"the task that receives the copy does not listen: {receiver.result().reason}")
+        sender = processes.start(source.command(send))
+        while sender.is_running and receiver.is_running:
+            processes.poll()
+        ended, other = (receiver, sender) if sender.is_running else (sender, receiver)
+        if ended.result().status:
+            # The other side never learns of a failure to connect, or of a lost node.
+            deadline = Deadline(_EXIT_SECONDS)
+            while other.is_running and not deadline.passed:
+                processes.poll()
+            if other.is_running:
+                other.kill()
+        sent = processes.wait(sender)
+        received = processes.wait(receiver)
+    if sent.status or received.status:
+        source.require_connection()
+        target.require_connection()
+    return sent, received
