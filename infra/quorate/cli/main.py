@@ -30,6 +30,8 @@ COMMANDS = Group(
             Subcommand("run", "quorate.cli.app.run", "Run a command in a one-off task, or start a job"),
             Subcommand("restart", "quorate.cli.app.restart", "Replace the tasks of services"),
             Subcommand("scale", "quorate.cli.app.scale", "Set the replica counts of services"),
+            Subcommand("stop", "quorate.cli.app.stop", "Stop everything but the databases"),
+            Subcommand("start", "quorate.cli.app.start", "Start a stopped application"),
             Subcommand("remove", "quorate.cli.app.remove", "Remove the application and keep its data"),
         ],
         "operate a cluster": [

@@ -56,15 +56,16 @@ def run(argv: Sequence[str]) -> int:
             asdict(row) | asdict(usage[row.name]) | {"service": application.short_name(row.name)}
             for row in rows
         ]
-        print(
-            json.dumps(
-                {"schema": 1, "cluster": table.cluster, "stack": application.stack, "services": listed}
-            )
-        )
+        document = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
+        print(json.dumps({**document, "stopped": overview.is_stopped, "services": listed}))
     else:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
             print(for_application(application, line))
+        if overview.is_stopped:
+            print(
+                f"\n{application.stack} is stopped. To start it, run `{common.suggest(arguments, 'start')}`"
+            )
     return EXIT_SUCCESS
 
 

@@ -106,7 +106,10 @@ class _Report:
         if lab_helper() and any(found.code in ("image-missing", "image-unchecked") for found in findings):
             self._print([f"note: {LAB_IS_OFFLINE}"])
         if preview and not any(map(self.policy.refuses, findings)):
-            self._print(schedule_lines(preview))
+            if self.state.is_stopped:
+                self._print(["note: the application is stopped, so only databases and migrations will run"])
+            else:
+                self._print(schedule_lines(preview))
             if self.steps and not self.arguments.check and not self._is_approved:
                 self.steps.done()
                 self.steps.begin("update and verify")
@@ -144,6 +147,9 @@ class _Report:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
             self._print(f"warning: {url.message}" if url.is_warning else url.message for url in state.urls)
+            if state.is_stopped:
+                start = common.suggest(self.arguments, "start")
+                self._print([f"The application is stopped, so the release is not verified. Run `{start}`"])
         elif error is None and state.target:
             self._print([f"{self.application.stack}: this would restore revision {state.target}"])
         if self.arguments.json:
@@ -166,7 +172,8 @@ class _Report:
         elif outcome.ending is Ending.UNCHANGED:
             yield f"The services are still at revision {outcome.serving}"
         elif outcome.ending is Ending.RESTORED:
-            yield f"The previous release, revision {outcome.serving}, is running"
+            result = "is restored, and stays stopped" if self.state.is_stopped else "is running"
+            yield f"The previous release, revision {outcome.serving}, {result}"
         elif outcome.ending is Ending.NOT_RESTORED:
             yield f"Not rolled back: {outcome.reason}"
         if self.state.has_switched:
@@ -199,6 +206,7 @@ class _Report:
             "urls": [url.to_json() for url in state.urls],
             "restored_revision": state.outcome.serving if state.outcome.ending is Ending.RESTORED else None,
             "applied_migrations": state.migrated,
+            "stopped": state.is_stopped,
         }
 
     def _print(self, lines: Iterable[str], style: int | None = None) -> None:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 _COMMAND = re.compile(
     r"`quorate (?:cluster (?=services|logs|exec|run))?"
-    r"(services|ps|logs|exec|run|scale|restart|deploy|rollback|history|variables \w+)\b"
+    r"(services|ps|logs|exec|run|scale|restart|stop|start|deploy|rollback|history|variables \w+)\b"
     r"(?![^`]*--(?:env|help))([^`]*)`"
 )
 _SELECTION = re.compile(r" --(?:cluster|region) \S+")

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import creators
@@ -21,6 +22,7 @@ from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.write.single_runs import finished_services
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided
+from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState
 
@@ -51,7 +53,8 @@ def from_files(
     released = history.last_good.specs if history.last_good else {}
     existing = {}
     for service in state.services:
-        if is_done(service):
+        has_yet_to_run = is_paused(service.spec) and is_undecided(service)
+        if is_done(service) or has_yet_to_run:
             continue
         if service.name in released or not is_undecided(service) or _has_kept_running(service, state):
             existing[service.name] = service
@@ -74,7 +77,7 @@ def from_files(
         repeating=repeating,
         image_independent=creators(draft),
     )
-    return Candidate(files, rules, draft_routes(draft))
+    return Candidate(files, _keeping_stopped(rules, state), draft_routes(draft))
 
 
 def from_revision(target: Revision, state: StackState, history: StackHistory) -> Candidate:
@@ -86,7 +89,19 @@ def from_revision(target: Revision, state: StackState, history: StackHistory) ->
         removed_last=needed_services(state.specs),
         verified=history.verified(state),
     )
-    return Candidate(target, rules, routes_of(target.specs))
+    return Candidate(target, _keeping_stopped(rules, state), routes_of(target.specs))
+
+
+def _keeping_stopped(rules: ReleaseRules, state: StackState) -> ReleaseRules:
+    paused = {service.name for service in state.services if is_paused(service.spec)}
+    if not paused:
+        return rules
+    return replace(
+        rules,
+        stays_stopped=lambda spec: not is_database(spec),
+        # Only these services record the stop, so they must outlast the creation of their successors.
+        removed_last={*rules.removed_last, *paused},
+    )
 
 
 def _arriving_databases(target: Revision, state: StackState) -> set[str]:

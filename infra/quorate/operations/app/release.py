@@ -55,6 +55,7 @@ from quorate.operations.deploy.revisions import Revision
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.deployments import Stage
+from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
@@ -220,7 +221,9 @@ class ReleaseCommand(ReleaseSession):
     def _observe_routes(
         self, client: InsideClient, candidate: Candidate, before: StackState, history: StackHistory
     ) -> RouteVerdict:
-        verdict = RouteVerdict(client, self.stack, self.policy, self.output.event)
+        verdict = RouteVerdict(
+            client, self.stack, self.policy, self.output.event, is_stopped=any_paused(before.services)
+        )
         succeeded_earlier = history.log[-1].strict if history.log else ()
         verdict.observe(before.specs, candidate.routes, succeeded_earlier)
         return verdict
@@ -330,6 +333,7 @@ class ReleaseCommand(ReleaseSession):
         may_ask: bool = False,
     ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
+        self.state.is_stopped = any_paused(before.services)
         request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
         prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]
@@ -362,7 +366,7 @@ class ReleaseCommand(ReleaseSession):
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
-        if not self.state.urls and responds():
+        if not self.state.is_stopped and not self.state.urls and responds():
             self.state.urls = verify_routes(self.leader, self.stack, self.output.event, self.table)
 
     def _approve_images(self, findings: Sequence[Finding]) -> None:

@@ -61,6 +61,8 @@ class ReleaseState:
     """The setup services that have restored a login after a failed release."""
     rerun_to_repair: str = ""
     """The setup service that can give a database the password which it has rejected."""
+    is_stopped: bool = False
+    """Whether the application stays stopped, so that only its databases and migrations run."""
 
     def mask(self, text: str) -> str:
         """Hide the values of every release that the command has read, in any text that comes from a task."""

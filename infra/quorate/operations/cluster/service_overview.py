@@ -11,6 +11,7 @@ from quorate.errors import UsageError
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_withdrawn
+from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.replica_count import configured_count
 from quorate.swarm.state.service_state import Phase, ServiceState, is_periodic, service_state
 from quorate.swarm.state.services import (
@@ -39,7 +40,7 @@ class ServicePort:
 
 @dataclass(frozen=True)
 class ServiceRow:
-    """A service. `state` is a `Phase`, and `update` is Swarm's state of its last update.
+    """A service. `state` is a `Phase` or `stopped`, and `update` is Swarm's state of its last update.
 
     `last_run` and `next_run` are Unix times, for a service whose tasks run to completion.
     `image` is the one that is serving. `pending_image` is the one that an unfinished update replaces it with.
@@ -133,7 +134,7 @@ def _row(service: SwarmService, raw: Raw, state: ServiceState, tasks: Sequence[S
         id=service.id,
         stack=service.labels.get(LABEL_STACK, ""),
         mode=_mode(service),
-        state=state.phase.value,
+        state="stopped" if is_paused(service.spec) and state.phase is Phase.IDLE else state.phase.value,
         healthy=state.healthy,
         cause="; ".join(cause for cause in causes if cause),
         update=service.update,

@@ -39,5 +39,7 @@ class ReleaseRules:
     """The migrations that do not run again when a service that waits for them gets another image."""
     strict_addresses: Set[str] = frozenset()
     """See `ProbeTerms.strict`."""
+    stays_stopped: Callable[[Raw], bool] | None = None
+    """In a stopped application, selects the specs that are written without starting a task."""
     requires_response: bool = True
     """False when restoring a release whose routes were already failing."""

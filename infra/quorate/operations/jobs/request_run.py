@@ -28,7 +28,9 @@ from quorate.swarm.state.job_runs import (
     runs_of,
     why_not_runnable,
 )
+from quorate.swarm.state.paused_services import PAUSED_REASON, any_paused
 from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import LABEL_STACK
 
 _POLL_SECONDS = 0.5
 _WITHDRAW_SECONDS = REQUEST_SECONDS + 15.0  # by then, no steward starts the request any more
@@ -137,6 +139,9 @@ def _find_job(services: Sequence[SwarmService], name: str) -> SwarmService:
         raise UsageError(f"{service.name} is a run of a job. Pass the job's name, {service.run_of:.80}")
     if is_held(service.spec):
         raise Failed(f"cannot run {service.name}: {HELD_REASON}")
+    stack = service.labels.get(LABEL_STACK)
+    if any_paused(other for other in services if other.labels.get(LABEL_STACK) == stack):
+        raise Failed(f"cannot run {service.name}: {PAUSED_REASON}")
     if reason := why_not_runnable(service):
         raise Failed(f"cannot run {service.name}: {reason}")
     return service

@@ -8,6 +8,7 @@ from typing import Any
 
 from quorate.swarm.state.first_runs import without_first_run
 from quorate.swarm.state.followed_pins import with_followed_pin
+from quorate.swarm.state.paused_services import resumed_spec
 from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
@@ -35,10 +36,9 @@ class StackState:
 
     @property
     def specs(self) -> dict[str, Raw]:
-        """Service specs by name, without pins, zone constraints and Quorate's temporary changes."""
-        services = (
-            replace(service, spec=without_first_run(unreduced_spec(service))) for service in self.services
-        )
+        """Service specs by name, without pins, zone constraints and temporary changes, such as a stop."""
+        resumed = (replace(service, spec=resumed_spec(service.spec)) for service in self.services)
+        services = (replace(service, spec=without_first_run(unreduced_spec(service))) for service in resumed)
         return {
             service.name: as_written(restored_spec(service) if service.touched else service.spec)
             for service in services

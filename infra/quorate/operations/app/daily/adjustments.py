@@ -18,6 +18,7 @@ from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.followed_pins import followed_pin
 from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.paused_services import PAUSED_REASON, is_paused
 from quorate.swarm.state.pins import pin_of, starts_first
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state
 from quorate.swarm.state.services import Raw, SwarmService
@@ -30,6 +31,8 @@ def restart_specs(
     """Replace the tasks of the named services, or of all that keep running."""
     specs = {}
     for service in select_services(application, state.services, names):
+        if is_paused(service.spec):
+            raise Failed(f"cannot restart {service.name}: {PAUSED_REASON}")
         reason = _why_job(service, state, migrations)
         if is_held(service.spec):
             reason = HELD_REASON
@@ -89,6 +92,8 @@ def _why_job(service: SwarmService, state: StackState, migrations: Collection[st
 def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
     if is_held(service.spec):
         return HELD_REASON
+    if is_paused(service.spec):
+        return PAUSED_REASON
     if service.is_global:
         return "it runs one task on each node. Change `deploy.mode` in the Compose file"
     if scale_labels(service.labels):

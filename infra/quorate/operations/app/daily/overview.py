@@ -13,6 +13,7 @@ from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.service_overview import ServiceRow, read_rows
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import ServiceTask
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -30,6 +31,7 @@ class Overview:
     nodes: Sequence[Node]
     databases: Mapping[str, str]
     """The database that each service relays, which is empty for most."""
+    is_stopped: bool = False
 
 
 def application_overview(
@@ -42,7 +44,8 @@ def application_overview(
 def read_overview(engine: StackEngine, application: Application, names: Sequence[str]) -> Overview:
     own = {"label": [f"{LABEL_STACK}={application.stack}"]}
     with engine.snapshot(listing("services"), listing("tasks", **own), listing("nodes")):
-        selected = select_services(application, engine.services(), names)
+        services = engine.services()
+        selected = select_services(application, services, names)
         selectors = [service.id for service in selected] if names else [application.stack]
         rows = read_rows(engine, selectors, time.time(), own)
         mask = released_mask({service.name: service.spec for service in selected})
@@ -51,4 +54,5 @@ def read_overview(engine: StackEngine, application: Application, names: Sequence
         tasks = engine.task_history({row.id for row in rows}, among=own)
         by_name = {row.name: [task for task in tasks if task.service == row.id] for row in rows}
         databases = {service.name: relayed_database(service.spec) for service in selected}
-        return Overview(rows, by_name, engine.nodes(), databases)
+        is_stopped = any_paused(select_services(application, services))
+        return Overview(rows, by_name, engine.nodes(), databases, is_stopped)

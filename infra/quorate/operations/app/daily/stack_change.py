@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -13,23 +14,35 @@ from quorate.operations.app.daily.services import select_services
 from quorate.operations.app.ownership import remember_owner, require_owner
 from quorate.operations.app.removed_stack import remember_databases
 from quorate.operations.app.routes.publishing import delete_route_record
+from quorate.operations.app.task_defaults import WATCH_SECONDS
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import POLLS, StackDeploy
 from quorate.operations.deploy.findings import Finding, Level
+from quorate.operations.deploy.follow.convergence import (
+    STABLE_SECONDS,
+    Convergence,
+    ServiceProgress,
+    progress_text,
+    with_masked_error,
+)
 from quorate.operations.deploy.follow.stopping import has_stopping_tasks, shrinking_services
 from quorate.operations.deploy.follow.task_containers import HealthStops
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.read.dependencies import Condition, Dependency
+from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.deploy.write.rollout import Rollout
+from quorate.operations.deploy.write.single_runs import SingleRuns
 from quorate.swarm.data.record import DataRecord, data_of
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.first_runs import is_undecided
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.migrations import is_migration, is_under_way, is_withdrawn, withdrawn_spec
+from quorate.swarm.state.paused_services import paused_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 from quorate.swarm.state.volumes import volume_place, zonal_volumes
@@ -139,6 +152,52 @@ class StackChange(StackDeploy):
             if not any(task.alive for service in services for task in state.tasks_of(service)):
                 return True
         raise Failed(f"{', '.join(names)} did not stop in {self.deadline.seconds:g} s. See `quorate ps`")
+
+    def check_stop(self, services: Sequence[SwarmService]) -> list[Finding]:
+        """Return the findings about the data of services that are to be stopped and started again."""
+        live = {service.name: service.spec for service in services if not service.is_job}
+        if not live:
+            return []
+        specs = {name: paused_spec(spec) for name, spec in live.items()}
+        prepared = self._plan(adjustment=lambda _state, _migrations: specs, before=self._look())
+        codes = {*_DATA_LOSS, "volume-bypassed"}
+        findings = [finding for finding in prepared.preview.findings if finding.code in codes]
+        return findings + [finding for finding in volume_findings(live) if finding.code == "not-pinned"]
+
+    def follow_start(self, names: Sequence[str], before: StackState) -> list[ServiceProgress]:
+        """Wait until none of these services, which were stopped `before`, is converging."""
+        # An autoscaled pool may have shrunk while they were stopped.
+        convergence = Convergence(names, before, self._look(), awaiting_nodes=names)
+        first_runs = {service.name: 0.0 for service in before.services if is_undecided(service)}
+        for name in names:
+            convergence.watch(name, WATCH_SECONDS if name in first_runs else STABLE_SECONDS)
+        explain = HealthStops(self._request).review
+        single_runs = SingleRuns(self._ask, ReleaseRules(first_runs=first_runs), explain)
+        mask = released_mask(before.specs)
+        shown: dict[str, str] = {}
+
+        def review(progress: ServiceProgress, state: StackState) -> ServiceProgress:
+            name = progress.service
+            progress = explain(progress)
+            live = next((service for service in state.services if service.name == name), None)
+            if live:
+                progress = single_runs.review(
+                    progress, live, state, restarted=lambda: convergence.add([name], self._look())
+                )
+            progress = with_masked_error(progress, mask)
+            if progress.wanted and shown.get(name) != progress_text(progress):
+                shown[name] = progress_text(progress)
+                self.say(name, shown[name])
+            return progress
+
+        for _ in POLLS.rounds(self.deadline):
+            state = self._look()
+            services = [review(progress, state) for progress in convergence.look(state, time.monotonic())]
+            if all(progress.state != "converging" for progress in services):
+                break
+        if all(progress.state == "converged" for progress in services):
+            single_runs.conclude(self.stack)
+        return services
 
     def check_removal(self, application: Application) -> tuple[StackState, Sequence[Finding]]:
         """Return the stack, and the findings about data that would be deleted with it. Requires `prune`."""

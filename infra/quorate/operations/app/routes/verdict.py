@@ -20,14 +20,6 @@ _AT_ONCE_SECONDS = 2
 _STATUS_CHANGE = "status-change"
 
 
-def _running_routes(specs: Mapping[str, Raw]) -> list[Route]:
-    """Return the routes of the services that are not scaled to zero."""
-    running = {
-        name: spec for name, spec in specs.items() if SwarmService(name, version=0, spec=spec).replicas != 0
-    }
-    return sorted(routes_of(running))
-
-
 @dataclass
 class RouteVerdict:
     """The responses of a stack's routes. Call `observe` before the release writes anything."""
@@ -40,12 +32,13 @@ class RouteVerdict:
     """The addresses that were already failing before the release."""
     _succeeding: set[str] = field(default_factory=set)
     _statuses: Mapping[Route, int] = field(default_factory=dict)
+    is_stopped: bool = field(default=False, kw_only=True)
 
     def observe(self, specs: Mapping[str, Raw], wanted: Sequence[Route], earlier: Collection[str]) -> None:
         """Request the present routes. `earlier` has those that succeeded before an unfinished release."""
         statuses: Mapping[Route, int] = {}
         try:
-            statuses = self.client.statuses(_running_routes(specs), _accept_any_status, _BEFORE_SECONDS)
+            statuses = self.client.statuses(self._running_routes(specs), _accept_any_status, _BEFORE_SECONDS)
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
         self.failing = {
@@ -74,7 +67,7 @@ class RouteVerdict:
 
     def failures(self, specs: Mapping[str, Raw], *, is_restore: bool = False) -> list[RouteCheck]:
         """Request the routes of these specs. A restored release need not answer better than it did."""
-        routes = _running_routes(specs)
+        routes = self._running_routes(specs)
         if is_restore:
             routes = [route for route in routes if probed_address(route) not in self.failing]
         accepts = partial(is_acceptable, strict=self.strict)
@@ -94,7 +87,7 @@ class RouteVerdict:
     def responds(self, specs: Mapping[str, Raw]) -> bool:
         """Return whether all routes answer acceptably at once."""
         try:
-            statuses = self.client.statuses(_running_routes(specs), _accept_any_status, _AT_ONCE_SECONDS)
+            statuses = self.client.statuses(self._running_routes(specs), _accept_any_status, _AT_ONCE_SECONDS)
         except NoProxy:
             return False
         return all(is_acceptable(route, status, self.strict) for route, status in statuses.items())
@@ -112,6 +105,13 @@ class RouteVerdict:
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
+
+    def _running_routes(self, specs: Mapping[str, Raw]) -> list[Route]:
+        """Return the routes of the services that are neither stopped nor scaled to zero."""
+        if self.is_stopped:
+            return []
+        services = (SwarmService(name, version=0, spec=spec) for name, spec in specs.items())
+        return sorted(routes_of({service.id: service.spec for service in services if service.replicas != 0}))
 
 
 def _accept_any_status(_route: Route, _status: int) -> bool:

@@ -27,12 +27,13 @@ from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.write.adoption import risks_adoption, with_new_tasks
 from quorate.operations.deploy.write.migration_runs import MigrationRuns
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
-from quorate.operations.deploy.write.single_runs import SingleRuns
+from quorate.operations.deploy.write.single_runs import SingleRuns, finished_services
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
 from quorate.operations.deploy.write.unchanged import has_settings, is_steady, is_unchanged
 from quorate.swarm.docker.stack_client import StackEngine
-from quorate.swarm.state.first_runs import clean_exit, is_done, undecided_spec
+from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided, undecided_spec
 from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.paused_services import is_paused, paused_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
 
@@ -144,8 +145,11 @@ class Rollout:
         if self._rules:
             self._slow_stops.look(self.state, self._polled)
         scheduled = {service.name for service in self.state.services if schedule_of(service)}
+        paused = {service.name for service in self.state.services if is_paused(service.spec)}
         for progress in self.services:
-            if progress.state == "converged" and progress.service in self._prepared.preview.migrations:
+            if progress.state == "converged" and progress.service in paused:
+                self._show(progress.service, "stays stopped")
+            elif progress.state == "converged" and progress.service in self._prepared.preview.migrations:
                 self._show(progress.service, "the migration has completed")
             elif progress.state == "failed" or progress.service not in scheduled:
                 self._show(progress.service, progress_text(progress))
@@ -232,6 +236,8 @@ class Rollout:
             spec = with_ids(specs.services[name], self._ids)
             if name in prepared.preview.migrations:
                 self._run_migration(spec)
+            elif self._rules and self._rules.stays_stopped and self._rules.stays_stopped(spec):
+                self._update_stopped(spec, present.get(name), self._rules)
             else:
                 self._update(spec, present.get(name))
         self._track(batch)
@@ -252,6 +258,21 @@ class Rollout:
             write = partial(write_service, spec=spec, login=login, skip_unchanged=self._rollback)
             for warning in self._call_leader(_without_restart(write, spec)):
                 self._report(name, warning)
+
+    def _update_stopped(self, spec: Raw, live: SwarmService | None, rules: ReleaseRules) -> None:
+        """Write a service so that `quorate start` begins what this release would have begun."""
+        name = spec["Name"]
+        self._order.waiting.remove(name)
+        self._convergence.watch(name, seconds=0)
+        has_finished = live is not None and not live.is_job and name in finished_services(self.state)
+        if has_finished and name not in self._prepared.replaced:
+            return
+        if name in rules.first_runs or (self._rollback and live and is_undecided(live)):
+            spec = undecided_spec(spec, until=0)
+        login = self._prepared.specs.logins.get(name, "")
+        write = partial(write_service, spec=paused_spec(spec), login=login, skip_unchanged=not login)
+        for warning in self._call_leader(write):
+            self._report(name, warning)
 
     def _update(self, spec: Raw, live: SwarmService | None) -> None:
         """Write a service, unless it already has this spec and a write would not help."""

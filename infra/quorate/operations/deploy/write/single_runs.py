@@ -17,6 +17,7 @@ from quorate.operations.deploy.write.adoption import with_new_tasks
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.first_runs import clean_exit, done_spec, is_done, is_undecided, without_first_run
 from quorate.swarm.state.migrations import is_migration
+from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state, task_error
 from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState
@@ -111,6 +112,8 @@ class SingleRuns:
             return
         state = self.ask(partial(StackEngine.stack, name=stack))
         for live in filter(is_undecided, state.services):
+            if is_paused(live.spec):
+                continue  # Its first run is still to come.
             change = done_spec if self._has_exited(live, state) else without_first_run
             self.ask(partial(_rewrite, live=live, change=change))
 

@@ -1,0 +1,46 @@
+"""`quorate start`: start a stopped application."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.cli.app import common
+from quorate.cli.cluster import access
+from quorate.cli.cluster import common as cluster_common
+from quorate.cli.command import Parser
+from quorate.errors import EXIT_SUCCESS
+
+DESCRIPTION = """\
+Start a stopped application with its former replica counts, schedules and
+autoscaling. Wait until its tasks are ready, and verify its routes. Migrations
+and finished services do not run again."""
+EXAMPLES = """\
+quorate start
+quorate start --env staging"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("start", DESCRIPTION, EXAMPLES, access.REQUIREMENTS)
+    cluster_common.add_check(parser)
+    cluster_common.add_timeout(parser, "Time to wait for other deployments and for the result")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+
+    from quorate.cli.app.pause_command import pause_command
+    from quorate.swarm.state.paused_services import is_paused
+
+    with pause_command(arguments, "Run `quorate start` again to finish") as command:
+        pause = command.pause
+        pause.check_start()
+        command.announce([service for service in pause.services() if is_paused(service.spec)], "started")
+        if not command.services:
+            command.print(f"{pause.stack} is not stopped")
+        if not arguments.check:
+            command.urls = pause.start()
+            command.print(f"{pause.stack} is running")
+        for url in command.urls:
+            command.print(f"warning: {url.message}" if url.is_warning else url.message)
+    return EXIT_SUCCESS

@@ -1,0 +1,45 @@
+"""`quorate stop`: stop everything in an application but its databases."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.cli.app import stack_change
+from quorate.cli.command import Parser
+from quorate.errors import EXIT_SUCCESS
+from quorate.operations.deploy.findings import RefusalPolicy
+
+DESCRIPTION = """\
+Stop everything but the databases, including schedules and autoscaling, and
+wait until the tasks have exited. The application stays stopped, also through
+a release, until `quorate start`. `quorate run` still runs commands."""
+EXAMPLES = """\
+quorate stop --check
+quorate stop --env staging"""
+
+
+def parser() -> Parser:
+    return stack_change.new_parser("stop", DESCRIPTION, EXAMPLES)
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+
+    from quorate.cli.app.pause_command import pause_command
+
+    interrupted = "Run `quorate stop` again to finish, or `quorate start` to undo it"
+    with pause_command(arguments, interrupted) as command:
+        application = command.application
+        pause = command.pause
+        volumes = [application.short_name(name) for name in arguments.delete_volumes or ()]
+        command.findings = pause.hazards([application.service(name) for name in volumes])
+        policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
+        stack_change.report_findings(application, command.findings, policy)
+        command.announce(pause.services(), "stopped")
+        if not arguments.check:
+            pause.stop()
+        if not command.services:
+            command.print(f"{application.stack} has only databases and finished services")
+        elif not arguments.check:
+            command.print(f"{application.stack} is stopped. To start it, run `quorate start`")
+    return EXIT_SUCCESS
