@@ -9,6 +9,7 @@ from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
 from quorate.operations.app import release, task_defaults
 from quorate.operations.app.build.pull_access import PullAccess
+from quorate.operations.app.daily import pause
 from quorate.operations.app.routes import RouteCheck, inside, planning, publishing
 from quorate.operations.app.routes.ingress_specs import ROUTER
 
@@ -65,6 +66,7 @@ class Site:
         patch.setattr(inside.InsideClient, "_log_in", lambda *_: SimpleNamespace())
         patch.setattr(inside, "_send", lambda _node, _port, routes, _seconds: [*map(self._status, routes)])
         patch.setattr(release, "verify_routes", self._request_from_outside)
+        patch.setattr(pause, "verify_routes", self._request_from_outside)
         patch.setattr(task_defaults, "image_sources", built)
         patch.setattr(PullAccess, "login", lambda *_: f"token-{next(tokens)}")  # ECR never repeats a token.
         patch.setattr(PullAccess, "is_built", lambda _, image: image.startswith(BUILT))

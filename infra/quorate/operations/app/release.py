@@ -333,6 +333,7 @@ class ReleaseCommand(ReleaseSession):
         may_ask: bool = False,
     ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
+        self.data.require_no_switch(before.specs, self.application.env)
         self.state.is_stopped = any_paused(before.services)
         request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
         prepared = self.prepare(request, before)

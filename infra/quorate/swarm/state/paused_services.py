@@ -15,8 +15,6 @@ from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 LABEL_PAUSED = "quorate-paused"
 """Older leaders report every label with the prefix `quorate.` that they do not know."""
-LABEL_DATA_TASK = "quorate-data-task"
-"""Marks a one-off task of `quorate data`, which keeps running while that command stops the application."""
 PAUSED_REASON = "the application is stopped. Run `quorate start`"
 _NO_NODE = f"node.id=={LABEL_PAUSED}"
 _STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE)

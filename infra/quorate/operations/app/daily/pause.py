@@ -16,6 +16,7 @@ from quorate.operations.app.daily.pause_rules import (
     stop_obstacle,
 )
 from quorate.operations.app.daily.stack_change import StackChange
+from quorate.operations.app.data import StackData
 from quorate.operations.app.routes import RouteCheck, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
@@ -86,6 +87,11 @@ class Pause:
         if any(job.is_job and not is_paused(job.spec) for job in pausable_services(state, migrations)):
             time.sleep(_SCHEDULER_SECONDS)
             wait()
+
+    def require_no_switch(self, env: str) -> None:
+        """Raise Failed if `quorate data` has replaced only some of the data."""
+        data = StackData(self.table, self.leader.ask, self.stack, RefusalPolicy(), self.report)
+        data.require_no_switch(self._look().specs, env)
 
     def check_start(self) -> None:
         """Raise Failed if the services would start on the wrong data."""

@@ -11,8 +11,8 @@ from quorate.operations.deploy.check.volumes import exclusive_volumes
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.job_runs import is_unfinished, schedule_of
-from quorate.swarm.state.one_off import one_off_of
-from quorate.swarm.state.paused_services import LABEL_DATA_TASK, is_paused, paused_spec
+from quorate.swarm.state.one_off import LABEL_TRANSFER, one_off_of
+from quorate.swarm.state.paused_services import is_paused, paused_spec
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import Raw, SwarmService
@@ -76,7 +76,7 @@ def _is_pausable(service: SwarmService, state: StackState, migrations: Collectio
 
 
 def _is_users_task(run: SwarmService) -> bool:
-    return bool(one_off_of(run)) and LABEL_DATA_TASK not in run.labels
+    return bool(one_off_of(run)) and LABEL_TRANSFER not in run.labels
 
 
 def _ending(run: SwarmService) -> str:
