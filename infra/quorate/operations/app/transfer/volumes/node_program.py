@@ -1,0 +1,370 @@
+"""Archive, load, switch and delete a volume's directories. This file's text runs as root on a node.
+
+The node's agent may be older, so it imports only the standard library. Its one argument is a JSON request.
+It writes progress, notes and its error to standard error, as lines of JSON.
+
+    PARENT/LIVE                                    the directory that tasks mount
+    PARENT/.quorate-copies/LIVE/COPY               a complete copy
+    PARENT/.quorate-copies/LIVE/.partial-RANDOM    being loaded or deleted
+    PARENT/.quorate-copies/LIVE/.switch-KEPT@INODE being exchanged with the live directory
+
+An archive travels in gzip format. A sender writes the gzip trailer only after tar has succeeded.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import gzip
+import hmac
+import json
+import os
+import re
+import secrets
+import select
+import signal
+import socket
+import stat
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, NoReturn
+
+CHUNK_BYTES = 2**18
+_COPIES = Path(".quorate-copies")
+_PARTIAL = ".partial-"
+_END_OF_ARCHIVE = bytes(1024)
+_GZIP_FORMAT = 16 + zlib.MAX_WBITS
+_MAX_RESERVE_BYTES = 2 * 2**30
+_CONNECT_SECONDS = 60.0
+_SILENT_SECONDS = 900.0
+_AT_FDCWD = -100
+_RENAME_EXCHANGE = 2
+_CHANGED = re.compile(
+    r"file changed as we read it|File removed before we read it|File shrank by"
+    r"|Cannot (stat|open|readlink): (Stale file handle|No such file)"  # Another NFS client has removed it.
+)
+_HARMLESS = re.compile(r"socket ignored|Exiting with failure status|Removing leading")
+
+
+class VolumeError(Exception):
+    """The message is a cause, for the user."""
+
+
+def pack(directory: Path, note: Callable[[str], None], *options: str) -> Iterator[bytes]:
+    """Yield a directory as a tar archive, with GNU or BSD tar. Raises VolumeError if a file is unreadable."""
+    command = ["tar", "-cf", "-", "--numeric-owner", *options, "."]
+    # Without the last variable, macOS adds a `._` file for each file with attributes.
+    environment = {"PATH": os.environ.get("PATH", os.defpath), "LC_ALL": "C", "COPYFILE_DISABLE": "1"}
+    with tempfile.TemporaryFile() as errors:
+        with subprocess.Popen(
+            command, cwd=directory, env=environment, stdout=subprocess.PIPE, stderr=errors
+        ) as tar:
+            assert tar.stdout
+            while chunk := tar.stdout.read(CHUNK_BYTES):
+                yield chunk
+        changed = ""
+        for line in _complaints(errors) if tar.returncode else ():
+            if not _CHANGED.search(line) or line.startswith(".: Cannot"):
+                raise VolumeError(f"tar reports {line}")
+            changed = changed or line
+    if tar.returncode < 0 or (tar.returncode and not changed):
+        raise VolumeError(f"tar ended with status {tar.returncode}")
+    if changed:
+        note(
+            f"warning: files changed while they were read, and may be incomplete ({changed}). "
+            "For an exact copy, stop their writers first"
+        )
+
+
+def compressed(chunks: Iterable[bytes], level: int = zlib.Z_DEFAULT_COMPRESSION) -> Iterator[bytes]:
+    compressor = zlib.compressobj(level, wbits=_GZIP_FORMAT)
+    yield from filter(None, map(compressor.compress, chunks))
+    yield compressor.flush()
+
+
+@dataclass(frozen=True)
+class _Volume:
+    """Paths are relative to the working directory, which keeps their file system mounted."""
+
+    live: Path
+    on_efs: bool
+    container: int
+    """The ID of a process of the volume's writer, or 0."""
+
+    @property
+    def _copies(self) -> Path:
+        return _COPIES / self.live
+
+    def copies(self) -> None:
+        names = (path.name for path in self._copies.glob("[!.]*"))
+        sys.stdout.write(json.dumps(sorted(names)))
+
+    def export(self) -> None:
+        sys.stdout.buffer.writelines(compressed(self._pack()))
+
+    def send(self) -> None:
+        """Serve the archive once, to the client that knows the token. Print the port and the token first."""
+        token = secrets.token_hex()
+        with socket.create_server(("", 0)) as server:
+            server.settimeout(_CONNECT_SECONDS)
+            sys.stdout.write(f"{server.getsockname()[1]} {token}\n")
+            sys.stdout.flush()
+            connection, _ = server.accept()
+        connection.settimeout(_SILENT_SECONDS)
+        with connection, connection.makefile("rb") as reader:
+            if not hmac.compare_digest(reader.read(len(token)), token.encode()):
+                raise VolumeError("another client connected to the transfer's port")
+            # The network between nodes is faster than compression.
+            for chunk in compressed(self._pack(), zlib.Z_NO_COMPRESSION):
+                connection.sendall(chunk)
+
+    def receive(self, copy: str, address: str) -> None:
+        """Load from `send`, whose output is on standard input."""
+        port, token = sys.stdin.read().split()
+        with socket.create_connection((address, int(port)), _CONNECT_SECONDS) as connection:
+            connection.settimeout(_SILENT_SECONDS)
+            connection.sendall(token.encode())
+            with connection.makefile("rb") as stream:
+                self._load(copy, stream, wrapper="")
+
+    def load(self, copy: str, wrapper: str) -> None:
+        """Load from standard input. `wrapper` is a directory of the archive that may stand for the volume."""
+        self._load(copy, sys.stdin.buffer, wrapper)
+
+    def switch(self, incoming: str, kept: str) -> None:
+        new = self._copies / incoming
+        old = self._copies / kept
+        exchanging = next(self._copies.glob(f".switch-{kept}@*"), None)
+        found = {path for path in (self.live, new, old, exchanging) if path and path.exists()}
+        if found == {self.live, new} and self.on_efs:
+            self.live.rename(old)  # NFS cannot exchange two directories.
+            new.rename(self.live)
+        elif found == {old, new}:
+            new.rename(self.live)
+        elif found == {self.live, new}:
+            self._exchange(new.rename(self._copies / f".switch-{kept}@{new.stat().st_ino}"), old)
+        elif exchanging and found == {self.live, exchanging}:
+            self._exchange(exchanging, old)
+        elif found != {self.live, old}:
+            names = ", ".join(sorted(path.name for path in found)) or "nothing"
+            raise VolumeError(f"expected the directories {self.live} and {incoming}, but found {names}")
+        _flush_directory(self._copies)
+        _flush_directory(self.live.parent)
+
+    def delete(self, copy: str) -> None:
+        for path in [*self._copies.glob(f"{_PARTIAL}*"), self._copies / copy]:
+            self._remove(path)
+
+    def _exchange(self, directory: Path, kept: Path) -> None:
+        """The live directory always exists, because the plugin does not mount a durable volume without it."""
+        is_incoming = directory.name.endswith(f"@{directory.stat().st_ino}")
+        if is_incoming:
+            rename = ctypes.CDLL(None, use_errno=True).renameat2
+            if rename(_AT_FDCWD, bytes(directory), _AT_FDCWD, bytes(self.live), _RENAME_EXCHANGE):
+                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        directory.rename(kept)
+
+    def _pack(self) -> Iterator[bytes]:
+        return pack(self.live, _note, "--sparse", "--blocking-factor=512")
+
+    def _load(self, copy: str, stream: IO[bytes], wrapper: str) -> None:
+        user = _user_of(self.container)
+        _COPIES.mkdir(mode=0o700, exist_ok=True)
+        self._copies.mkdir(exist_ok=True)
+        if (self._copies / copy).exists():
+            raise VolumeError(f"it already has a copy named {copy}")
+        for abandoned in list(self._copies.glob(f"{_PARTIAL}*")):
+            self._remove(abandoned)
+        partial = self._partial_path()
+        partial.mkdir(mode=0o700)
+        try:
+            self._unpack(stream, partial)
+            root = self._without_wrapper(partial, Path(wrapper))
+            self._give_to_application(root, user)
+            subprocess.run(["sync", "--file-system", root], check=True)
+            root.rename(self._copies / copy)
+            _flush_directory(self._copies)
+        finally:
+            self._remove(partial)
+
+    def _unpack(self, stream: IO[bytes], directory: Path) -> None:
+        """In an empty directory, GNU tar writes through no `..`, absolute name or link that leads outside."""
+        command = ["tar", "-xf", "-", "--numeric-owner", "--same-permissions", "--delay-directory-restore"]
+        command += ["--ignore-zeros", "--blocking-factor=512", "--warning=none"]
+        end = b""
+        with tempfile.TemporaryFile() as errors, gzip.open(stream) as archive:
+            tar = subprocess.Popen(command, cwd=directory, stdin=subprocess.PIPE, stderr=errors)
+            assert tar.stdin
+            try:
+                for chunk in _with_progress(iter(lambda: archive.read(CHUNK_BYTES), b"")):
+                    self._require_space()
+                    tar.stdin.write(chunk)
+                    end = (end + chunk)[-len(_END_OF_ARCHIVE) :]
+            except (EOFError, zlib.error, gzip.BadGzipFile) as error:
+                raise VolumeError(f"the archive is truncated or damaged ({error})") from error
+            except BrokenPipeError as error:
+                raise VolumeError(f"tar reports {next(_complaints(errors), error)}") from error
+            finally:
+                with suppress(BrokenPipeError):
+                    tar.stdin.close()
+                tar.wait()
+            if end != _END_OF_ARCHIVE:  # tar accepts an archive that is cut between two files.
+                raise VolumeError("the archive is truncated: it has no end-of-archive marker")
+            if tar.returncode:
+                raise VolumeError(f"tar reports {next(_complaints(errors), f'status {tar.returncode}')}")
+
+    def _require_space(self) -> None:
+        if self.on_efs:
+            return  # It has no limit, and each question is a request.
+        disk = os.statvfs(".")
+        reserve = min(disk.f_blocks * disk.f_frsize // 10, _MAX_RESERVE_BYTES)
+        remedy = "Enlarge the disk, or delete a copy that `quorate data` lists"
+        if disk.f_bavail * disk.f_frsize < reserve:
+            raise VolumeError(f"not enough space: {reserve >> 20} MiB of its disk must stay free. {remedy}")
+        if disk.f_favail < disk.f_files // 20:
+            raise VolumeError(f"too many files: 5% of its disk's inodes must stay free. {remedy}")
+
+    def _without_wrapper(self, root: Path, wrapper: Path) -> Path:
+        """`tar -cf uploads.tar uploads` archives the directory itself, instead of its contents."""
+        if (self.live / wrapper).exists():
+            return root
+        directory = root
+        for name in wrapper.parts:
+            if list(directory.iterdir()) != [directory / name] or (directory / name).is_symlink():
+                return root
+            directory /= name
+        _note(f"the archive has only the directory {wrapper}, whose contents become the volume")
+        return directory
+
+    def _give_to_application(self, root: Path, user: tuple[int, int] | None) -> None:
+        """Change only what differs, because each change is a request to EFS."""
+        live = self.live.stat()
+        owner = user or self._likely_owner(root)
+        for path, status in _walk(root):
+            if stat.S_ISCHR(status.st_mode) or stat.S_ISBLK(status.st_mode):
+                raise VolumeError(f"{path.relative_to(root)} is a device. Leave it out of the archive")
+            mode = status.st_mode
+            if owner and status.st_uid != owner[0]:
+                os.lchown(path, *owner)
+                mode = (mode | stat.S_IRUSR | stat.S_IWUSR) & ~stat.S_ISUID
+            if stat.S_ISDIR(mode):
+                # On EFS, the directories of a new volume are also open to all of its services' users.
+                mode |= 0o777 if self.on_efs else stat.S_IRWXU
+            if mode != status.st_mode and not stat.S_ISLNK(mode):
+                path.chmod(stat.S_IMODE(mode))
+        if live.st_uid:
+            os.chown(root, live.st_uid, live.st_gid)
+        elif owner:
+            os.chown(root, *owner)
+        root.chmod(stat.S_IMODE(live.st_mode))
+
+    def _likely_owner(self, root: Path) -> tuple[int, int] | None:
+        """Find the user that a service changes to after it starts as root. None keeps the archive's owners."""
+        owner = self.live.stat()
+        if not owner.st_uid:
+            entries = (path.lstat() for path in self.live.iterdir())
+            owner = next((status for status in entries if status.st_uid), owner)
+        if not owner.st_uid or any(status.st_uid == owner.st_uid for _, status in _walk(root)):
+            return None
+        return owner.st_uid, owner.st_gid
+
+    def _remove(self, directory: Path) -> None:
+        """The rename ensures that nothing takes a half-deleted directory for a complete one."""
+        with suppress(FileNotFoundError):
+            renamed = directory.rename(self._partial_path())
+            subprocess.run(["rm", "-rf", "--one-file-system", renamed], check=True)
+
+    def _partial_path(self) -> Path:
+        return self._copies / f"{_PARTIAL}{secrets.token_hex(8)}"
+
+
+def _walk(root: Path) -> Iterator[tuple[Path, os.stat_result]]:
+    pending = [root]
+    while pending:
+        with os.scandir(pending.pop()) as entries:
+            for entry in entries:
+                yield Path(entry), entry.stat(follow_symlinks=False)
+                if entry.is_dir(follow_symlinks=False):
+                    pending.append(Path(entry))
+
+
+def _user_of(process: int) -> tuple[int, int] | None:
+    """Return the user and group of a process, unless it runs as root."""
+    if not process:
+        return None
+    status = Path(f"/proc/{process}/status").read_bytes()
+    user, group = map(int, re.findall(rb"^[UG]id:\s+(\d+)", status, re.MULTILINE))
+    return (user, group) if user else None
+
+
+def _flush_directory(directory: Path) -> None:
+    descriptor = os.open(directory, os.O_RDONLY)
+    os.fsync(descriptor)
+    os.close(descriptor)
+
+
+def _complaints(errors: IO[bytes]) -> Iterator[str]:
+    errors.seek(0)
+    lines = (line.decode(errors="replace").strip().removeprefix("tar: ") for line in errors)
+    return (line for line in lines if not _HARMLESS.search(line))
+
+
+def _with_progress(chunks: Iterable[bytes]) -> Iterator[bytes]:
+    """A report fails once the client is gone, which also ends a transfer between nodes."""
+    unreported = 0
+    reported_at = time.monotonic()
+    for chunk in chunks:
+        yield chunk
+        unreported += len(chunk)
+        if time.monotonic() - reported_at > 1:
+            _report(bytes=unreported)
+            unreported = 0
+            reported_at = time.monotonic()
+    _report(bytes=unreported)
+
+
+def _note(text: str) -> None:
+    _report(note=text)
+
+
+def _report(**event: object) -> None:
+    sys.stderr.write(json.dumps(event) + "\n")
+
+
+def _end_with(process: int) -> None:
+    """End when a container does. Its successor cannot mount a durable volume that is still open here."""
+    handle = os.pidfd_open(process)
+    main_thread = threading.get_ident()
+
+    def fail(*_: object) -> NoReturn:
+        raise VolumeError("the task that mounts it has ended. Check `quorate ps`, and try again")
+
+    def watch() -> None:
+        select.select([handle], [], [])
+        signal.pthread_kill(main_thread, signal.SIGUSR1)
+
+    signal.signal(signal.SIGUSR1, fail)
+    threading.Thread(target=watch, daemon=True).start()
+
+
+def _main(action: str, directory: str, container: int, *, on_efs: bool, **arguments: str) -> int:
+    try:
+        if container:
+            _end_with(container)
+        os.chdir(Path(directory).parent)
+        getattr(_Volume(Path(Path(directory).name), on_efs, container), action)(**arguments)
+    except (VolumeError, OSError, subprocess.CalledProcessError) as error:
+        _report(error=str(error)[:1000])
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(_main(**json.loads(sys.argv[1])))
