@@ -118,7 +118,8 @@ class _Volume:
             sys.stdout.flush()
             connection, _ = server.accept()
         connection.settimeout(_SILENT_SECONDS)
-        with connection, connection.makefile("rb") as reader:
+        # A receiver that hangs up reports its own cause.
+        with suppress(ConnectionError), connection, connection.makefile("rb") as reader:
             if not hmac.compare_digest(reader.read(len(token)), token.encode()):
                 raise VolumeError("another client connected to the transfer's port")
             # The network between nodes is faster than compression.

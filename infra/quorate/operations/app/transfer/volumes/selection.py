@@ -1,0 +1,84 @@
+"""Choose the volumes that tar can copy, and say how to dump the others."""
+
+from __future__ import annotations
+
+import re
+
+from quorate.operations.app.transfer.stores import Context, Found, LeftOut
+from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
+from quorate.operations.app.transfer.volumes.store import VolumeStore
+from quorate.operations.deploy.stack_specs import container_of, driver_of
+from quorate.swarm.data.record import Data, Storage, User
+from quorate.swarm.state.volume_marks import MountClass, classify_mount
+
+_DUMP_COMMANDS = {
+    "mariadb": "mariadb-dump --single-transaction -u USER -p DATABASE",
+    "mysql|percona": "mysqldump --single-transaction -u USER -p DATABASE",
+    "mongo|mongodb": "mongodump --archive",
+    "redis|redis-stack": "redis-cli --rdb -",
+    "valkey": "valkey-cli --rdb -",
+    "cassandra|clickhouse|cockroach|couchdb|elasticsearch|influxdb|mssql|neo4j|opensearch|rabbitmq": "",
+}
+"""By the name of a server's image, or of its directory in /var/lib."""
+
+
+def stores(context: Context) -> Found:
+    """Return the stores of a stack's volumes. PostgreSQL's own directories belong to its store."""
+    found = []
+    left_out = []
+    for data in context.data:
+        if data.is_database or any(_is_postgres_directory(context, user) for user in data.users):
+            continue
+        name = context.application.short_name(data.name)
+        if omission := _database_files(context, data, name) or _unreachable_files(context, data, name):
+            left_out.append(omission)
+        else:
+            found.append(VolumeStore(data, name, context, Locator(context, data).place))
+    return Found(found, left_out)
+
+
+def _postgres_servers(context: Context) -> set[str]:
+    return {data.name for data in context.data if data.storage is Storage.CONTAINER}
+
+
+def _is_postgres_directory(context: Context, user: User) -> bool:
+    if user.service not in _postgres_servers(context):
+        return False
+    variables = container_of(context.specs[user.service]).get("Env") or ()
+    has_pgdata = any(f"{variable}/".startswith(f"PGDATA={user.path}/") for variable in variables)
+    return has_pgdata or "/postgresql" in user.path
+
+
+def _database_files(context: Context, data: Data, name: str) -> LeftOut | None:
+    for user in data.users:
+        names = (user.image.removesuffix("-server"), user.path.removeprefix("/var/lib/"))
+        for servers, command in _DUMP_COMMANDS.items():
+            if any(re.fullmatch(servers, candidate) for candidate in names):
+                reason = f"it has the database files of {context.application.short_name(user.service)}"
+                remedy = _dump(context, user, command) if command else "Use that server's own backup tool"
+                return LeftOut(name, reason, remedy)
+    return None
+
+
+def _unreachable_files(context: Context, data: Data, name: str) -> LeftOut | None:
+    mounts = volume_mounts(context, data)
+    if data.services & _postgres_servers(context):
+        reason = "a database server mounts it, and keeps running during a switch"
+    elif "{{" in data.name:
+        reason = "each task has its own volume"
+    elif data.external or (data.storage is Storage.PINNED and "device" in driver_of(mounts[0][1])[1]):
+        reason = "its storage is not managed by Quorate"
+    elif all(classify_mount(mount, service.spec) is MountClass.DISPOSABLE for service, mount in mounts):
+        reason = "it is marked as disposable"
+    elif data.storage is Storage.PINNED and not home_of(context, data):
+        reason = "it is on several nodes, or its service has never started"
+    else:
+        return None
+    user = data.users[0]
+    return LeftOut(name, reason, _dump(context, user, f"tar -czf - -C {user.path} ."))
+
+
+def _dump(context: Context, user: User, command: str) -> str:
+    application = context.application
+    option = f" --env {application.env}" if application.env else ""
+    return f"Run `quorate exec{option} {application.short_name(user.service)} -- {command} > FILE`"

@@ -1,0 +1,140 @@
+"""A volume's store. Each operation is one run of `node_program`."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.errors import Failed
+from quorate.operations.app.transfer.stores import Context, Progress, Source, Write
+from quorate.operations.app.transfer.volumes import node_program
+from quorate.operations.app.transfer.volumes.places import Place
+from quorate.operations.app.transfer.volumes.uploads import first_directory, upload
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.swarm.data.record import Data, Storage
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_VERBS = {"copies": "list the copies of", "delete": "delete a copy of", "send": "read", "receive": "load"}
+
+
+@dataclass(frozen=True, eq=False)
+class VolumeStore:
+    """One volume of plain files. See `Store` for the methods' contracts."""
+
+    data: Data
+    name: str
+    _context: Context
+    _place: Callable[[], Place]
+
+    def export(self, write: Write, progress: Progress) -> None:
+        def receive(chunk: bytes) -> None:
+            write(chunk)
+            progress(len(chunk))
+
+        self._run("export", {}, stdout=receive)
+
+    def check(self, source: Source) -> None:
+        for service in self._context.services:
+            is_user = any(mount.get("Source") == self.data.name for mount in mounts_of(service.spec))
+            if is_user and service.labels.get(LABEL_STACK) != self._context.stack:
+                raise Failed(
+                    f"cannot replace volume {self.name}: {service.name} also mounts it, and does not stop "
+                    f"with {self._context.stack}. Give each stack its own volume"
+                )
+        if isinstance(source, Path):
+            first_directory(source)
+
+    def load(self, copy: str, source: Source, progress: Progress) -> None:
+        if isinstance(source, Path):
+            arguments = {"copy": copy, "wrapper": self._wrapper(source)}
+            self._run("load", arguments, stdin=upload(source, progress, self._note))
+        else:
+            assert isinstance(source, VolumeStore)
+            self._copy(copy, source, progress)
+
+    def switch(self, incoming: str, kept: str) -> None:
+        self._run("switch", {"incoming": incoming, "kept": kept})
+
+    def copies(self) -> list[str]:
+        return list(json.loads(self._run("copies", {})))
+
+    def delete(self, copy: str) -> None:
+        self._run("delete", {"copy": copy})
+
+    def _wrapper(self, source: Path) -> str:
+        """Return the archive's first directory, if that is named after the volume or its mount point."""
+        directory = first_directory(source)
+        names = {self.name, "_data", *(posixpath.basename(user.path) for user in self.data.users)}
+        return directory if posixpath.basename(directory) in names else ""
+
+    def _copy(self, copy: str, source: VolumeStore, progress: Progress) -> None:
+        """The receiver runs while the sender waits for it. A sender's failure looks like a truncation."""
+        arguments = {"copy": copy, "address": source._place().python.address()}
+        self._place()  # Its task may take longer to start than the sender waits.
+        invitation = bytearray()
+        failures: list[Failed] = []
+
+        def receive(output: bytes) -> None:
+            invitation.extend(output)
+            if invitation.endswith(b"\n"):
+                try:
+                    self._run("receive", arguments, stdin=[bytes(invitation)], progress=progress)
+                except Failed as error:
+                    failures.append(error)
+
+        source._run("send", {}, stdout=receive)
+        if failures:
+            raise failures[0]
+
+    def _run(
+        self,
+        action: str,
+        arguments: dict[str, str],
+        *,
+        stdin: Iterable[bytes] = (),
+        stdout: Write | None = None,
+        progress: Progress = lambda _: None,
+    ) -> bytes:
+        place = self._place()
+        request = {
+            "action": action,
+            "directory": place.directory,
+            "container": place.container,
+            "on_efs": self.data.storage is Storage.SHARED,
+            **arguments,
+        }
+        causes: list[str] = []
+
+        def on_event(line: str) -> None:
+            match _event(line):
+                case {"bytes": int(count)}:
+                    progress(count)
+                case {"note": str(text)}:
+                    self._note(text)
+                case {"error": str(cause)}:
+                    causes.append(cause)
+
+        program = Path(node_program.__file__).read_text()
+        result = place.python.run(
+            ["-I", "-S", "-c", program, json.dumps(request)],
+            stdin=stdin,
+            stdout=stdout,
+            on_error_line=on_event,
+        )
+        if result.status:
+            cause = causes[0] if causes else result.reason
+            raise Failed(f"cannot {_VERBS.get(action, action)} volume {self.data.name}: {cause}")
+        return result.output
+
+    def _note(self, text: str) -> None:
+        self._context.say(self.name, text)
+
+
+def _event(line: str) -> object:
+    try:
+        return json.loads(line)
+    except ValueError:  # The line is from ssh, sudo or a tool.
+        return None
