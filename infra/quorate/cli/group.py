@@ -38,7 +38,7 @@ class Group:
     """A command that consists of subcommands, such as `quorate cluster`.
 
     If `subcommands` is a mapping, its keys are the headings under which the help lists them. `related` names
-    a module whose `COMMANDS` are searched for an unknown command.
+    a module whose `COMMANDS` are searched for an unknown command. `hints` has advice for particular ones.
     """
 
     def __init__(
@@ -50,6 +50,7 @@ class Group:
         notes: str = "",
         *,
         related: str = "",
+        hints: Mapping[str, str] | None = None,
     ) -> None:
         self.program = program
         self.description = description
@@ -61,6 +62,7 @@ class Group:
         self.examples = examples
         self.notes = notes
         self._related = related
+        self._hints = hints or {}
 
     def run(self, words: Sequence[str]) -> int:
         """Run the subcommand that `words` names and return its exit code."""
@@ -109,6 +111,8 @@ class Group:
             raise UsageError(
                 f"unexpected option {name!r:.80}{hint}: put the command first, one of {', '.join(names)}"
             )
+        if name in self._hints:
+            raise UsageError(f"unknown command {name!r}: {self._hints[name]}")
         meant = self._suggestion(name[:80], names)
         hint = f" (did you mean {meant!r}?)" if meant else ""
         raise UsageError(f"unknown command {name!r:.80}{hint}: use one of {', '.join(names)}")

@@ -56,6 +56,11 @@ quorate status
 quorate docs""",
     notes=EXIT_CODES,
     related="quorate.cli.cluster.main",
+    hints=dict.fromkeys(
+        ("backup", "backups", "restore"),
+        "`quorate data` lists, exports and restores databases and volumes. `quorate cluster backup` and "
+        "`quorate cluster restore` cover only Swarm's state",
+    ),
 )
 parser = COMMANDS.parser
 run = COMMANDS.run

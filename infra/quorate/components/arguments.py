@@ -186,6 +186,7 @@ class DatabaseArgs(TypedDict, total=False):
     parameters: Mapping[str, str]
     restore: RestoreArgs
     maintenance_window: str
+    protect: bool
 
 
 class ClusterArgs(TypedDict, total=False):

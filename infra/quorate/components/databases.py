@@ -90,7 +90,7 @@ class Databases(pulumi.ComponentResource):
                 "identifier": instance.identifier,
                 "host": instance.address,
                 "restoredFrom": origin,
-                "protected": settings.protect,
+                "protected": settings.protect and keys.protect,
             }
             if inherited := self._deployed.inherited.get(database):
                 self.exports[database]["inherited"] = inherited
@@ -138,6 +138,7 @@ class Databases(pulumi.ComponentResource):
         existing = self._deployed.instances.get(database)
         stored = existing or self._deployed.sources.get(database)
         size = max(keys.size, stored.gib if stored else 0)
+        is_protected = self._is_protected and keys.protect
         ignored = list(_SET_AT_CREATION)
         if existing and size == existing.gib:
             # The provider compares with Pulumi's state, which does not know that RDS has added storage.
@@ -166,13 +167,13 @@ class Databases(pulumi.ComponentResource):
             maintenance_window=keys.maintenance_window or None,
             backup_window=backup_window(keys.maintenance_window) if keys.maintenance_window else None,
             copy_tags_to_snapshot=True,
-            deletion_protection=self._is_protected,
+            deletion_protection=is_protected,
             # An earlier instance of this name may have left its own final snapshot.
             final_snapshot_identifier=f"{identifier}-final-{secrets.token_hex(4)}",
             apply_immediately=True,
             tags={**self._naming.tags(identifier), **inheritance_tags(keys)},
             opts=pulumi.ResourceOptions(
-                parent=self, protect=self._is_protected, ignore_changes=ignored, custom_timeouts=_TIMEOUTS
+                parent=self, protect=is_protected, ignore_changes=ignored, custom_timeouts=_TIMEOUTS
             ),
             **self._source(keys.restore),
         )

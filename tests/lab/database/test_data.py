@@ -1,6 +1,5 @@
 """The procedures of docs/apps/databases.md keep the example's data."""
 
-import re
 import shutil
 import time
 from datetime import UTC, datetime
@@ -81,10 +80,6 @@ def test_a_dropped_table_is_restored_and_survives_down_and_up(shop):
 
     shop.quorate("down", "--yes")
     shop.configure(databases={"db2": VERSION | {"restore": restore}})
-    refusal = shop.quorate("up", "--yes", "--allow=leave-database", code=1).stderr
-    shop.configure(
-        databases={"db2": VERSION | {"restore": {"snapshot": re.search(r"snapshot: ([\w-]+)", refusal)[1]}}}
-    )
     assert "has left database db " in shop.quorate("up", "--yes", code=1).stderr
     shop.quorate("up", "--yes", "--allow=leave-database")
     assert eventually(lambda: [shop.download(path), shop.download(later)]) == ["kept", "later"]

@@ -94,6 +94,7 @@ def test_common_options_may_come_before_or_after_the_subcommand(line, monkeypatc
         ("delpoy", "did you mean 'deploy'"),
         ("stats", "did you mean 'status'"),
         ("nodes", "did you mean 'quorate cluster nodes'"),
+        ("backup", "`quorate data` lists.*only Swarm's state"),
         ("cluster ps", "did you mean 'quorate ps'"),
         ("cluster backups", "'backups': use one of"),
         ("cluster ping", "'ping': use one of"),

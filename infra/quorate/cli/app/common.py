@@ -36,12 +36,16 @@ def add_release_options(parser: Parser) -> None:
     from quorate.cli.cluster.deploy import add_delete_volumes
 
     cluster_common.add_check(parser)
+    add_allow(parser)
+    add_delete_volumes(parser)
+    cluster_common.add_timeout(parser, "Time to wait for the services to converge")
+
+
+def add_allow(parser: Parser) -> None:
     allow = parser.add_argument(
         "--allow", action="append", type=_hazard, metavar="CODE", help="Accept a reported hazard (repeatable)"
     )
     vars(allow)["suggestions"] = sorted(HAZARDS)
-    add_delete_volumes(parser)
-    cluster_common.add_timeout(parser, "Time to wait for the services to converge")
 
 
 def _hazard(code: str) -> str:

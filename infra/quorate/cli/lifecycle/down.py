@@ -91,6 +91,7 @@ def _remove(
     from quorate.operations.image.amis import ImageRegion
     from quorate.operations.lifecycle import certificates, teardown
     from quorate.operations.lifecycle.delete_data import delete_data
+    from quorate.operations.lifecycle.managed_data import DATABASE_SNAPSHOT
     from quorate.operations.lifecycle.node_images import image_parameters
     from quorate.operations.lifecycle.retained import find_account_wide, find_retained
 
@@ -134,6 +135,8 @@ def _remove(
     common.print_list("Kept, because others may use it:", common.retained_lines(shared))
     deleted, left = (own, []) if arguments.delete_data else ([], own)
     common.print_list("Kept until you run `quorate down --delete-data`:", common.retained_lines(left))
+    if any(item.kind == DATABASE_SNAPSHOT for item in left):
+        print("The next `quorate up` offers to restore the databases from their snapshots.")
     return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
 
 

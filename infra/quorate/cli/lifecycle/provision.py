@@ -24,6 +24,7 @@ from quorate.cli.lifecycle.provision_databases import (
     explain_capacity_errors,
     service_role_steps,
 )
+from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.cli.output import print_event
 from quorate.cli.terminal import BOLD, is_interactive, paint
 from quorate.errors import Failed, Unknown
@@ -66,13 +67,17 @@ def provision(
             steps.insert(0, (f"create stack {stack.name}", partial(pulumi.run, "stack", "init")))
         review = Review(arguments, warnings=image_warnings(stack, ImageRegion.of(account.region)))
         review.warnings += check_offers(account, settings)
+        snapshots = {}
         if not state.outputs and not account.has_table():
-            review.add_retained(account, settings)
+            snapshots = offered_restores(account, stack, settings)
+            review.add_retained(account, with_restores(settings, snapshots))
         elif databases := state.outputs.get("databases"):
             # An interrupted `down` deletes instances, and leaves the outputs.
-            review.require_restores(account, settings, databases)
+            snapshots = offered_restores(account, stack, settings, databases)
+            review.require_restores(account, with_restores(settings, snapshots), databases)
+        steps += restore_steps(stack, snapshots)
         if state.resources and (
-            missing.images or program.precedes_preview(project.root) or certificates.missing
+            missing.images or program.precedes_preview(project.root) or certificates.missing or snapshots
         ):
             review.warnings.append("the update can be previewed only after the steps before it")
         elif state.resources:

@@ -11,6 +11,7 @@ from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
+from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.errors import EXIT_USAGE, Failed, UsageError
 from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.lifecycle.account import Account
@@ -23,6 +24,7 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
     review = Review(arguments)
     steps = ["start or update the lab"]
     records = []
+    restores: list[common.Step] = []
     settings = common.settings_of(stack)
     if not arguments.check and settings and any(entry.has_external_certificate for entry in settings.ingress):
         common.quorate("lab", "start")
@@ -35,9 +37,12 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
                 step()
         certificates.show(records := certificates.records)
         if not account.has_table():
-            review.add_retained(account, settings)
+            snapshots = offered_restores(account, stack, settings)
+            review.add_retained(account, with_restores(settings, snapshots))
+            restores += restore_steps(stack, snapshots)
+            steps[-1:-1] = [name for name, _ in restores]
         elif not certificates.missing:
-            review.add_preview(account, _preview())
+            review.add_preview(account, preview_lab())
     review.show()
     if arguments.check:
         common.print_list("Steps:", steps)
@@ -45,6 +50,9 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
         review.require_allowed()
         if account:
             review.record_consent(account)
+        for name, step in restores:
+            print(name)
+            step()
         common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}")
     return {"steps": steps, "cost": None, "records": list(map(asdict, records)), **review.to_json()}
 
@@ -56,7 +64,7 @@ def _running_account(project: Project, stack: Stack) -> Account | None:
     return None
 
 
-def _preview() -> Preview:
+def preview_lab() -> Preview:
     common.say("$ quorate lab deploy --check")
     argv = [*QUORATE, "lab", "deploy", "--check", "--json"]
     result = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)

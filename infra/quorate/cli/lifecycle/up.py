@@ -28,6 +28,7 @@ Create or update the project's cluster, and deploy its application.
 This checks your tools and your account, shows the cost, and asks once. It then
 builds node images if none are published, runs `pulumi up`, waits for the nodes,
 and deploys the ingress and the application. It is safe to interrupt and repeat.
+After `quorate down`, it restores each database from its final snapshot.
 Deleting data needs --allow; --yes is not enough.
 In a lab project, it starts the lab."""
 _EXAMPLES = """\

@@ -33,6 +33,7 @@ class DatabaseState:
     standby_zone: str = ""
     restorable_until: float | None = None
     error: str = ""
+    created: float | None = None
 
     @property
     def is_serving(self) -> bool:
@@ -81,6 +82,7 @@ def database_state(table: RequestTable, database: ManagedDatabase) -> DatabaseSt
         hint = f". {POLICY_HINT}" if "AccessDenied" in str(error) else ""
         return replace(state, error=f"{error}{hint}")
     latest = raw.get("LatestRestorableTime") if raw.get("BackupRetentionPeriod") else None
+    created = raw.get("InstanceCreateTime")
     return replace(
         state,
         status=raw["DBInstanceStatus"],
@@ -88,4 +90,5 @@ def database_state(table: RequestTable, database: ManagedDatabase) -> DatabaseSt
         zone=raw.get("AvailabilityZone", ""),
         standby_zone=raw.get("SecondaryAvailabilityZone", ""),
         restorable_until=latest.timestamp() if latest else None,
+        created=created.timestamp() if created else None,
     )

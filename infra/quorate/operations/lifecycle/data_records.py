@@ -12,7 +12,7 @@ from quorate.operations.lifecycle.managed_data import DATABASE_SNAPSHOT, FILE_SY
 from quorate.operations.lifecycle.retained import DATA_RECORD, Retained
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate.swarm.data.consent import needs_consent
-from quorate.swarm.data.record import Data, DataRecord, State, Storage
+from quorate.swarm.data.record import Copy, Data, DataRecord, State, Storage
 
 Records = Mapping[str, DataRecord]
 """By stack."""
@@ -38,10 +38,7 @@ def write_records(account: Account, records: Records) -> None:
 
 def surviving(records: Records, retained: Collection[Retained]) -> dict[str, DataRecord]:
     """Return the records without the data that was deleted with the cluster, or since."""
-    return {
-        stack: DataRecord(_survivors(record.data, retained), _survivors(record.pending, retained))
-        for stack, record in records.items()
-    }
+    return {stack: _surviving_record(record, retained) for stack, record in records.items()}
 
 
 def forget_destroyed(account: Account, retained: Collection[Retained]) -> list[Retained]:
@@ -72,6 +69,21 @@ def left_databases(records: Records, instances: Collection[str]) -> Iterator[tup
 def leaving(record: DataRecord, left: Data) -> DataRecord:
     data = (replace(entry, state=State.LEFT) if entry.key == left.key else entry for entry in record.data)
     return replace(record, data=tuple(data))
+
+
+def _surviving_record(record: DataRecord, retained: Collection[Retained]) -> DataRecord:
+    """A copy is stored beside its live data, and so shares its fate."""
+    data = _survivors(record.data, retained)
+    destroyed = {entry.key for entry in record.in_use} - {entry.key for entry in data}
+
+    def remainder(copy: Copy) -> Copy:
+        return replace(copy, stores=tuple(store for store in copy.stores if store.key not in destroyed))
+
+    copies = tuple(copy for copy in map(remainder, record.copies) if data and copy.stores)
+    switch = None
+    if record.switch and (kept := remainder(record.switch.kept)).stores:
+        switch = replace(record.switch, kept=kept)
+    return DataRecord(data, _survivors(record.pending, retained), copies, switch)
 
 
 def _survivors(data: Collection[Data], retained: Collection[Retained]) -> tuple[Data, ...]:

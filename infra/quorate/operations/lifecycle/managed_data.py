@@ -10,6 +10,7 @@ from quorate.contract.file_system import creation_token
 from quorate.errors import Failed
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_kinds import LEAVE_DATABASE
+from quorate.plurals import counted
 from quorate.settings.schema.databases import DatabaseKeys
 
 DATABASE_SNAPSHOT = "database snapshot"
@@ -63,14 +64,26 @@ def require_restores(
     The Pulumi program protects a name that is still in the stack file. This also covers a changed name.
     `only` limits the check to the databases with these names.
     """
+    left = unrestored_snapshots(account, databases, only)
+    if not left:
+        return
+    keys = ", and ".join(f"`restore: {{snapshot: {snapshot}}}` for {name}" for name, snapshot in left.items())
+    names = " and ".join(f"database {name}" for name in left)
+    raise Failed(
+        f"an earlier cluster has left {names} in {counted(len(left), 'snapshot')}, and this one would start "
+        f"without that data. Nothing was changed. In quorate:databases, set {keys}. If you no longer use a "
+        f"database, remove it there and pass --allow {LEAVE_DATABASE}"
+    )
+
+
+def unrestored_snapshots(
+    account: Account, databases: Mapping[str, DatabaseKeys], only: Collection[str] | None = None
+) -> dict[str, str]:
+    """Map each deleted database to its latest snapshot, unless one of `databases` restores that."""
     latest = {name: snapshot for snapshot, name in (database_snapshots(account) or {}).items()}
     restored = {keys.restore.snapshot for keys in databases.values() if keys.restore}
-    for name, snapshot in reversed(latest.items()):
-        if snapshot not in restored and not snapshot.endswith("*") and (only is None or name in only):
-            raise Failed(
-                f"an earlier cluster has left database {name} in a snapshot, and this one would start "
-                f"without "
-                f"it. Nothing was changed. Set `restore: {{snapshot: {snapshot}}}` for it in "
-                "quorate:databases. If you no longer use it, remove it there and pass "
-                f"--allow {LEAVE_DATABASE}"
-            )
+    return {
+        name: snapshot
+        for name, snapshot in sorted(latest.items())
+        if snapshot not in restored and not snapshot.endswith("*") and (only is None or name in only)
+    }

@@ -115,6 +115,11 @@ class DatabaseKeys(BaseModel):
             "RDS needs 30 minutes, and another time of day for backups",
         ),
     ] = ""
+    protect: Annotated[
+        bool,
+        Field(description="With false, the stack's protect does not apply to this instance."),
+        Bound("must be true or false", "false allows a later update to delete the instance"),
+    ] = True
 
 
 DatabasesSetting = Annotated[

@@ -72,7 +72,7 @@ def test_a_healthy_status_has_a_verdict_and_a_summary_but_no_risks():
         "Pools     pool0  2 of 2 nodes schedulable",
         "Versions  engine 26.1.5; agent 0.3.0; image 12 days old",
         "Services  3 running, 1 finished; stacks blog, shop",
-        "Backups   last 10 min ago (b7)",
+        "Backups   last 10 min ago (b7), of Swarm's state only",
         "Alarms    none of 2 firing",
     ]
     assert (status_document(healthy())["verdict"], status_document(healthy())["problems"]) == ("healthy", [])

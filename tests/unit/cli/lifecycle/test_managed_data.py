@@ -1,12 +1,14 @@
 """Final snapshots and a retained file system stay until `--delete-data`, and `up` does not forget them."""
 
 from argparse import Namespace
+from pathlib import Path
 
 import boto3
 import pytest
+import yaml
 from botocore.exceptions import ClientError
 
-from quorate.cli.lifecycle import up
+from quorate.cli.lifecycle import provision, up
 from quorate.cli.lifecycle.consent import Review
 from quorate.components.iam.deploy_policies import deploy_statements
 from quorate.components.iam.statements import policy_document
@@ -16,11 +18,13 @@ from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.errors import Failed
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.data_records import surviving
 from quorate.operations.lifecycle.delete_data import delete_data
 from quorate.operations.lifecycle.managed_data import require_restores
-from quorate.operations.lifecycle.retained import find_retained
+from quorate.operations.lifecycle.retained import Retained, find_retained
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
+from quorate.swarm.data.record import Copy, Data, DataRecord, Storage
 from quorate_lab.cloud import Fault
 
 from .account_resources import publish, resource
@@ -100,6 +104,49 @@ def test_up_names_the_snapshot_that_an_interrupted_down_has_left(operator):
 
     with pytest.raises(Failed, match=final):
         up.run(["--yes"])
+
+
+def test_up_lists_all_snapshots_and_restores_them_with_consent(operator, monkeypatch, capsys):
+    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(provision, "check_aws", lambda *_, **__: provision.Missing([]))
+    publish(operator)
+    account = create_data(operator, "shop-trial")
+    rds = operator.client("rds")
+    other = instance_identifier("shop-trial", "other")
+    rds.restore_db_instance_to_point_in_time(
+        SourceDBInstanceIdentifier=instance_identifier("shop-trial", "shop"),
+        TargetDBInstanceIdentifier=other,
+        UseLatestRestorableTime=True,
+    )
+    rds.delete_db_instance(DBInstanceIdentifier=other, FinalDBSnapshotIdentifier=f"{other}-final-2")
+    finals = {"other": f"{other}-final-2", "shop": delete_instance(operator, account)}
+    with pytest.raises(Failed, match=".*".join(finals.values())):
+        require_restores(account, {})
+    file = Path("Pulumi.trial.yaml")
+    stack = yaml.safe_load(file.read_text())
+    databases = {"shop": {"version": 18}, "other": {"version": 18, "restore": {"from": "shop"}}}
+    stack["config"] |= {"quorate:zones": ["use1-az1", "use1-az2"], "quorate:databases": databases}
+    file.write_text(yaml.safe_dump(stack))
+
+    with pytest.raises(Failed, match="Pass --yes"):
+        up.run([])
+    assert capsys.readouterr().out.count("from snapshot") == 2
+    assert yaml.safe_load(file.read_text()) == stack
+
+    up.run(["--yes"])
+    databases = yaml.safe_load(file.read_text())["config"]["quorate:databases"]
+    assert databases == {name: {"version": 18, "restore": {"snapshot": finals[name]}} for name in finals}
+
+
+def test_a_copy_outlives_the_cluster_only_with_its_volume():
+    files = Data(Storage.SHARED, "shop_files")
+    cache = Data(Storage.PINNED, "shop_cache")
+    record = DataRecord((files, cache), copies=(Copy("1", 0, "", (files, cache)), Copy("2", 0, "", (cache,))))
+
+    kept = surviving({"shop": record}, [Retained("file system", "fs-1")])
+
+    assert kept["shop"].copies == (Copy("1", 0, "", (files,)),)
+    assert surviving({"shop": record}, []) == {"shop": DataRecord(())}
 
 
 def test_ci_reads_only_this_clusters_master_passwords(operator):

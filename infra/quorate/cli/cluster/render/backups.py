@@ -20,7 +20,7 @@ def backup_lines(
     elif (age := state.age(now)) is None:
         yield "none yet; run `quorate cluster backup`"
     else:
-        yield f"last {duration(age)} ago ({state.status.last_id})"
+        yield f"last {duration(age)} ago ({state.status.last_id}), of Swarm's state only"
 
 
 def backup_problem(state: BackupState, now: float, duration: Callable[[float], str]) -> str:

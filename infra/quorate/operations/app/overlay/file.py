@@ -273,6 +273,8 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
     zonal = [f"volume {key}" for key, kind in used.items() if kind != "efs"]
     if zonal and target.zones > 1:
         yield f"still depends on one zone: {', '.join(zonal)}"
+    if used or decisions.databases:
+        yield "to bring existing data, run `quorate data import` after the first release"
 
 
 def _survival(target: Target) -> dict[str, str]:

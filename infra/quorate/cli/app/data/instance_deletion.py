@@ -1,0 +1,111 @@
+"""Delete an RDS instance that a restore has kept."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from threading import Event
+from typing import Any
+
+from quorate.cli.app import common
+from quorate.cli.confirmation import confirm
+from quorate.cli.lifecycle.instance_update import open_update
+from quorate.cli.output import print_event
+from quorate.contract.databases import instance_identifier
+from quorate.errors import Failed, Unknown
+from quorate.operations.app.database.instances import StackInstances
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.deploy_stack import StackDeploy
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.revisions import UNSTORED
+from quorate.operations.lifecycle.account import Account
+from quorate.swarm.retry import Deadline
+
+
+def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
+    name = arguments.copy
+    application, table = common.open_application(arguments)
+    with common.open_leader(table) as leader:
+
+        def read() -> StackInstances:
+            return StackInstances.read(application, table, leader.ask, print_event)
+
+        stack = read()
+        if not stack.services_of(name):
+            return None
+        _require_unused(stack, name)
+        with open_update(table, name) as update:
+            if update is None:
+                raise Failed(
+                    f"no stack file here has the databases of cluster {table.cluster}. In its project, apply "
+                    f"`protect: false` to database {name}. Then remove that database, and run "
+                    "`quorate up --allow delete-database`"
+                )
+            exists = _exists(table, name)
+            is_recorded = any(entry.instance == name for entry in stack.record.data)
+            if not (exists or is_recorded or update.is_declared):
+                return None
+            print(f"This deletes the RDS instance {name}, with its copies and its point-in-time backups.")
+            print("RDS keeps a final snapshot, which is billed until you delete it.")
+            result = {"stack": application.stack, "deleted": name}
+            if arguments.check:
+                update.require_nothing_else(deletes=True)
+                return result
+            confirm(arguments, f"Delete database {name}?")
+            if exists:
+                update.unprotect()
+            deadline = Deadline(arguments.timeout)
+            job = StackDeploy(
+                leader, application.stack, UNSTORED, prune=False, deadline=deadline, say=print_event
+            )
+            with job.locked():
+                _require_unused(read(), name)
+                with _renewing(leader):
+                    update.delete()
+    if _exists(table, name):
+        raise Unknown(f"RDS still lists database {name} after the update. Run `pulumi up --refresh`")
+    print(f"Database {name} is deleted. Commit {update.stack.file.name}.")
+    return result
+
+
+def _require_unused(stack: StackInstances, name: str) -> None:
+    if users := [*sorted(stack.stacks_on(name)), *stack.direct_clients(name)]:
+        raise Failed(
+            f"database {name} was not deleted, because {users[0]} uses it. Switch that to another one"
+        )
+    for relay, current in stack.relays.items():
+        if relay in stack.services_of(name) and not stack.has_switched(relay, current):
+            option = f" --env {stack.application.env}" if stack.application.env else ""
+            raise Failed(
+                f"database {name} was not deleted, because the switch of {relay} is unfinished. Run "
+                f"`quorate data restore {current}{option}` first"
+            )
+
+
+def _exists(table: RequestTable, name: str) -> bool:
+    """Ask RDS, because an update removes an instance from the cluster's list before it deletes it."""
+    identifier = instance_identifier(table.cluster, name)
+    response = Account(table).call(
+        "rds.describe_db_instances", ignore=["DBInstanceNotFound"], DBInstanceIdentifier=identifier
+    )
+    return bool(response)
+
+
+@contextmanager
+def _renewing(leader: LeaderCalls) -> Iterator[None]:
+    """Keep the lock during a block that does not call the leader. Every call renews it."""
+    ended = Event()
+
+    def renew() -> None:
+        while not ended.wait(1):
+            leader.ask(lambda _: None)
+
+    with ThreadPoolExecutor(1) as pool:
+        renewal = pool.submit(renew)
+        try:
+            yield
+        finally:
+            ended.set()
+    renewal.result()

@@ -1,0 +1,70 @@
+"""The options and entry points of `quorate data restore --time`, and of the RDS instances that it keeps."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Callable
+from contextlib import redirect_stdout, suppress
+from typing import Any
+
+from quorate.cli.app import common
+from quorate.cli.command import Parser, on_interrupt
+from quorate.errors import EXIT_SUCCESS, UsageError
+
+
+def add_options(parser: Parser) -> None:
+    parser.add_argument("--database", metavar="SERVICE", help="Service on RDS, if there are several")
+    common.add_allow(parser)
+
+
+def run(arguments: argparse.Namespace) -> int:
+    from quorate.cli.app.data.instance_restore import restore_to_time
+
+    arguments.time = _in_utc(arguments.time)
+    _report(arguments, restore_to_time)
+    return EXIT_SUCCESS
+
+
+def restore_instance(arguments: argparse.Namespace) -> int | None:
+    """Return None if `arguments.copy` is none of the stack's instances."""
+    from quorate.cli.app.data.instance_restore import return_to_instance
+
+    return _report(arguments, return_to_instance)
+
+
+def delete_instance(arguments: argparse.Namespace) -> int | None:
+    """Return None if `arguments.copy` is none of the stack's instances."""
+    from quorate.cli.app.data.instance_deletion import delete_kept
+
+    return _report(arguments, delete_kept)
+
+
+def _report(
+    arguments: argparse.Namespace, work: Callable[[argparse.Namespace], dict[str, Any] | None]
+) -> int | None:
+    with (
+        on_interrupt("Completed steps are kept. Run the same command again to continue"),
+        redirect_stdout(sys.stderr if arguments.json else sys.stdout),
+    ):
+        result = work(arguments)
+    if result is None:
+        return None
+    if arguments.json:
+        print(json.dumps({"schema": 1, "check": arguments.check, **result}))
+    elif arguments.check:
+        print("Nothing was changed.")
+    return EXIT_SUCCESS
+
+
+def _in_utc(text: str) -> str:
+    from quorate.settings.schema.database_times import in_utc, is_exact
+
+    with suppress(ValueError):
+        if is_exact(text):
+            return in_utc(text)
+    raise UsageError(
+        f"invalid --time {text!r:.80}: expected a date, a time and its zone, such as 2027-01-05T09:30:00Z or "
+        "'2027-01-05 10:30+01:00'"
+    )

@@ -1,0 +1,43 @@
+"""Edit one key of the stack file or of a Compose file."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from quorate.cli.planner.files import write_atomically
+from quorate.errors import Failed
+from quorate.operations.doctor.project_files import namespace_of
+from quorate.operations.yaml_edits import NotEditable, inline, with_value
+from quorate.project import Stack
+from quorate.yaml_limits import read_limited
+
+
+def edited_text(file: Path, path: Sequence[str], value: object) -> str:
+    """Return the file's text with a new value, where None removes the key. Raises Failed."""
+    try:
+        return with_value(read_limited(file).decode(), path, value)
+    except (NotEditable, UnicodeError):
+        key = ".".join(path)
+        step = f"Remove {key}" if value is None else f"Set {key} to `{inline(value)}`"
+        raise Failed(
+            f"cannot edit {file} without changing other values, for example through an anchor. "
+            f"{step} yourself"
+        ) from None
+
+
+def edit_file(file: Path, path: Sequence[str], value: object) -> None:
+    write_atomically(str(file), edited_text(file, path, value))
+
+
+def declared_databases(stack: Stack) -> dict[str, Any]:
+    """Return `databases` as written in the stack's own file."""
+    databases = stack.config.get(f"{namespace_of(stack)}:databases")
+    if not isinstance(databases, dict):
+        return {}
+    return {name: keys for name, keys in databases.items() if isinstance(keys, dict)}
+
+
+def database_path(stack: Stack, *keys: str) -> tuple[str, ...]:
+    return ("config", f"{namespace_of(stack)}:databases", *keys)

@@ -1,0 +1,121 @@
+"""Describe where each of a stack's databases and volumes is, what it survives, and its latest backup."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
+from typing import assert_never
+
+from quorate.contract.durable_volumes import TAG_REQUEST, VOLUMES_ITEM, VolumeRegistry
+from quorate.contract.volume_requests import OF_RETIRED
+from quorate.errors import Unknown
+from quorate.operations.app.database.clients import variables_of
+from quorate.operations.app.database.instances import StackInstances
+from quorate.operations.cluster.databases import database_state
+from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+from quorate.swarm.data.record import Data, State, Storage
+from quorate.timestamps import format_timestamp
+
+_UNKNOWN = "unknown"
+_NONE = "none"
+_ZONE_LOSS = "zone loss"
+_NODE_LOSS = "node loss"
+
+
+@dataclass(frozen=True)
+class DataRow:
+    """One database or volume. `latest_backup` is a time, `none` or `unknown`."""
+
+    name: str
+    kind: str
+    storage: Storage
+    state: State
+    location: str = _UNKNOWN
+    survives: str = _UNKNOWN
+    latest_backup: str = _UNKNOWN
+    note: str = ""
+
+
+def data_rows(stack: StackInstances) -> list[DataRow]:
+    """Return the databases, and then the volumes. A left instance counts as a copy instead."""
+    databases = [entry for entry in stack.record.data if entry.is_database and entry.state is not State.LEFT]
+    volumes = [entry for entry in stack.record.data if not entry.is_database]
+    return [_row(stack, entry) for entry in (*databases, *volumes)]
+
+
+def _row(stack: StackInstances, entry: Data) -> DataRow:
+    name = min(entry.services, default=entry.name) if entry.is_database else entry.name
+    kind = "database" if entry.is_database else "volume"
+    row = DataRow(stack.application.short_name(name), kind, entry.storage, entry.state)
+    if entry.external:
+        return replace(row, location=entry.export or "a volume driver")
+    match entry.storage:
+        case Storage.RDS:
+            return _on_rds(stack, entry, row)
+        case Storage.CONTAINER:
+            return _in_container(stack, entry, row)
+        case Storage.DURABLE:
+            return _on_ebs(stack, entry, row)
+        case Storage.PINNED:
+            return replace(row, location="a node's disk", survives="restarts", latest_backup=_NONE)
+        case Storage.SHARED:
+            note = "with efsBackups, AWS Backup has daily backups of EFS. Quorate does not read their times"
+            return replace(row, location="EFS", survives=_ZONE_LOSS, note=note)
+        case _:
+            assert_never(entry.storage)
+
+
+def _on_rds(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
+    row = replace(row, location=f"RDS {entry.instance}")
+    instance = stack.cluster.named(entry.instance)
+    if instance is None:
+        return replace(row, note=f"the cluster has no database {entry.instance}")
+    state = database_state(stack.table, instance)
+    row = replace(row, note=state.problem)
+    if not state.version:
+        return row
+    survives = _ZONE_LOSS if state.standby_zone else _NODE_LOSS
+    return replace(row, survives=survives, latest_backup=_time(state.restorable_until))
+
+
+def _in_container(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
+    """Only the volume with the data directory counts. Another one may hold dumps or sockets."""
+    variables = variables_of(stack.running[entry.name]) if entry.name in stack.running else {}
+    directory = PurePosixPath(variables.get("PGDATA", "/var/lib/postgresql/data"))
+    mounts = {
+        user.path: volume
+        for volume in stack.record.data
+        for user in volume.users
+        if user.service == entry.name and user.path and volume.state is entry.state
+    }
+    enclosing = [path for path in mounts if directory.is_relative_to(path)]
+    if not enclosing:
+        return replace(row, location="a container")
+    volume = _row(stack, mounts[max(enclosing, key=len)])
+    location = f"volume {volume.name}"
+    return replace(row, location=location, survives=volume.survives, latest_backup=volume.latest_backup)
+
+
+def _on_ebs(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
+    row = replace(row, location="EBS", survives=_NODE_LOSS)
+    if "{{" in entry.name:
+        return replace(row, note=f"`quorate cluster volume snapshots` lists the backups of {row.name}")
+    table = stack.table
+    try:
+        registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
+        snapshots = OperatorEbs(table.session).snapshots_of(table.cluster, [entry.name])
+    except Unknown as error:
+        return replace(row, note=f"cannot list the snapshots: {error}")
+    times = [
+        snapshot.started
+        for snapshot in snapshots
+        if snapshot.state == "completed" and OF_RETIRED not in snapshot.tags.get(TAG_REQUEST, "")
+    ]
+    row = replace(row, latest_backup=_time(max(times, default=None)))
+    if volume := registry.active(entry.name) if registry else None:
+        return replace(row, location=f"EBS in {volume.zone}")
+    return replace(row, location="no EBS volume", survives=_UNKNOWN)
+
+
+def _time(at: float | None) -> str:
+    return format_timestamp(at) if at else _NONE

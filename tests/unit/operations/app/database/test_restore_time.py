@@ -1,0 +1,161 @@
+"""`data restore --time` gives the running release a new instance, and keeps the old one."""
+
+from itertools import count
+
+import pytest
+
+from quorate.operations.data.store import RecordStore
+from quorate.swarm.data.record import DataRecord, database
+from quorate.timestamps import format_timestamp
+
+from .....memory_swarm.cluster import service
+from .managed_databases import _databases, assert_refused, hosts, services
+from .stack_project import STACK_FILE, StackProject
+
+__all__ = ["_databases"]
+
+
+@pytest.fixture
+def project(shop, monkeypatch):
+    project = StackProject(shop, monkeypatch)
+    files = services() | {"migrate": service(script="true", depends_on=["db"])}
+    files["web"]["depends_on"] = {"migrate": {"condition": "service_completed_successfully"}}
+    shop.given(files)
+    return project
+
+
+def moment(shop):
+    shop.sleep(4)
+    return format_timestamp(shop.swarm.now - 2)
+
+
+def restore(shop, time, *options):
+    return shop.run("data", "restore", "--time", time, "--yes", *options)
+
+
+def restored(shop, time):
+    name = restore(shop, time, "--json").document["database"]
+    assert hosts(shop) == {f"{name}.test"}
+    assert f"database: {name}" in (shop.folder / "compose.quorate.yaml").read_text()
+    return name
+
+
+def copies(shop):
+    return [copy["name"] for copy in shop.succeed("data", "--json").document["copies"]]
+
+
+def test_a_restore_releases_nothing_and_can_be_undone(shop, project):
+    time = moment(shop)
+    shop.write(services(web=service("unfinished")))
+
+    name = restored(shop, time)
+
+    keys = {"version": 17, "multiAz": False, "restore": {"from": "main", "time": time}}
+    assert project.databases[name] == keys
+    assert "web 1" in shop.running() and shop.runs("shop_migrate") == ["1 complete"]
+    assert copies(shop) == ["main"]
+    assert_refused(restore(shop, time), "already restored")
+    assert_refused(shop.run("data", "delete", name, "--yes"), "shop uses it")
+
+    assert "checkout's migrations" in shop.succeed("data", "restore", "main", "--yes").stderr
+    assert hosts(shop) == {"main.test"}
+    assert_refused(shop.run("data", "delete", name), "--yes")
+    shop.succeed("data", "delete", name, "--check")
+    assert copies(shop) == [name]
+    shop.succeed("data", "delete", name, "--yes")
+    assert project.file.read_text() == STACK_FILE and not copies(shop)
+
+
+def test_a_refused_or_checked_restore_changes_nothing(shop, project):
+    time = moment(shop)
+
+    assert "not restored" in shop.succeed("data", "restore", "--time", time, "--check").stdout
+    assert_refused(shop.run("data", "restore", "--time", time), "--yes")
+    assert restore(shop, time.removesuffix("Z")).code == 2
+    assert restore(shop, time, "--database=web").code == 2
+    for offset, reason in ((60, "restorable until"), (-3600, "no existing"), (-700_000, "7 days")):
+        assert_refused(restore(shop, format_timestamp(shop.swarm.now + offset)), reason)
+    project.pending = ["databases-main"]
+    assert_refused(restore(shop, time), "would also apply")
+
+    assert project.file.read_text() == STACK_FILE
+    assert list(project.created) == ["main"] and hosts(shop) == {"main.test"}
+
+
+def test_each_time_is_restored_from_the_instance_that_served_then(shop, project):
+    early = moment(shop)
+    first = restored(shop, moment(shop))
+    on_first = moment(shop)
+
+    names = [restored(shop, early), restored(shop, on_first)]
+
+    assert [project.databases[name]["restore"]["from"] for name in names] == ["main", first]
+
+
+def test_a_kept_instance_that_another_stack_uses_is_left_alone(shop, project):
+    shop.deploy(shop.file({"report": service(environment={"PGHOST": "main.test"})}), stack="bi")
+    assert "bi_report has the address" in restore(shop, moment(shop)).stderr
+    assert_refused(shop.run("data", "delete", "main", "--yes"), "bi_report")
+
+    record = DataRecord((database("blog_db", "main/db-main/0"),))
+    RecordStore(shop.table.session, "memory").write("blog", record)
+
+    assert not copies(shop)
+    for command in ("restore", "delete"):
+        assert_refused(shop.run("data", command, "main", "--yes"), "blog")
+
+
+@pytest.mark.slow
+def test_a_stopped_application_stays_stopped(shop, project):
+    shop.succeed("stop")
+    restored(shop, moment(shop))
+    assert "web 1" not in shop.running()
+    shop.succeed("start")
+    assert "web 1" in shop.running()
+
+
+def test_an_interrupted_update_is_continued(shop, project, monkeypatch):
+    def interrupt(_operation):
+        raise KeyboardInterrupt
+
+    time = moment(shop)
+    with monkeypatch.context() as patch:
+        patch.setattr(project.pulumi, "apply", interrupt)
+        assert restore(shop, time).code == 130
+    assert hosts(shop) == {"main.test"}
+
+    name = restored(shop, time)
+
+    assert list(project.created) == ["main", name]
+
+
+@pytest.mark.part("databases")
+@pytest.mark.parametrize("returns", [False, True])
+def test_a_switch_that_is_interrupted_at_any_write_is_finished_or_undone(shop, project, returns):
+    for limit in count():
+        writes = count()
+
+        def interrupt(method, _path, writes=writes, limit=limit):
+            if method != "GET" and next(writes) >= limit:
+                raise KeyboardInterrupt
+
+        time = moment(shop)
+        (former,) = hosts(shop)
+        shop.before_call.append(interrupt)
+        first = restore(shop, time)
+        shop.before_call.remove(interrupt)
+        if first.code == 0:
+            break
+        assert first.code == 130, first.output
+        name = list(project.databases)[-1]
+        if returns:
+            name = former.removesuffix(".test")
+            shop.succeed("data", "restore", name, "--yes")
+        else:
+            again = restore(shop, time)
+            assert again.code == 0 or "already restored" in again.stderr, again.output
+        assert hosts(shop) == {f"{name}.test"}
+        assert not shop.succeed("data", "--json").document["warnings"]
+        (kept,) = copies(shop)
+        shop.succeed("data", "delete", kept, "--yes")
+    assert limit > 5 and shop.runs("shop_migrate") == ["1 complete"]
