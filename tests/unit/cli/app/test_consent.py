@@ -21,6 +21,8 @@ def test_another_project_cannot_change_the_stack(shop):
         "variables set A=b",
         "remove --yes",
         "scale web=0",
+        "stop",
+        "start",
     ):
         result = shop.run(*command.split())
         assert result.code == 1 and "belongs to project ours" in result.output

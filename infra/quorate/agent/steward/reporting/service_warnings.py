@@ -1,4 +1,4 @@
-"""Finds services that run too few tasks, fail repeatedly or have an invalid `quorate.*` label."""
+"""Finds services that are stopped, run too few tasks, fail repeatedly or have an invalid label."""
 
 from __future__ import annotations
 
@@ -10,9 +10,11 @@ from quorate.contract.verification import LABEL_VERIFY
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
+from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.replica_count import configured_count
 from quorate.swarm.state.service_state import Phase, ServiceState, task_error
 from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.stacks import LABEL_STACK
 
 BELOW_COUNT = "service-below-count"
 CRASH_LOOP = "service-crash-loop"
@@ -27,6 +29,7 @@ def service_warnings(
     `states` has the services whose task history was read, by ID. The others' task counts suffice.
     """
     warnings: list[ReportedWarning] = []
+    stopped_stacks = set()
     hostnames = {node.id: node.hostname or node.id for node in demand.occupancy.nodes}
     reasons = {task.service: task.error for task in demand.pending if task.error}
     for service in demand.services:
@@ -34,6 +37,8 @@ def service_warnings(
         if service.run_of or LABEL_VERIFY in service.labels:
             continue
         try:
+            if is_paused(service.spec):
+                stopped_stacks.add(service.labels.get(LABEL_STACK, service.name))
             state = (states or {}).get(service.id)
             warnings += _below_count(service, demand, state, reasons.get(service.id, ""))
             if state and state.task:
@@ -44,6 +49,9 @@ def service_warnings(
             ]
         except Exception as error:  # noqa: BLE001 - reported for this service
             warnings.append(skipped(f"service {service.name}", error))
+    for stack in sorted(stopped_stacks):
+        message = f"application {stack} is stopped. Run `quorate start` in its repository and environment"
+        warnings.append(ReportedWarning("application-stopped", stack, message))
     return tuple(warnings)
 
 
