@@ -1,0 +1,198 @@
+"""Check a source, and load it into a new database without filling the server's disk."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, replace
+from itertools import chain
+from pathlib import Path
+
+from quorate.errors import Failed, Unknown
+from quorate.operations.app.transfer.postgres.client import (
+    MAINTENANCE,
+    Client,
+    first_error,
+    packaged,
+    with_values,
+)
+from quorate.operations.app.transfer.postgres.dump_file import REDUMP, DumpFile, read_dump
+from quorate.operations.app.transfer.postgres.script import BadScript, Script, permissions_in
+from quorate.operations.app.transfer.postgres.url import login_of
+from quorate.operations.app.transfer.shell import Result, pipe
+from quorate.operations.app.transfer.stores import Progress, Server
+
+Origin = Path | Server | Client
+_GZIP = 16 + zlib.MAX_WBITS
+_KEPT_ERROR_LINES = 40
+_SILENT_TICKS = 60
+# A dump of INSERTs would wait for the disk after each row. The schema proves that all of them are durable.
+_BEFORE_SCRIPT = b"SET synchronous_commit = off;\n"
+_AFTER_SCRIPT = b"SET synchronous_commit = on;\nCREATE SCHEMA quorate_loaded;\n"
+_REMEDIES = {
+    r"end of file|too short": "The dump is truncated. Copy or dump it again",
+    r"could not (un|de)compress|unrecognized data block": "The dump is damaged. Copy or dump it again",
+    r"unsupported version": "Its pg_dump is too new. Convert it with that version's `pg_restore -f dump.sql`",
+    r"role .* does not exist": "A policy or mapping needs that role. Create it, and repeat the command",
+    r"extension": "Use a server that offers the extension, or drop it from the source",
+    r"(relation|schema|type) .* does not exist": "Dump the whole database, without --data-only or --table",
+}
+
+
+@dataclass(frozen=True)
+class Loader:
+    """Loads into one server. `allocated_bytes` is the storage of an RDS instance, or 0 for a container."""
+
+    client: Client
+    allocated_bytes: int
+    say: Callable[[str], None]
+
+    def check(self, source: Origin) -> None:
+        version = self._version_of(source)
+        if version > self.client.server_version:
+            raise Failed(
+                f"the source is from PostgreSQL {version}, which is too new for database {self.client.name} "
+                f"with version {self.client.server_version}. Use version {version} or later for that database"
+            )
+
+    def check_space(self) -> None:
+        if not self._require_space():
+            self.say("warning: the free space is unknown, because POSTGRES_USER is not a superuser")
+
+    def load(self, new: str, source: Origin, progress: Progress) -> list[bytes]:
+        """Fill an empty database, and return the source's permissions. Raises unless all has arrived."""
+        if isinstance(source, Path):
+            permissions = self._load_file(new, read_dump(source), progress)
+        elif isinstance(source, Server):
+            schema = self._run(new, ["load_server"], [login_of(source.url)], _Watch(_increments(progress)))
+            permissions = permissions_in(schema)
+        else:
+            permissions = permissions_in(self._copy(new, source, _Watch(_increments(progress))))
+        self._require_space()
+        return permissions
+
+    def _version_of(self, source: Origin) -> int:
+        if isinstance(source, Client):
+            return source.server_version
+        if isinstance(source, Server):
+            query = "--command=SHOW server_version_num"
+            result = self.client.run("elsewhere", "sql", query, stdin=login_of(source.url))
+            if result.status:
+                raise Failed(
+                    f"cannot read the source server: {first_error(result)}. "
+                    "Check the URL, and that the server accepts connections from the cluster"
+                )
+            return int(result.text) // 10_000
+        dump = read_dump(source)
+        if dump.server_version <= self.client.program_version < dump.reader_version:
+            raise Failed(
+                f"{source} is from pg_dump {dump.reader_version} or later, which is too new for pg_restore "
+                f"{self.client.program_version}. Convert it with the newer `pg_restore -f dump.sql FILE`"
+            )
+        return dump.server_version
+
+    def _load_file(self, new: str, dump: DumpFile, progress: Progress) -> list[bytes]:
+        blocks = dump.blocks(_increments(progress))
+        if dump.is_compressed:
+            return permissions_in(self._run(new, ["load_archive"], blocks, _Watch()))
+        if dump.is_archive:
+            return permissions_in(self._run(new, ["unzipped", "load_archive"], _zipped(blocks), _Watch()))
+        script = Script()
+        statements = chain([_BEFORE_SCRIPT], script.filtered(blocks), [_AFTER_SCRIPT])
+        try:
+            self._run(new, ["unzipped", "load_script"], _zipped(statements), _Watch())
+        except BadScript as error:
+            raise Failed(f"{dump.path} {error}. {REDUMP}") from error
+        self.client.sql("DROP SCHEMA quorate_loaded", new)
+        return script.permissions
+
+    def _run(self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch) -> bytes:
+        argv = self._guarded(new, *command)
+        result = self.client.shell.run(argv, stdin=stdin, on_error_line=watch.note, meanwhile=watch.tick)
+        self._require_success(result, watch)
+        return result.output
+
+    def _copy(self, new: str, source: Client, watch: _Watch) -> bytes:
+        sent, received = pipe(
+            source.shell,
+            source.argv("pg_dump", "-w", "-Fc", "-Z0", "--no-subscriptions"),
+            self.client.shell,
+            self._guarded(new, "load_archive"),
+            on_error_line=watch.note,
+            meanwhile=watch.tick,
+        )
+        has_own_error = bool(sent.errors) and "could not write" not in sent.errors
+        if sent.status and (has_own_error or not received.status):
+            raise Failed(f"cannot dump the source database: {first_error(sent)}. Check the source's stack")
+        self._require_success(received, watch)
+        return received.output
+
+    def _guarded(self, new: str, *command: str) -> list[str]:
+        statements = packaged("space.sql") + packaged("guard.sql")
+        guard = with_values(statements, new=new, allocated=str(self.allocated_bytes))
+        return self.client.argv("using", MAINTENANCE, "beside", guard, "using", new, *command)
+
+    def _require_success(self, result: Result, watch: _Watch) -> None:
+        if watch.is_full:
+            raise self._lack_of_space()
+        if result.status:
+            cause = first_error(replace(result, errors="\n".join(watch.errors)))
+            remedies = (remedy for pattern, remedy in _REMEDIES.items() if re.search(pattern, cause))
+            remedy = next(remedies, "Correct that, and repeat the command")
+            raise Failed(f"cannot load database {self.client.name}: {cause}. {remedy}")
+
+    def _require_space(self) -> bool:
+        """Return whether the space is known."""
+        spare = self.client.sql(f"{packaged('space.sql')} SELECT pg_temp.spare_bytes({self.allocated_bytes})")
+        if spare and int(spare) < 0:
+            raise self._lack_of_space()
+        return bool(spare)
+
+    def _lack_of_space(self) -> Failed:
+        remedy = "Raise its `size` and run `quorate up`" if self.allocated_bytes else "Enlarge its volume"
+        return Failed(
+            f"database {self.client.name} has too little free space for this data beside the live data. "
+            f"{remedy}, or delete a kept copy with `quorate data delete`"
+        )
+
+
+class _Watch:
+    """Separates the reports of guard.sql from a load's errors."""
+
+    def __init__(self, on_size: Callable[[int], None] = lambda _: None) -> None:
+        self.errors: list[str] = []
+        self.is_full = False
+        self._on_size = on_size
+        self._silent_ticks = 0
+
+    def note(self, line: str) -> None:
+        if size := re.search(r"quorate: size (\d+)$", line):
+            self._silent_ticks = 0
+            self._on_size(int(size[1]))
+        elif line.endswith("quorate: no space"):
+            self.is_full = True
+        elif len(self.errors) < _KEPT_ERROR_LINES:
+            self.errors.append(line)
+
+    def tick(self) -> None:
+        self._silent_ticks += 1
+        if self._silent_ticks > _SILENT_TICKS:
+            raise Unknown("the database has not reported its free space for a minute. Repeat the command")
+
+
+def _increments(progress: Progress) -> Callable[[int], None]:
+    reported = 0
+
+    def report(total: int) -> None:
+        nonlocal reported
+        progress(max(total - reported, 0))
+        reported = max(total, reported)
+
+    return report
+
+
+def _zipped(blocks: Iterable[bytes]) -> Iterator[bytes]:
+    compressor = zlib.compressobj(wbits=_GZIP)
+    yield from map(compressor.compress, blocks)
+    yield compressor.flush()

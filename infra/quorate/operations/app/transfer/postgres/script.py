@@ -1,0 +1,177 @@
+"""Reduce the SQL that pg_dump writes to the statements that fill one empty database. No I/O happens here.
+
+This protects against pg_dump's own options, such as --clean and --create. A dump is still code, and runs with
+the application's login.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+_TOKEN = re.compile(
+    rb"""[;"'\\]|--|/\*"""
+    rb"|\$(?<![\w$\x80-\xff]\$)(?:[A-Za-z_\x80-\xff][\w\x80-\xff]*)?\$"  # such as $body$, but not in a name
+)
+_NOT_BLANK = re.compile(rb"\S")
+_ESCAPE_PREFIX = re.compile(rb"\b[Ee]'")
+_ESCAPE_OR_QUOTE = re.compile(rb"\\.|''|'", re.DOTALL)
+_COPY = re.compile(rb"COPY\s.*\sFROM\s+stdin\b", re.IGNORECASE | re.DOTALL)
+_END_OF_ROWS = b"\\.\n"
+_OBJECT_COMMENTS = (b"-- Name: ", b"-- Data for Name: ")
+_IGNORED_COMMANDS = (b"\\connect", b"\\c", b"\\encoding", b"\\restrict", b"\\unrestrict")
+_LEFT_OUT = re.compile(
+    rb"(CREATE|ALTER|DROP|COMMENT\s+ON)\s+(DATABASE|SUBSCRIPTION|TABLESPACE)\b"
+    rb"|(GRANT|REVOKE|SECURITY LABEL)\s[\w\s,]*\sON\s+DATABASE\b"
+    rb"|(CREATE|ALTER|DROP)\s+(ROLE|SYSTEM|USER(?!\s+MAPPING))\b"
+    rb"|UPDATE pg_catalog\.pg_database\b"
+    rb"|(RE)?SET (SESSION AUTHORIZATION|ROLE|default_tablespace|transaction_timeout)\b"
+    rb"|COMMENT ON EXTENSION\b"
+    rb'|(CREATE|COMMENT ON) SCHEMA "?public"?[; ]',
+    re.IGNORECASE,
+)
+_CLEANING = re.compile(rb"DROP |ALTER |CREATE OR REPLACE VIEW |SELECT pg_catalog\.lo_unlink")
+OWNER = re.compile(rb'(?P<change>ALTER .* OWNER TO )(?P<role>\w+|("[^"]*")+);', re.DOTALL)
+_GRANTS = (b"GRANT ", b"REVOKE ", b"ALTER DEFAULT PRIVILEGES ")
+HEADER = b"-- PostgreSQL database dump\n"
+_TRAILER = b"-- PostgreSQL database dump complete"
+
+
+class BadScript(Exception):
+    """The message completes the sentence "The dump ..."."""
+
+
+class Script:
+    """One pass over a dump. `permissions` collects its owners and grants, whose roles may not exist."""
+
+    def __init__(self) -> None:
+        self.permissions: list[bytes] = []
+        self._statement: list[bytes] = []
+        self._output: list[bytes] = []
+        self._closing = b""
+        self._has_escapes = False
+        self._always_escapes = False
+        self._is_in_rows = False
+        self._has_objects = False
+        self._is_whole = False
+        self._database = b""
+
+    def filtered(self, blocks: Iterable[bytes]) -> Iterator[bytes]:
+        """Each block must end with a newline. Raises BadScript."""
+        for block in blocks:
+            position = 0
+            while position < len(block):
+                position = self._advance(block, position)
+            yield b"".join(self._output)
+            self._output.clear()
+        if not self._is_whole or self._statement or self._is_in_rows:
+            raise BadScript("is truncated: it does not end with `PostgreSQL database dump complete`")
+
+    def _advance(self, block: bytes, position: int) -> int:
+        if self._is_in_rows:
+            return self._read_rows(block, position)
+        if self._closing:
+            return self._read_quoted(block, position)
+        if self._statement:
+            return self._read_statement(block, position)
+        found = _NOT_BLANK.search(block, position)
+        if not found:
+            return len(block)
+        start = found.start()
+        if not block.startswith((b"--", b"\\"), start):
+            return self._read_statement(block, start)
+        end = _line_end(block, start)
+        self._note_line(block[start:end])
+        return end
+
+    def _note_line(self, line: bytes) -> None:
+        if line == HEADER:
+            self._is_whole = False
+        elif line.startswith(_TRAILER):
+            self._is_whole = True
+        elif line.startswith(_OBJECT_COMMENTS):
+            self._has_objects = True
+        elif line.startswith(b"\\"):
+            self._note_command(line)
+
+    def _note_command(self, line: bytes) -> None:
+        command = line.split()[0]
+        if command not in _IGNORED_COMMANDS:
+            name = command.decode(errors="replace")
+            raise BadScript(f"has the psql command {name:.40}, which pg_dump does not write")
+        if command == b"\\connect":
+            if self._database not in (b"", line):
+                raise BadScript("has more than one database")
+            self._database = line
+
+    def _read_rows(self, block: bytes, position: int) -> int:
+        if block.startswith(_END_OF_ROWS, position):
+            self._is_in_rows = False
+            end = position + len(_END_OF_ROWS)
+        else:
+            last = block.find(b"\n" + _END_OF_ROWS, position)
+            end = len(block) if last < 0 else last + 1
+        self._output.append(block[position:end])
+        return end
+
+    def _read_quoted(self, block: bytes, position: int) -> int:
+        if self._has_escapes:
+            marks = _ESCAPE_OR_QUOTE.finditer(block, position)
+            closing = next((mark.start() for mark in marks if mark[0] == b"'"), -1)
+        else:
+            closing = block.find(self._closing, position)
+        end = len(block) if closing < 0 else closing + len(self._closing)
+        self._statement.append(block[position:end])
+        if closing >= 0:
+            if self._statement[0] == b"/*":  # A leading comment must not hide the statement's kind.
+                self._statement.clear()
+            self._closing = b""
+            self._has_escapes = False
+        return end
+
+    def _read_statement(self, block: bytes, position: int) -> int:
+        token = _TOKEN.search(block, position)
+        if not token:
+            self._statement.append(block[position:])
+            return len(block)
+        self._statement.append(block[position : token.end()])
+        match token[0]:
+            case b";":
+                self._finish_statement()
+            case b"\\":
+                raise BadScript("is damaged: a statement has a backslash outside its strings")
+            case b"--":
+                self._closing = b"\n"
+            case b"/*":
+                self._closing = b"*/"
+            case b"'":
+                self._closing = b"'"
+                has_prefix = bool(_ESCAPE_PREFIX.match(block, token.start() - 1))
+                self._has_escapes = self._always_escapes or has_prefix
+            case quote:
+                self._closing = quote
+        return _line_end(block, token.end()) if self._is_in_rows else token.end()
+
+    def _finish_statement(self) -> None:
+        statement = b"".join(self._statement)
+        self._statement.clear()
+        if _LEFT_OUT.match(statement) or (not self._has_objects and _CLEANING.match(statement)):
+            return
+        if statement.startswith(_GRANTS) or OWNER.fullmatch(statement):
+            self.permissions.append(statement)
+            return
+        if statement.startswith(b"SET standard_conforming_strings"):
+            self._always_escapes = b"off" in statement
+        self._is_in_rows = bool(_COPY.match(statement))
+        self._output += (statement, b"\n")
+
+
+def permissions_in(schema: bytes) -> list[bytes]:
+    """Return the statements that set owners and privileges."""
+    script = Script()
+    list(script.filtered([schema]))
+    return script.permissions
+
+
+def _line_end(block: bytes, position: int) -> int:
+    return block.index(b"\n", position) + 1

@@ -1,0 +1,245 @@
+"""A database's store against real PostgreSQL and pg_dump. As on RDS, its user is not a superuser."""
+
+import gzip
+import os
+import secrets
+import shutil
+import subprocess
+from dataclasses import replace
+from urllib.parse import quote
+
+import pytest
+
+from quorate.errors import Failed
+from quorate.operations.app.transfer.postgres.client import Client
+from quorate.operations.app.transfer.postgres.store import PostgresStore
+from quorate.operations.app.transfer.stores import Server
+from quorate.swarm.data.record import database
+from quorate_lab.cloud.database_views import postgres_programs
+from quorate_lab.databases import server as servers
+
+from ......memory_swarm.local_shell import local_shell
+
+pytestmark = pytest.mark.slow
+
+PASSWORD = "p@ss/w:rd #1"
+ROLES = f"""
+CREATE ROLE shop LOGIN CREATEDB CREATEROLE IN ROLE rds_superuser;
+CREATE ROLE web LOGIN ROLE shop;
+CREATE ROLE reader LOGIN;
+CREATE ROLE mailer LOGIN PASSWORD '{PASSWORD}';
+CREATE DATABASE old OWNER mailer;
+ALTER DATABASE postgres OWNER TO shop;
+"""
+SOURCE = r"""
+CREATE EXTENSION citext;
+CREATE TABLE notes (id serial PRIMARY KEY, body citext);
+CREATE TABLE events (day int PRIMARY KEY) PARTITION BY RANGE (day);
+CREATE TABLE early PARTITION OF events DEFAULT;
+CREATE VIEW grouped AS SELECT id, body FROM notes GROUP BY id;
+CREATE TABLE words (word text);
+CREATE FUNCTION quoted() RETURNS text LANGUAGE sql AS $f$ SELECT $$;
+DROP DATABASE old;
+\connect old
+$$ $f$;
+CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT 2; SELECT 1; END;
+INSERT INTO notes (body) VALUES ('Zoë'), (E'it''s;\r\nGRANT ALL ON x TO y;\n\\.\n\\');
+INSERT INTO words VALUES ('DROP DATABASE old;'), ('\connect old'), ('\.');
+INSERT INTO events SELECT generate_series(1, 100);
+SELECT lo_from_bytea(7, 'large');
+GRANT SELECT ON notes TO reader;
+"""
+CONTENT = """TABLE notes; TABLE words; TABLE events; SELECT quoted(), one(), lo_get(7);
+SELECT last_value FROM notes_id_seq"""
+
+
+class Postgres:
+    def __init__(self, socket, programs):
+        self.variables = {"PATH": f"{programs}:/usr/bin:/bin", "PGHOST": str(socket), "PGPASSWORD": PASSWORD}
+        self.url = f"postgres://mailer:{quote(PASSWORD, safe='')}@/old?host={socket}"
+        self.said = []
+
+    def run(self, *argv, stdin=b""):
+        return subprocess.run(
+            argv, env=self.variables, input=stdin, stdout=subprocess.PIPE, check=True
+        ).stdout
+
+    def sql(self, name, statements, user="shop"):
+        argv = ("env", f"PGDATABASE={name}", "psql", "-XAtq", "--set=ON_ERROR_STOP=1", "-U", user)
+        return self.run(*argv, stdin=statements.encode()).decode().strip()
+
+    def dump(self, *options):
+        return self.run("pg_dump", "-U", "mailer", *options, "old")
+
+    def store(self, name, user="shop", allocated=20 * 2**30):
+        login = {"POSTGRES_USER": user, "POSTGRES_DB": name, "POSTGRES_PASSWORD": PASSWORD}
+        client = Client("db", local_shell(self.variables | login | {"QUORATE_CONTAINER": "true"}))
+        self.said.clear()
+        return PostgresStore(
+            database("shop_db", ""), "db", lambda: client, lambda: allocated, self.said.append
+        )
+
+
+@pytest.fixture(scope="module")
+def postgres(tmp_path_factory):
+    root = tmp_path_factory.mktemp("pg")
+    programs = os.environ.get("POSTGRES_BIN") or postgres_programs()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(servers, "postgres_programs", lambda: programs)
+        folder = servers.ServerFolder(root, secrets.token_hex(4))
+    server = servers.Server(folder, folder.path / "data")
+    server.initialize("quorate")
+    (root / "hba").write_text("local all mailer scram-sha-256\nlocal all all trust\n")
+    try:
+        server.start({"hba_file": f"{folder.path}/hba", "ssl": "off", "log_min_messages": "panic"})
+        server.sql(ROLES)
+        postgres = Postgres(root / "data", programs)
+        postgres.sql("old", SOURCE, "mailer")
+        yield postgres
+    finally:
+        server.kill()
+        shutil.rmtree(root)
+
+
+@pytest.fixture(scope="module")
+def live(postgres):
+    postgres.sql("postgres", "CREATE DATABASE live")
+    postgres.sql("live", "CREATE TABLE orders AS SELECT 42")
+    return postgres.store("live")
+
+
+@pytest.fixture
+def load(tmp_path):
+    def load(store, source, copy="new"):
+        if isinstance(source, bytes):
+            (tmp_path / "dump").write_bytes(source)
+            source = tmp_path / "dump"
+        counts = []
+        store.check(source)
+        store.load(copy, source, counts.append)
+        return sum(counts)
+
+    return load
+
+
+def from_elsewhere(dump):
+    """The dump now names the live database, and an owner that does not exist."""
+    for line in (b"\n\nDROP DATABASE old", b"CREATE DATABASE old", b"ALTER DATABASE old"):
+        dump = dump.replace(line, line.replace(b"old", b"live"))
+    return dump.replace(b"\\connect old", b"\\connect live", 1).replace(b"mailer", b"stranger")
+
+
+SOURCES = {
+    "create": lambda pg: gzip.compress(from_elsewhere(pg.dump("--clean", "--create"))),
+    "clean-inserts-crlf": lambda pg: pg.dump("--clean", "--inserts").replace(b"\n", b"\r\n"),
+    "custom": lambda pg: gzip.compress(pg.dump("-Fc", "-Z0", "--clean", "--create")),
+    "server": lambda pg: Server(pg.url),
+}
+
+
+@pytest.mark.parametrize("kind", SOURCES)
+def test_a_source_is_loaded_beside_the_live_database(postgres, live, load, kind):
+    postgres.said.clear()
+
+    load(live, SOURCES[kind](postgres), kind)
+
+    assert postgres.sql(f"live_quorate_{kind}", CONTENT) == postgres.sql("old", CONTENT, "mailer")
+    assert postgres.sql(f"live_quorate_{kind}", "SELECT count(*) FROM notes", "reader") == "2"
+    assert postgres.sql("live", "TABLE orders") == "42"
+    assert not postgres.said
+    live.delete(kind)
+    assert kind not in live.copies()
+
+
+BAD_SOURCES = {
+    "truncated: it does not end": lambda pg: pg.dump().partition(b"\n50\n")[0],
+    "The dump is truncated": lambda pg: pg.dump("-Fc")[:-3],
+    "without --data-only": lambda pg: pg.dump("--data-only"),
+    "PostgreSQL 9.., which is too new": lambda pg: pg.dump().replace(b"base version ", b"base version 9"),
+    "password authentication failed": lambda pg: Server(pg.url.replace("p%40", "x")),
+}
+
+
+@pytest.mark.parametrize("cause", BAD_SOURCES)
+def test_a_bad_source_is_refused_with_its_cause_and_leaves_nothing(postgres, live, load, cause):
+    before = live.client.databases()
+
+    with pytest.raises(Failed, match=cause):
+        load(live, BAD_SOURCES[cause](postgres))
+
+    assert live.client.databases() == before
+
+
+def test_a_load_is_ended_when_it_reaches_the_reserved_space(postgres, live, load):
+    sizes = "SELECT sum(pg_database_size(oid)) + (SELECT sum(size) FROM pg_ls_waldir()) FROM pg_database"
+    used = int(postgres.sql("postgres", sizes))
+    small = replace(live, allocated_bytes=lambda: int((used + 2**30 + 24 * 2**20) / 0.95))
+    rows = b"CREATE TABLE public.big AS SELECT repeat('x', 1000) FROM generate_series(1, 30000);"
+    before = live.client.databases()
+
+    with pytest.raises(Failed, match="too little free space"):
+        load(small, postgres.dump() + rows + b"SELECT pg_sleep(3600);")
+
+    assert live.client.databases() == before
+
+
+def test_a_switch_keeps_the_settings_and_the_access_of_other_roles(postgres, load):
+    name = "it's a=b \\ é"
+    postgres.sql("postgres", f"CREATE DATABASE \"{name}\" TEMPLATE template0 LOCALE 'C' CONNECTION LIMIT 50")
+    setup = """
+        ALTER DATABASE :"DBNAME" SET search_path = '$user', public;
+        ALTER DATABASE :"DBNAME" SET datestyle = 'SQL, DMY';
+        ALTER ROLE shop IN DATABASE :"DBNAME" SET timezone = 'Asia/Tokyo';
+        REVOKE TEMP ON DATABASE :"DBNAME" FROM PUBLIC;
+        ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO reader;
+        CREATE TABLE words (); REVOKE ALL ON words FROM reader;
+        CREATE TABLE notes ();"""
+    postgres.sql(name, setup)
+    postgres.sql(name, "ALTER TABLE notes OWNER TO web", "rdsadmin")
+    settings = """SHOW search_path; SHOW datestyle; SHOW timezone;
+        SELECT datcollate, datconnlimit, unnest(datacl)::text
+            FROM pg_database WHERE datname = :'DBNAME' ORDER BY 3;
+        SELECT has_table_privilege('reader', 'words', 'SELECT');
+        SELECT has_schema_privilege('web', 'public', 'CREATE')"""
+    before = postgres.sql(name, settings)
+    store = postgres.store(name)
+    chunks = []
+    postgres.store("old", "mailer").export(chunks.append, lambda _: None)
+    assert any("is left out" in line for line in postgres.said)
+
+    assert load(store, b"".join(chunks)) == sum(map(len, chunks))
+    store.switch("new", "kept")
+
+    assert postgres.sql(name, settings) == before
+    assert postgres.sql(name, "INSERT INTO notes DEFAULT VALUES RETURNING id", "web") == "3"
+    assert postgres.sql(name, "SELECT count(*) FROM events", "reader") == "100"
+    assert postgres.sql(name, "SELECT count(*) FROM pg_stats WHERE tablename = 'early'") == "1"
+
+
+def test_a_copy_replaces_the_default_database_under_an_open_session(postgres, load):
+    postgres.sql("postgres", "CREATE TABLE orders AS SELECT 42; CREATE DATABASE quorate_loading_killed")
+    load(postgres.store("postgres", "rdsadmin", allocated=0), postgres.store("old", "mailer"))
+    store = postgres.store("postgres")
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "bufsize": 0}
+
+    with subprocess.Popen(["psql", "-XAt", "postgres", "reader"], env=postgres.variables, **pipes) as session:
+        session.stdin.write(b"SELECT 1;\n")
+        assert session.stdout.readline() == b"1\n"
+        store.switch("new", "kept")
+    store.switch("new", "kept")
+    with pytest.raises(Failed, match="expected the databases"):
+        store.switch("missing", "other")
+
+    assert postgres.sql("postgres", CONTENT, "rdsadmin") == postgres.sql("old", CONTENT, "mailer")
+    assert store.copies() == ["kept"]
+    assert postgres.sql("postgres_quorate_kept", "TABLE orders") == "42"
+    assert "quorate_loading_killed" not in store.client.databases()
+
+
+def test_a_dropped_database_can_be_replaced(postgres, load):
+    store = postgres.store("dropped")
+
+    load(store, postgres.dump())
+    store.switch("new", "kept")
+
+    assert postgres.sql("dropped", "SELECT count(*) FROM notes") == "2"
