@@ -267,7 +267,7 @@ class _Volume:
         root.chmod(stat.S_IMODE(live.st_mode))
 
     def _likely_owner(self, root: Path) -> tuple[int, int] | None:
-        """Find the user that a service changes to after it starts as root. None keeps the archive's owners."""
+        """Find the user that a service drops its root privileges to. None keeps the archive's owners."""
         owner = self.live.stat()
         if not owner.st_uid:
             entries = (path.lstat() for path in self.live.iterdir())

@@ -101,7 +101,8 @@ class Locator:
                     process = _process(task, container)
                     self._borrowed[container] = Place(_python(task), self._durable_directory(task), process)
                 return self._borrowed[container]
-            if any(task.stays for task in user.tasks) or schedule_of(user.service):
+            is_starting = any(task.stays or task.wanted == "ready" for task in user.tasks)
+            if is_starting or schedule_of(user.service):
                 raise Failed(
                     f"volume {self._data.name} serves one task at a time, and {user.service.name} may start "
                     "one at any moment. Run `quorate stop`, and try again"

@@ -1,0 +1,109 @@
+"""The node program under interruptions, concurrent writes, a full disk and foreign owners."""
+
+import io
+import os
+import subprocess
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from quorate.errors import Failed
+from quorate.operations.app.transfer.volumes.node_program import VolumeError, _Volume, compressed, pack
+from quorate.operations.app.transfer.volumes.places import Locator, Place
+
+from .conftest import service
+from .local_nodes import PYTHON
+
+LIVE = Path("data")
+COPIES = Path(".quorate-copies/data")
+
+
+@pytest.fixture(autouse=True)
+def directories(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for directory, text in ((LIVE, "old"), (COPIES / "new", "new")):
+        directory.mkdir(parents=True)
+        (directory / "file").write_text(text)
+
+
+def files():
+    return {path.parent.name: path.read_text() for path in Path().rglob("file")}
+
+
+@pytest.mark.parametrize("on_efs", [False, True])
+@pytest.mark.parametrize("steps", range(5))
+def test_a_switch_is_finished_after_an_interruption_around_any_rename(monkeypatch, on_efs, steps):
+    volume = _Volume(LIVE, on_efs, 0)
+    remaining = iter(range(steps))
+    rename = Path.rename
+
+    def interrupted(path, target):
+        next(remaining)
+        rename(path, target)
+        next(remaining)
+        return target
+
+    with monkeypatch.context() as patch, suppress(StopIteration):
+        patch.setattr(Path, "rename", interrupted)
+        volume.switch("new", "kept")
+    assert on_efs or LIVE.exists()
+    volume.delete("unrelated")
+    volume.switch("new", "kept")
+
+    assert files() == {"data": "new", "kept": "old"}
+
+
+@pytest.mark.parametrize("names", [("missing", "kept"), ("new", "taken")])
+def test_a_switch_from_an_unexpected_state_changes_nothing(names):
+    (COPIES / "taken").mkdir()
+
+    with pytest.raises(VolumeError, match="expected"):
+        _Volume(LIVE, False, 0).switch(*names)
+
+    assert files() == {"data": "old", "new": "new"}
+
+
+def test_a_file_that_changes_while_it_is_read_gets_a_warning(notes):
+    (LIVE / "file").write_bytes(b"x" * 2**21)
+
+    for _ in pack(LIVE, notes.append):
+        (LIVE / "file").write_text("shorter")
+
+    assert ["./file" in note for note in notes] == [True]
+
+
+@pytest.mark.parametrize(("blocks", "inodes", "cause"), [(99, 900, "space"), (900, 49, "inodes")])
+def test_a_load_ends_before_the_disk_is_full(monkeypatch, blocks, inodes, cause):
+    disk = os.statvfs_result((4096, 4096, 1000, blocks, blocks, 1000, inodes, inodes, 0, 255))
+    monkeypatch.setattr(os, "statvfs", lambda _: disk)
+    stream = io.BytesIO(b"".join(compressed(pack(LIVE, print))))
+
+    with pytest.raises(VolumeError, match=cause):
+        _Volume(LIVE, False, 0)._load("large", stream, "")
+
+    assert list(COPIES.iterdir()) == [COPIES / "new"]
+
+
+def test_foreign_files_become_writable_for_the_services_user(monkeypatch):
+    owners = {}
+    for name in ("chown", "lchown"):
+        monkeypatch.setattr(os, name, lambda path, *owner: owners.update({path.name: owner}))
+    (COPIES / "new/file").chmod(0o4444)
+    (COPIES / "new/folder").mkdir(mode=0o500)
+
+    _Volume(LIVE, True, 0)._give_to_application(COPIES / "new", (4321, 33))
+
+    assert owners["file"] == owners["folder"] == (4321, 33)
+    assert (COPIES / "new/file").stat().st_mode & 0o7777 == 0o644
+    assert (COPIES / "new/folder").stat().st_mode & 0o777 == 0o777
+
+
+def test_an_export_releases_the_volume_when_its_task_ends(find, monkeypatch):
+    (LIVE / "file").write_bytes(os.urandom(2**23))
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as task:
+        monkeypatch.setattr(Locator, "place", lambda _: Place(PYTHON, str(LIVE.resolve()), task.pid))
+        (store,) = find(service()).stores
+
+        with pytest.raises(Failed, match="has ended"):
+            store.export(lambda _: task.kill(), lambda _: task.wait())

@@ -1,0 +1,48 @@
+"""Only volumes of plain files get a store, and the others are named."""
+
+import pytest
+
+from quorate.contract.labels import LABEL_DISPOSABLE
+from quorate.errors import Failed
+
+from .conftest import service
+
+
+@pytest.mark.parametrize(
+    ("settings", "remedy"),
+    [
+        ({"image": "mysql:8"}, "mysqldump"),
+        ({"path": "/var/lib/mysql"}, "mysqldump"),
+        ({"image": "bitnami/mongodb"}, "mongodump"),
+        ({"image": "redis:7"}, "redis-cli"),
+        ({"image": "clickhouse/clickhouse-server"}, "backup tool"),
+        ({"image": "postgres:17", "path": "/backups"}, "tar -czf - -C /backups"),
+        ({"volume": "shop_{{.Task.Slot}}"}, "tar"),
+        ({"options": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}}, "tar"),
+        ({"options": {"type": "none", "o": "bind", "device": "/srv"}}, "tar"),
+        ({"labels": {LABEL_DISPOSABLE: "uploads"}}, "tar"),
+        ({"pin": None}, "quorate exec web"),
+    ],
+)
+def test_a_volume_that_cannot_be_switched_is_named_with_a_remedy(find, settings, remedy):
+    found = find(service(**settings))
+
+    assert not found.stores
+    assert [remedy in omission.remedy for omission in found.left_out] == [True]
+
+
+@pytest.mark.parametrize(
+    "settings", [{"path": "/var/lib/postgresql/data"}, {"path": "/db", "env": ["PGDATA=/db/17"]}]
+)
+def test_the_directory_of_postgresql_is_neither_copied_nor_named(find, settings):
+    found = find(service(), service("shop_db", volume="shop_data", image="postgres:17", **settings))
+
+    assert [store.name for store in found.stores] == ["uploads"]
+    assert not found.left_out
+
+
+def test_a_volume_that_another_stack_mounts_is_not_replaced(find, tmp_path):
+    (store,) = find(service(), service("blog_web")).stores
+
+    with pytest.raises(Failed, match="blog_web also mounts it"):
+        store.check(tmp_path)

@@ -1,0 +1,173 @@
+"""A volume's store, with the real node program and tar."""
+
+import gzip
+import io
+import os
+import random
+import subprocess
+import tarfile
+
+import pytest
+
+from quorate.errors import Failed
+from quorate.swarm.volume_copy import tree_digest
+
+from .conftest import service
+
+NOISE = random.Random(0).randbytes(100_000)
+
+
+def archive(*members, compression=""):
+    """Each member has a name, and either its content or a type and a link's target."""
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode=f"w:{compression}") as tar:
+        for name, content, *target in members:
+            member = tarfile.TarInfo(name)
+            if target:
+                member.type = content
+                (member.linkname,) = target
+            else:
+                member.size = len(content)
+            tar.addfile(member, io.BytesIO(content))
+    return buffer.getvalue()
+
+
+def ignore(_):
+    pass
+
+
+@pytest.fixture
+def live(tmp_path):
+    directory = tmp_path / "shop_uploads"
+    directory.mkdir()
+    (directory / "old").write_text("old")
+    return directory
+
+
+@pytest.fixture
+def copies(tmp_path):
+    return tmp_path / ".quorate-copies/shop_uploads"
+
+
+@pytest.fixture
+def store(find, live):
+    return find(service()).stores[0]
+
+
+@pytest.fixture
+def load(store, tmp_path):
+    def load(content, progress=ignore):
+        source = tmp_path / "source"
+        source.write_bytes(content)
+        store.check(source)
+        store.load("new", source, progress)
+
+    return load
+
+
+def test_an_export_loads_identically_and_the_replaced_files_are_kept(store, load, live, copies):
+    (live / "empty").mkdir()
+    (live / os.fsdecode(b"-caf\xe9 \n" + b"x" * 200)).write_bytes(NOISE)
+    (live / ".link").symlink_to("/app/static")
+    (live / "same").hardlink_to(live / "old")
+    (live / "old").chmod(0o400)
+    original = tree_digest(live)
+    export = bytearray()
+    store.export(export.extend, ignore)
+    (live / "later").touch()
+
+    load(export)
+    assert (live / "later").exists()
+    store.switch("new", "kept")
+
+    assert tree_digest(live) == original
+    assert (copies / "kept/later").exists()
+    assert store.copies() == ["kept"]
+    store.delete("kept")
+    assert not list(copies.iterdir())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("compression", ["", "gz", "bz2", "xz"])
+def test_each_compression_loads_and_progress_counts_the_file(load, copies, compression):
+    content = archive(("a/b", NOISE), compression=compression)
+    counts = []
+
+    load(content, counts.append)
+
+    assert (copies / "new/a/b").read_bytes() == NOISE
+    assert sum(counts) == len(content)
+
+
+TWO_FILES = archive(("a", b"a"), ("b", NOISE))
+BAD_ARCHIVES = {
+    "empty": (b"", "not a tar file"),
+    "zip": (b"PK\3\4" + NOISE, "not a tar file"),
+    "only zeros": (bytes(10240), "has no files"),
+    "cut between files": (TWO_FILES[:1024], "truncated"),
+    "no gzip trailer": (gzip.compress(TWO_FILES)[:-8], "truncated"),
+    "cut xz": (archive(("b", NOISE), compression="xz")[:-100], "truncated"),
+    "parent": (archive(("../../../shop_uploads/old", b"new")), r"contains '\.\.'"),
+    "symbolic link": (
+        archive(("up", tarfile.SYMTYPE, "../../../shop_uploads"), ("up/old", b"new")),
+        "up/old",
+    ),
+    "hard link": (archive(("same", tarfile.LNKTYPE, "../../../shop_uploads/old")), "hard link"),
+    "device": (archive(("null", tarfile.CHRTYPE, "")), "null"),
+}
+
+
+@pytest.mark.parametrize("case", BAD_ARCHIVES)
+def test_a_bad_archive_is_refused_with_its_cause_and_leaves_nothing(load, live, copies, case):
+    content, cause = BAD_ARCHIVES[case]
+    original = tree_digest(live)
+
+    with pytest.raises(Failed, match=cause):
+        load(content)
+
+    assert tree_digest(live) == original
+    assert not list(copies.glob("*"))
+
+
+def test_an_absolute_name_stays_inside_the_volume(load, live, copies):
+    load(archive((str(live / "old"), b"new")))
+
+    assert (live / "old").read_text() == "old"
+    assert (copies / "new" / live.relative_to("/") / "old").read_text() == "new"
+
+
+@pytest.mark.parametrize(("argument", "path"), [("www/uploads", "a"), (".", "www/uploads/a")])
+def test_an_archive_of_the_directory_itself_becomes_the_volume(load, tmp_path, copies, notes, argument, path):
+    (tmp_path / "server/www/uploads").mkdir(parents=True)
+    (tmp_path / "server/www/uploads/a").touch()
+
+    load(subprocess.check_output(["tar", "-cz", argument], cwd=tmp_path / "server"))
+
+    assert (copies / "new" / path).exists()
+    assert bool(notes) == (path == "a")
+
+
+def test_a_directory_loads_with_the_volumes_mode_and_replaces_partial_loads(store, tmp_path, live, copies):
+    (copies / ".partial-1/half").mkdir(parents=True)
+    (tmp_path / "private").mkdir(mode=0o700)
+    (tmp_path / "private/a").touch()
+
+    store.load("new", tmp_path / "private", ignore)
+
+    assert sorted(copies.rglob("*")) == [copies / "new", copies / "new/a"]
+    assert (copies / "new").stat().st_mode == live.stat().st_mode
+
+
+def test_a_copy_is_identical_or_fails_with_the_cause_on_either_side(find, store, tmp_path, copies):
+    (source,) = find(service(volume="other")).stores
+    with pytest.raises(Failed, match="cannot read volume other"):
+        store.load("new", source, ignore)
+    assert not list(copies.iterdir())
+
+    (tmp_path / "other").mkdir()
+    (tmp_path / "other/a").write_bytes(NOISE * 100)
+    store.load("new", source, ignore)
+    assert tree_digest(copies / "new") == tree_digest(tmp_path / "other")
+
+    with pytest.raises(Failed, match="already has a copy"):
+        store.load("new", source, ignore)
