@@ -26,6 +26,7 @@ from quorate.operations.deploy.stack_specs import driver_of, mounts_of, with_con
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.data.record import Data, Storage
 from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.paused_services import resumed_spec
 from quorate.swarm.state.pins import Pin, pin_of
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
@@ -128,7 +129,8 @@ class Locator:
 
     def _start(self, mounts: Sequence[Raw], constraints: Sequence[str]) -> Shell:
         context = self._context
-        plan = plan_one_off(self._service, context.services, context.tasks, volumes=False)
+        service = replace(self._service, spec=resumed_spec(self._service.spec))
+        plan = plan_one_off(service, context.services, context.tasks, volumes=False)
         spec = with_container(plan.spec, {"Mounts": [*mounts_of(plan.spec), *mounts]})
         placement = {"Constraints": [*constraints_of(spec), *constraints]}
         spec = {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Placement": placement}}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.transfer.stores import Context, Found, LeftOut
 from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
 from quorate.operations.app.transfer.volumes.store import VolumeStore
@@ -37,12 +38,8 @@ def stores(context: Context) -> Found:
     return Found(found, left_out)
 
 
-def _postgres_servers(context: Context) -> set[str]:
-    return {data.name for data in context.data if data.storage is Storage.CONTAINER}
-
-
 def _is_postgres_directory(context: Context, user: User) -> bool:
-    if user.service not in _postgres_servers(context):
+    if all(data.key != (Storage.CONTAINER, user.service) for data in context.data):
         return False
     variables = container_of(context.specs[user.service]).get("Env") or ()
     has_pgdata = any(f"{variable}/".startswith(f"PGDATA={user.path}/") for variable in variables)
@@ -62,7 +59,7 @@ def _database_files(context: Context, data: Data, name: str) -> LeftOut | None:
 
 def _unreachable_files(context: Context, data: Data, name: str) -> LeftOut | None:
     mounts = volume_mounts(context, data)
-    if data.services & _postgres_servers(context):
+    if any(is_database(service.spec) for service, _ in mounts):
         reason = "a database server mounts it, and keeps running during a switch"
     elif "{{" in data.name:
         reason = "each task has its own volume"

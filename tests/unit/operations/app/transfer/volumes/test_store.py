@@ -137,7 +137,9 @@ def test_an_absolute_name_stays_inside_the_volume(load, live, copies):
 
 
 @pytest.mark.parametrize(("argument", "path"), [("www/uploads", "a"), (".", "www/uploads/a")])
-def test_an_archive_of_the_directory_itself_becomes_the_volume(load, tmp_path, copies, notes, argument, path):
+def test_an_archive_of_the_directory_itself_becomes_the_volume(
+    load, tmp_path, copies, notes, *, argument, path
+):
     (tmp_path / "server/www/uploads").mkdir(parents=True)
     (tmp_path / "server/www/uploads/a").touch()
 
