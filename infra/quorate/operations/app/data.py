@@ -132,6 +132,14 @@ class StackData:
                 f"inconsistent. Finish it with `quorate data restore {switch.incoming}{option}`"
             )
 
+    def forget_start(self, running: Specs) -> None:
+        """End a switch that lacks only its start, because the user has stopped or started the application."""
+        if not data_of(running):
+            return
+        record = self.read(running)
+        if record.switch and record.switch.is_renamed:
+            self._write(replace(record, switch=None))
+
     def record_copies(self, running: Specs, copies: Iterable[Copy], switch: Switch | None = None) -> None:
         """Store the list of copies and the unfinished switch. Raises Failed if the role may not."""
         self._write(replace(self.read(running), copies=tuple(copies), switch=switch))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.errors import Failed
@@ -16,6 +16,7 @@ from quorate.swarm.state.followed_pins import at_current_home, followed_pin
 from quorate.swarm.state.held_services import HELD_REASON, is_held
 from quorate.swarm.state.job_runs import run_spec, schedule_of
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX, one_off_of
+from quorate.swarm.state.paused_services import resumed_spec
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
@@ -52,6 +53,7 @@ def plan_one_off(
     """`tasks` are those of `services`. Raises Failed if a volume cannot be mounted safely."""
     if is_held(service.spec):
         raise Failed(f"cannot run {service.name}: {HELD_REASON}")
+    service = replace(service, spec=resumed_spec(service.spec))
     if relayed_database(service.spec):
         service = client_of(service, services)
     service = at_current_home(service, services)

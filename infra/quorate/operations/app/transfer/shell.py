@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from quorate.errors import Failed
 from quorate.operations.app.routes.readiness import PROBE_TARGET
 from quorate.operations.app.transfer.processes import Processes, Result
+from quorate.operations.cluster.access.find_tasks import TaskLogin
 from quorate.swarm.retry import Deadline
 
 __all__ = ["BUSYBOX", "Result", "Shell", "pipe"]
@@ -48,6 +49,8 @@ class Shell:
     """Returns the address at which the other tasks of a copy reach this one."""
     require_connection: Callable[[], None] = lambda: None
     keep_lock: Callable[[], None] = lambda: None
+    login: TaskLogin | None = None
+    """The task's container and the connection to its node."""
 
     def run(
         self,

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Protocol
+from typing import Literal, Protocol
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.one_off_spec import OneOff
@@ -17,6 +17,7 @@ from quorate.swarm.data.record import Data, data_of
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
+Kind = Literal["database", "volume"]
 Write = Callable[[bytes], object]
 Progress = Callable[[int], None]
 """Takes the number of bytes since its last call. Of a file, it counts the bytes as they are on disk."""
@@ -72,6 +73,10 @@ class LeftOut:
     reason: str
     remedy: str
 
+    @property
+    def message(self) -> str:
+        return f"{self.name} is left out: {self.reason}. {self.remedy}"
+
 
 @dataclass(frozen=True)
 class Found:
@@ -113,3 +118,11 @@ class Context:
     @property
     def data(self) -> tuple[Data, ...]:
         return data_of(self.specs)
+
+
+def kind_of(data: Data) -> Kind:
+    return "database" if data.is_database else "volume"
+
+
+def describe(store: Store) -> str:
+    return f"{kind_of(store.data)} {store.name}"

@@ -1,0 +1,78 @@
+"""The options, the session and the output that the subcommands of `quorate data` share."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors, for_application
+from quorate.cli.cluster import access
+from quorate.cli.cluster import common as cluster_common
+from quorate.cli.command import Parser, printable
+from quorate.errors import QuorateError
+
+if TYPE_CHECKING:
+    from quorate.operations.app.transfer.session import DataSession
+    from quorate.operations.app.transfer.stores import LeftOut
+
+
+def new_parser(name: str, description: str, examples: str, *, asks: bool = True) -> Parser:
+    parser = common.new_parser(f"data {name}", description, examples, access.REQUIREMENTS)
+    cluster_common.add_check(parser)
+    if asks:
+        parser.add_argument("--yes", action="store_true", help="Do not ask for confirmation")
+    cluster_common.add_timeout(parser, "Limit of each wait. A transfer has none")
+    return parser
+
+
+def add_selection(parser: Parser) -> None:
+    parser.add_argument("--database", metavar="SERVICE", help="Only this database, such as db")
+    parser.add_argument("--volume", metavar="NAME", help="Only this volume, such as uploads")
+
+
+def may_be_instance(copy: str) -> bool:
+    """The name of an RDS instance starts with a letter, and that of any other copy with a year."""
+    return copy[:1].isalpha()
+
+
+@contextmanager
+def open_session(arguments: argparse.Namespace, document: dict[str, object]) -> Iterator[DataSession]:
+    """With --json, print `document` after the block, whether it has succeeded or failed."""
+    application, table = common.open_application(arguments)
+
+    from quorate.operations.app.transfer.session import DataSession
+
+    def say(subject: str, text: str) -> None:
+        output.print_event(application.short_name(subject), for_application(application, text))
+
+    error = None
+    try:
+        with application_errors(application), common.open_leader(table) as leader:
+            session = DataSession(application, table, leader, say, arguments.timeout)
+            session.read()
+            yield session
+    except QuorateError as raised:
+        error = raised
+    if arguments.json:
+        head = {"schema": 1, "stack": application.stack, "check": arguments.check}
+        print(json.dumps({**head, "error": error and str(error), **document}))
+    if error:
+        raise error
+
+
+def report(arguments: argparse.Namespace, line: str) -> None:
+    print(printable(line), file=sys.stderr if arguments.json else sys.stdout, flush=True)
+
+
+def report_left_out(session: DataSession, left_out: Iterable[LeftOut], document: dict[str, object]) -> None:
+    entries = {entry.name: entry for entry in left_out}.values()
+    document["left_out"] = [asdict(entry) for entry in entries]
+    for entry in entries:
+        print(printable(f"warning: {for_application(session.application, entry.message)}"), file=sys.stderr)

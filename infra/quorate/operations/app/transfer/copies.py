@@ -1,0 +1,94 @@
+"""Load and delete copies, under the stack's lock. Neither touches the live data.
+
+The record lists a copy as incomplete while either is under way, so no interruption leaves unlisted data, or
+half a copy that could be restored.
+"""
+
+from __future__ import annotations
+
+import time
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.errors import Failed, QuorateError
+from quorate.operations.app.transfer.plans import Plan, Replacement
+from quorate.operations.app.transfer.session import DataSession
+from quorate.operations.app.transfer.stores import describe
+from quorate.swarm.data.record import Copy, Data, User
+
+
+def check_sources(plan: Plan) -> None:
+    """Raise QuorateError if a store refuses its source, or lacks the copy to restore."""
+    for replacement in plan.replacements:
+        store = replacement.store
+        if replacement.source is not None:
+            store.check(replacement.source)
+        elif plan.restored and plan.restored.name not in store.copies():
+            raise Failed(
+                f"{describe(store)} has no copy {plan.restored.name}. A database or volume that was restored "
+                "from a backup lacks the later copies"
+            )
+
+
+def new_copy(session: DataSession, plan: Plan, cause: str) -> Copy:
+    """Describe a copy of the plan's stores. Its name is the time in UTC, or the next second that is free."""
+    now = int(time.time())
+    taken = {copy.name for copy in session.record.copies}
+    names = (time.strftime("%Y%m%d-%H%M%S", time.gmtime(now + late)) for late in range(len(taken) + 1))
+    stores = tuple(_reference(replacement.store.data) for replacement in plan.replacements)
+    return Copy(next(name for name in names if name not in taken), now, cause, stores)
+
+
+def load_copy(session: DataSession, plan: Plan) -> Copy:
+    """Delete the incomplete copies, and return a new one with the data of the plan's sources."""
+    for leftover in session.record.copies:
+        if not leftover.is_whole:
+            session.say(session.stack, f"deleting the incomplete copy {leftover.name}")
+            delete_copy(session, leftover)
+    copy = new_copy(session, plan, "a load that was not switched to")
+    session.write_record([*session.record.copies, replace(copy, is_whole=False)])
+    try:
+        for replacement in plan.replacements:
+            _load(session, copy, replacement)
+    except (QuorateError, KeyboardInterrupt):
+        with suppress(QuorateError):  # It stays in the record, and the next load deletes it.
+            delete_copy(session, copy)
+        raise
+    session.write_record([*copies_without(session, copy.name), copy])
+    return copy
+
+
+def delete_copy(session: DataSession, copy: Copy) -> list[Data]:
+    """Delete and forget a copy. Return the places that keep their part, because the stack has left them."""
+    others = copies_without(session, copy.name)
+    session.write_record([*others, replace(copy, is_whole=False)])
+    left = []
+    for data in copy.stores:
+        store = session.store_of(data)
+        if store:
+            store.delete(copy.name)
+        if store is None or store.data.key != data.key:
+            left.append(data)
+    session.write_record(others)
+    return left
+
+
+def copies_without(session: DataSession, *names: str) -> list[Copy]:
+    return [copy for copy in session.record.copies if copy.name not in names]
+
+
+def _load(session: DataSession, copy: Copy, replacement: Replacement) -> None:
+    store = replacement.store
+    source = replacement.source
+    assert source is not None
+    total = source.stat().st_size if isinstance(source, Path) and source.is_file() else 0
+    session.say(store.name, "loading beside the live data")
+    with session.measuring(store, "loaded", total) as progress:
+        store.load(copy.name, source, progress)
+
+
+def _reference(data: Data) -> Data:
+    """Keep only what finds the store again, because the record's size is limited."""
+    services = sorted(data.services) if data.is_database else []
+    return Data(data.storage, data.name, tuple(map(User, services)))

@@ -1,0 +1,142 @@
+"""Write and read an export: a directory with one file for each store, and a manifest.
+
+Files get their names only when all are whole, and the manifest gets its name last.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import BinaryIO
+
+from quorate.contract.codec import SCHEMA, Record, parse_object, without_control_characters
+from quorate.errors import Failed
+from quorate.operations.app.transfer.matching import Role, role_of
+from quorate.operations.app.transfer.session import DataSession
+from quorate.operations.app.transfer.stores import LeftOut, Store, kind_of
+from quorate.timestamps import format_timestamp
+
+MANIFEST = "quorate-export.json"
+PARTIAL = ".partial"
+_MARKER = MANIFEST + PARTIAL
+_SUFFIXES = {"database": ".dump", "volume": ".tar.gz"}
+
+
+@dataclass(frozen=True)
+class ExportedFile(Role):
+    file: str
+    size: int
+
+
+@dataclass(frozen=True)
+class Manifest(Record):
+    stack: str
+    time: str
+    files: tuple[ExportedFile, ...]
+    left_out: tuple[LeftOut, ...] = ()
+
+
+def file_name(store: Store) -> str:
+    return store.name + _SUFFIXES[kind_of(store.data)]
+
+
+def check_destination(directory: Path, stores: Sequence[Store]) -> None:
+    """Raise Failed unless the directory is new, empty, or has only an interrupted export."""
+    with _writing(directory):
+        names = {path.name for path in directory.iterdir()} if directory.exists() else set()
+    if _MARKER in names:
+        names = {name for name in names if not name.endswith(PARTIAL)} - set(map(file_name, stores))
+    if names:
+        raise Failed(f"{directory} is not empty, and an export overwrites nothing. Name a new directory")
+
+
+def write_export(session: DataSession, stores: Sequence[Store], directory: Path) -> Manifest:
+    """Requires the lock, so that no release or switch falls between two files."""
+    check_destination(directory, stores)
+    began = format_timestamp(time.time())
+    with _writing(directory):
+        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        (directory / _MARKER).touch(mode=0o600)
+        files = tuple(_export(session, store, directory) for store in stores)
+        manifest = Manifest(session.stack, began, files, tuple(session.left_out))
+        with _private_file(directory / _MARKER) as marker:
+            marker.write(f"{manifest.to_json()}\n".encode())
+        for name in (*(exported.file for exported in files), MANIFEST):
+            (directory / (name + PARTIAL)).replace(directory / name)
+        _sync_directory(directory)
+    return manifest
+
+
+def read_manifest(directory: Path) -> Manifest | None:
+    """Return None if the directory is not an export. Raises Failed if it is incomplete, or OSError."""
+    path = directory / MANIFEST
+    if (directory / _MARKER).exists():
+        raise Failed(f"the export in {directory} is incomplete. Run `quorate data export` again")
+    if not path.exists():
+        return None
+    try:
+        raw = parse_object(path.read_bytes())
+        if raw.get("schema") != SCHEMA:
+            raise ValueError(f"it has schema {raw.get('schema')!r:.20}, expected {SCHEMA}")
+        manifest = Manifest.from_dict(without_control_characters(raw))
+        if not manifest.files or any(Path(entry.file).name != entry.file for entry in manifest.files):
+            raise ValueError("expected a list of files in its own directory")
+        if len({(entry.kind, entry.name) for entry in manifest.files}) < len(manifest.files):
+            raise ValueError("it lists a name twice")
+    except (ValueError, RecursionError) as error:
+        raise Failed(f"cannot read {path}: {error!s:.200}. Import the export's files one by one") from error
+    return manifest
+
+
+def whole_file(directory: Path, exported: ExportedFile) -> Path:
+    """Raises Failed if the file's size has changed, or OSError. Both formats have their own checksums."""
+    path = directory / exported.file
+    size = path.stat().st_size
+    if size != exported.size:
+        raise Failed(
+            f"{path} has {size} bytes, but was exported with {exported.size}. Copy or export it again"
+        )
+    return path
+
+
+def _export(session: DataSession, store: Store, directory: Path) -> ExportedFile:
+    name = file_name(store)
+    session.say(store.name, f"exporting to {directory / name}")
+    with (
+        session.measuring(store, "exported") as progress,
+        _private_file(directory / (name + PARTIAL)) as file,
+    ):
+        store.export(file.write, progress)
+        role = role_of(store, session.application)
+        return ExportedFile(role.kind, role.name, role.mounts, name, file.tell())
+
+
+@contextmanager
+def _private_file(path: Path) -> Iterator[BinaryIO]:
+    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
+    with os.fdopen(descriptor, "wb") as file:
+        yield file
+        file.flush()
+        os.fsync(descriptor)
+
+
+def _sync_directory(directory: Path) -> None:
+    descriptor = os.open(directory, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+@contextmanager
+def _writing(directory: Path) -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise Failed(
+            f"cannot export to {directory}: {error.strerror}. Name a writable directory with enough space"
+        ) from error

@@ -1,0 +1,195 @@
+"""One command's access to a stack: its lock, its stores and its record."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from dataclasses import replace
+from functools import partial
+
+from quorate.errors import Failed
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.one_off_spec import OneOff
+from quorate.operations.app.daily.one_off_task import OneOffTask
+from quorate.operations.app.daily.pause import Pause
+from quorate.operations.app.daily.services import select_services
+from quorate.operations.app.daily.stack_change import StackChange
+from quorate.operations.app.data import StackData
+from quorate.operations.app.transfer import postgres, tasks, volumes
+from quorate.operations.app.transfer.meter import Meter
+from quorate.operations.app.transfer.shell import Shell
+from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Store
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.findings import RefusalPolicy
+from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.read.cluster import cluster_readers
+from quorate.operations.deploy.revisions import UNSTORED
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.swarm.data.record import Copy, Data, DataRecord, Switch
+from quorate.swarm.retry import Deadline
+from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.migrations import is_migration
+from quorate.swarm.state.paused_services import any_paused
+from quorate.swarm.state.services import Raw, SwarmService
+
+
+class DataSession:
+    """A stack as it was at the last `read`. `timeout` limits each wait, but not a transfer."""
+
+    def __init__(
+        self,
+        application: Application,
+        table: RequestTable,
+        leader: LeaderCalls,
+        say: Callable[[str, str], None],
+        timeout: float,
+    ) -> None:
+        self.application = application
+        self.stack = application.stack
+        self.table = table
+        self.say = say
+        self.stores: Sequence[Store] = ()
+        self.left_out: Sequence[LeftOut] = ()
+        self.pause = Pause(table, leader, self.stack, say, timeout)
+        self.source: DataSession | None = None
+        """The stack that a copy reads from."""
+        self._leader = leader
+        self._timeout = timeout
+        self._job = StackChange(
+            leader,
+            self.stack,
+            UNSTORED,
+            prune=False,
+            deadline=Deadline(timeout),
+            say=say,
+            readers=cluster_readers(table),
+        )
+        self._data = StackData(table, leader.ask, self.stack, RefusalPolicy(), say)
+        self._specs: dict[str, Raw] = {}
+        self._services: Sequence[SwarmService] = ()
+        self._is_own = True
+        self._network = ""
+        self._meter: Meter | None = None
+        self._resources = ExitStack()
+        self._source_lock = ExitStack()
+
+    def read(self) -> None:
+        """Find the stores, without starting a task. Raises Failed unless the stack is deployed."""
+        services = self._leader.ask(lambda engine: engine.services())
+        mounting = [service.id for service in services if mounts_of(service.spec)]
+        history = self._leader.ask(lambda engine: engine.task_history(mounting))
+        context = Context(
+            self.application,
+            self.table,
+            self._leader,
+            services,
+            history,
+            self._open_shell,
+            self._resources,
+            self.say,
+            self._tick,
+        )
+        self._specs = context.specs
+        self._services = [service for service in services if service.name in self._specs]
+        if self._is_own:
+            select_services(self.application, services)
+        elif not self._specs:
+            raise Failed(f"cluster {self.table.cluster} has no stack {self.stack}. Check --from")
+        if any(map(is_held, self._specs.values())):
+            raise Failed(f"cannot use the data of {self.stack}: {HELD_REASON}")
+        self._data.refresh()
+        for finding in self._data.disagreements(self._specs):
+            raise Failed(finding.message)
+        # Databases come first, so that every file that an exported row names was written before its export.
+        databases = postgres.stores(context)
+        files = volumes.stores(context)
+        self.stores = [*databases.stores, *files.stores]
+        self.left_out = [*databases.left_out, *files.left_out]
+
+    def read_source(self, stack: str) -> DataSession:
+        """Return the stack to copy from, which `locked` then locks too. It may be another project's."""
+        if self.source is None:
+            application = replace(self.application, name=stack, env="")
+            self.source = DataSession(application, self.table, self._leader, self.say, self._timeout)
+            self.source._is_own = False
+            self.source.read()
+        return self.source
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
+        """Take the lock and read the stack again. The stores' tasks end with the block."""
+        self._job.deadline = Deadline(self._timeout)
+        with self._job.locked(), ExitStack() as held:
+            self._job.wait_until_idle()
+            if self.source:
+                self._network = held.enter_context(tasks.copy_network(self._leader, self.stack))
+                self.source._network = self._network
+                self._source_lock.enter_context(self.source.locked())
+            with self._source_lock, self._resources:
+                self.read()
+                yield
+
+    def release_source(self) -> None:
+        self._source_lock.close()
+
+    def close_tasks(self) -> None:
+        self._resources.close()
+
+    def store_of(self, data: Data) -> Store | None:
+        """Find the store of recorded data. A restored instance has another identity, but the same copies."""
+        for store in self.stores:
+            if store.data.key == data.key:
+                return store
+        alike = (store for store in self.stores if data.is_database and store.data.storage is data.storage)
+        return next((store for store in alike if store.data.services & data.services), None)
+
+    @property
+    def record(self) -> DataRecord:
+        return self._data.read(self._specs)
+
+    def write_record(self, copies: Iterable[Copy], switch: Switch | None = None) -> None:
+        self._tick()  # A command that has lost its lock must not write.
+        self._data.record_copies(self._specs, copies, switch)
+
+    def require_no_switch(self) -> None:
+        self._data.require_no_switch(self._specs, self.application.env)
+
+    @property
+    def migrations(self) -> list[str]:
+        return [
+            self.application.short_name(service.name) for service in self._services if is_migration(service)
+        ]
+
+    @property
+    def is_stopped(self) -> bool:
+        return any_paused(self._services)
+
+    @contextmanager
+    def measuring(self, store: Store, participle: str, total: int = 0) -> Iterator[Progress]:
+        """Report progress during the block, and then the result, such as "loaded 3.0 MB in 5 s"."""
+        meter = Meter(partial(self.say, store.name), total)
+
+        def progress(size: int) -> None:
+            meter.count += size
+            self._tick()
+
+        self._meter = meter
+        try:
+            yield progress
+        finally:
+            self._meter = None
+        self.say(store.name, f"{participle} {meter.summary}")
+
+    def suggest(self, *words: str) -> str:
+        """Return a command for this environment, in backticks."""
+        env = ("--env", self.application.env) if self.application.env else ()
+        return f"`{' '.join(('quorate', *words, *env))}`"
+
+    def _tick(self) -> None:
+        self._leader.ask(lambda _engine: None)  # Each call renews the locks that are due.
+        if self._meter:
+            self._meter.report_if_due()
+
+    def _open_shell(self, plan: OneOff) -> AbstractContextManager[Shell]:
+        task = OneOffTask(self.table, self._leader, plan, partial(self.say, self.stack))
+        return tasks.open_shell(task, self._network, self._tick)

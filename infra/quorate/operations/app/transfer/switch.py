@@ -1,0 +1,106 @@
+"""Carry out a plan: load a copy, and exchange the live data for it while the application is stopped.
+
+The switch is recorded before the application stops. Until every store has switched, no command starts the
+application, because its database and its files might not belong together. Each step can be repeated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from quorate.errors import Failed
+from quorate.operations.app.routes import RouteCheck
+from quorate.operations.app.transfer.advice import advising
+from quorate.operations.app.transfer.copies import check_sources, copies_without, load_copy, new_copy
+from quorate.operations.app.transfer.plans import Plan, describe_place
+from quorate.operations.app.transfer.session import DataSession
+from quorate.swarm.data.record import Data, Switch
+
+
+@dataclass
+class Outcome:
+    """How far a command got. `kept` names the copy of the replaced data, once all of it is replaced."""
+
+    kept: str | None = None
+    started: bool = False
+    urls: Sequence[RouteCheck] = ()
+
+    def to_json(self) -> dict[str, object]:
+        return {"kept": self.kept, "started": self.started, "urls": [url.to_json() for url in self.urls]}
+
+
+def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
+    """Requires the lock, and a plan that was made under it."""
+    switch = plan.resumed or _prepare(session, plan)
+    finish = session.suggest("data", "restore", switch.incoming)
+    undo = session.suggest("data", "restore", switch.kept.name)
+    if not switch.is_renamed:
+        with advising(
+            f"The switch is unfinished, and {session.stack} may be stopped. Finish it with {finish}, or undo "
+            f"it with {undo}"
+        ):
+            lost = _lost_stores(session, switch) if plan.resumed else []
+            _rename(session, switch, lost)
+        if lost:
+            raise Failed(
+                f"copy {switch.incoming} no longer exists in {', '.join(map(describe_place, lost))}, so only "
+                f"the other data was switched. {session.stack} stays stopped. Import the missing data, and "
+                f"run {session.suggest('start')}"
+            )
+    outcome.kept = switch.kept.name
+    session.close_tasks()  # A durable volume serves one task at a time.
+    if switch.starts:
+        with advising(
+            f"The data is replaced, and no migration has run. Try again with {session.suggest('start')}, or "
+            f"return to the earlier data with {undo}"
+        ):
+            outcome.urls = _start(session)
+        outcome.started = True
+
+
+def _prepare(session: DataSession, plan: Plan) -> Switch:
+    with advising("The live data is unchanged"):
+        check_sources(plan)
+        incoming = plan.restored or load_copy(session, plan)
+        session.release_source()
+    restore = session.suggest("data", "restore", incoming.name)
+    with advising(f"The live data is unchanged. Switch to the copy with {restore}"):
+        session.pause.wait_until_stoppable()
+        switch = Switch(incoming.name, new_copy(session, plan, plan.cause), plan.request, plan.starts)
+        session.write_record(session.record.copies, switch)
+    return switch
+
+
+def _lost_stores(session: DataSession, switch: Switch) -> list[Data]:
+    """A store that was deleted or recreated since the interruption must not block the stack for good."""
+    lost = []
+    for data in switch.kept.stores:
+        store = session.store_of(data)
+        if store is None or not {switch.incoming, switch.kept.name} & set(store.copies()):
+            lost.append(data)
+    return lost
+
+
+def _rename(session: DataSession, switch: Switch, lost: list[Data]) -> None:
+    others = copies_without(session, switch.incoming, switch.kept.name)
+    recorded = session.record.switch
+    if recorded and recorded != switch:  # This one undoes it.
+        session.write_record([*others, recorded.kept], switch)
+    session.pause.stop()
+    kept = replace(switch.kept, stores=tuple(data for data in switch.kept.stores if data not in lost))
+    for store in filter(None, map(session.store_of, kept.stores)):
+        store.switch(switch.incoming, kept.name)
+        session.say(store.name, "switched")
+    remaining = replace(switch, is_renamed=True) if switch.starts and not lost else None
+    session.write_record([*others, kept] if kept.stores else others, remaining)
+
+
+def _start(session: DataSession) -> Sequence[RouteCheck]:
+    try:
+        urls = session.pause.start()
+    except Failed:  # This is a result, unlike an interruption. The next import loads its source again.
+        session.write_record(session.record.copies)
+        raise
+    session.write_record(session.record.copies)
+    return urls
