@@ -7,10 +7,11 @@ import pytest
 from quorate.cli.app.release_report import _Report
 from quorate.errors import Failed
 from quorate.operations.app.build import bake
+from quorate.operations.app.release_state import ReleaseState
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange
 
-REPORT = _Report(Mock(json=False), Mock(), RefusalPolicy(strict=True), str, Mock(target=0))
+REPORT = _Report(Mock(json=False), Mock(), RefusalPolicy(strict=True), str, ReleaseState())
 
 
 @pytest.fixture(params=[True, False])
