@@ -6,7 +6,7 @@ It writes progress, notes and its error to standard error, as lines of JSON.
     PARENT/LIVE                                    the directory that tasks mount
     PARENT/.quorate-copies/LIVE/COPY               a complete copy
     PARENT/.quorate-copies/LIVE/.partial-RANDOM    being loaded or deleted
-    PARENT/.quorate-copies/LIVE/.switch-KEPT@INODE being exchanged with the live directory
+    PARENT/.quorate-copies/LIVE/.switch@...        being exchanged with the live directory
 
 An archive travels in gzip format. A sender writes the gzip trailer only after tar has succeeded.
 """
@@ -39,6 +39,7 @@ from typing import IO, NoReturn
 CHUNK_BYTES = 2**18
 _COPIES = Path(".quorate-copies")
 _PARTIAL = ".partial-"
+_SWITCH = ".switch@"
 _END_OF_ARCHIVE = bytes(1024)
 _GZIP_FORMAT = 16 + zlib.MAX_WBITS
 _MAX_RESERVE_BYTES = 2 * 2**30
@@ -103,7 +104,8 @@ class _Volume:
         return _COPIES / self.live
 
     def copies(self) -> None:
-        names = (path.name for path in self._copies.glob("[!.]*"))
+        names = [path.name for path in self._copies.glob("[!.]*")]
+        names += map(_copy_name, self._copies.glob(f"{_SWITCH}*"))
         sys.stdout.write(json.dumps(sorted(names)))
 
     def export(self) -> None:
@@ -142,17 +144,16 @@ class _Volume:
     def switch(self, incoming: str, kept: str) -> None:
         new = self._copies / incoming
         old = self._copies / kept
-        exchanging = next(self._copies.glob(f".switch-{kept}@*"), None)
-        found = {path for path in (self.live, new, old, exchanging) if path and path.exists()}
+        for interrupted in list(self._copies.glob(f"{_SWITCH}*")):
+            interrupted.rename(self._copies / _copy_name(interrupted))
+        found = {path for path in (self.live, new, old) if path.exists()}
         if found == {self.live, new} and self.on_efs:
             self.live.rename(old)  # NFS cannot exchange two directories.
             new.rename(self.live)
         elif found == {old, new}:
             new.rename(self.live)
         elif found == {self.live, new}:
-            self._exchange(new.rename(self._copies / f".switch-{kept}@{new.stat().st_ino}"), old)
-        elif exchanging and found == {self.live, exchanging}:
-            self._exchange(exchanging, old)
+            self._exchange(new, old)
         elif found != {self.live, old}:
             names = ", ".join(sorted(path.name for path in found)) or "nothing"
             raise VolumeError(f"expected the directories {self.live} and {incoming}, but found {names}")
@@ -163,13 +164,13 @@ class _Volume:
         for path in [*self._copies.glob(f"{_PARTIAL}*"), self._copies / copy]:
             self._remove(path)
 
-    def _exchange(self, directory: Path, kept: Path) -> None:
+    def _exchange(self, incoming: Path, kept: Path) -> None:
         """The live directory always exists, because the plugin does not mount a durable volume without it."""
-        is_incoming = directory.name.endswith(f"@{directory.stat().st_ino}")
-        if is_incoming:
-            rename = ctypes.CDLL(None, use_errno=True).renameat2
-            if rename(_AT_FDCWD, bytes(directory), _AT_FDCWD, bytes(self.live), _RENAME_EXCHANGE):
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        name = f"{_SWITCH}{incoming.stat().st_ino}@{incoming.name}@{kept.name}"
+        directory = incoming.rename(self._copies / name)
+        rename = ctypes.CDLL(None, use_errno=True).renameat2
+        if rename(_AT_FDCWD, bytes(directory), _AT_FDCWD, bytes(self.live), _RENAME_EXCHANGE):
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
         directory.rename(kept)
 
     def _pack(self) -> Iterator[bytes]:
@@ -284,6 +285,12 @@ class _Volume:
 
     def _partial_path(self) -> Path:
         return self._copies / f"{_PARTIAL}{secrets.token_hex(8)}"
+
+
+def _copy_name(directory: Path) -> str:
+    """Return the copy in the directory of an interrupted exchange. The inode shows if that took place."""
+    _, inode, incoming, kept = directory.name.split("@")
+    return incoming if directory.stat().st_ino == int(inode) else kept
 
 
 def _walk(root: Path) -> Iterator[tuple[Path, os.stat_result]]:

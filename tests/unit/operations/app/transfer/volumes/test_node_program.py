@@ -1,6 +1,7 @@
 """The node program under interruptions, concurrent writes, a full disk and foreign owners."""
 
 import io
+import json
 import os
 import subprocess
 from contextlib import suppress
@@ -33,7 +34,8 @@ def files():
 
 @pytest.mark.parametrize("on_efs", [False, True])
 @pytest.mark.parametrize("steps", range(5))
-def test_a_switch_is_finished_after_an_interruption_around_any_rename(monkeypatch, on_efs, steps):
+@pytest.mark.parametrize("undo", [False, True])
+def test_a_switch_is_finished_or_undone_after_any_interruption(monkeypatch, capsys, on_efs, steps, undo):
     volume = _Volume(LIVE, on_efs, 0)
     remaining = iter(range(steps))
     rename = Path.rename
@@ -49,9 +51,15 @@ def test_a_switch_is_finished_after_an_interruption_around_any_rename(monkeypatc
         volume.switch("new", "kept")
     assert on_efs or LIVE.exists()
     volume.delete("unrelated")
-    volume.switch("new", "kept")
+    volume.copies()
+    assert {"new", "kept"} & set(json.loads(capsys.readouterr().out))
 
-    assert files() == {"data": "new", "kept": "old"}
+    if undo:
+        volume.switch("kept", "new")
+        assert files() == {"data": "old", "new": "new"}
+    else:
+        volume.switch("new", "kept")
+        assert files() == {"data": "new", "kept": "old"}
 
 
 @pytest.mark.parametrize("names", [("missing", "kept"), ("new", "taken")])
