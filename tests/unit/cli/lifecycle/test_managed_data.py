@@ -117,6 +117,7 @@ def test_up_lists_all_snapshots_and_restores_them_with_consent(operator, monkeyp
         SourceDBInstanceIdentifier=instance_identifier("shop-trial", "shop"),
         TargetDBInstanceIdentifier=other,
         UseLatestRestorableTime=True,
+        DBSubnetGroupName="shop-trial",
     )
     rds.delete_db_instance(DBInstanceIdentifier=other, FinalDBSnapshotIdentifier=f"{other}-final-2")
     finals = {"other": f"{other}-final-2", "shop": delete_instance(operator, account)}
