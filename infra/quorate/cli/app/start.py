@@ -40,6 +40,7 @@ def run(argv: Sequence[str]) -> int:
         if not command.services:
             command.print(f"{pause.stack} is not stopped")
         if not arguments.check:
+            pause.forget_pending_start()
             command.urls = pause.start()
             command.print(f"{pause.stack} is running")
         for url in command.urls:

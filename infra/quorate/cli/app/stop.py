@@ -37,6 +37,7 @@ def run(argv: Sequence[str]) -> int:
         stack_change.report_findings(application, command.findings, policy)
         command.announce(pause.services(), "stopped")
         if not arguments.check:
+            pause.forget_pending_start()
             pause.stop()
         if not command.services:
             command.print(f"{application.stack} has only databases and finished services")

@@ -90,8 +90,11 @@ class Pause:
 
     def require_no_switch(self, env: str) -> None:
         """Raise Failed if `quorate data` has replaced only some of the data."""
-        data = StackData(self.table, self.leader.ask, self.stack, RefusalPolicy(), self.report)
-        data.require_no_switch(self._look().specs, env)
+        self._data().require_no_switch(self._look().specs, env)
+
+    def forget_pending_start(self) -> None:
+        """The user's own stop or start replaces the last step of an interrupted `quorate data`."""
+        self._data().forget_start(self._look().specs)
 
     def check_start(self) -> None:
         """Raise Failed if the services would start on the wrong data."""
@@ -188,6 +191,9 @@ class Pause:
             f"{self.stack}: timed out after {self.timeout:g} s waiting for {reported}. {consequence}. "
             "Run the command again, or increase --timeout"
         )
+
+    def _data(self) -> StackData:
+        return StackData(self.table, self.leader.ask, self.stack, RefusalPolicy(), self.report)
 
     def _look(self) -> StackState:
         return self.leader.ask(partial(StackEngine.stack, name=self.stack))
