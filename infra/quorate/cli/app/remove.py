@@ -33,7 +33,7 @@ def run(argv: Sequence[str]) -> int:
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.stack_change import named_volumes
-    from quorate.operations.app.data import StackData
+    from quorate.operations.app.data import Specs, StackData
     from quorate.operations.app.routes import publish_routes
     from quorate.swarm.retry import Deadline
 
@@ -45,6 +45,12 @@ def run(argv: Sequence[str]) -> int:
     with common.open_leader(table) as leader:
         job = stack_change.new_change(application, table, leader, arguments, prune=True)
         data = StackData(table, leader.ask, stack, RefusalPolicy(), job.say)
+
+        def record_data(specs: Specs) -> None:
+            # The next release would start the application on half-switched data.
+            data.require_no_switch(specs, application.env)
+            data.save(specs)
+
         try:
             with application_errors(application):
                 state, findings = job.check_removal(application)
@@ -59,7 +65,9 @@ def run(argv: Sequence[str]) -> int:
                         _confirm(stack, table.cluster)
                     job.deadline = Deadline(arguments.timeout)
                     with on_interrupt("Run the same command again to finish"):
-                        job.remove(application, findings, lambda: publish_routes(leader, job.say), data.save)
+                        job.remove(
+                            application, findings, lambda: publish_routes(leader, job.say), record_data
+                        )
         except QuorateError as raised:
             error = raised
     if arguments.json:

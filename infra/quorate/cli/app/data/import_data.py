@@ -23,7 +23,6 @@ quorate data import ~/shop-export
 quorate data import shop.sql.gz
 quorate data import ./uploads --volume uploads
 quorate data import --from-server"""
-_SCHEMES = ("postgres://", "postgresql://")
 _LONGEST_URL = 8192
 
 
@@ -70,6 +69,6 @@ def _read_url() -> str:
     except (EOFError, UnicodeError):
         text = ""
     url = text.removeprefix("\ufeff").strip()
-    if not url.startswith(_SCHEMES) or not url.isprintable() or len(text) >= _LONGEST_URL:
+    if not url or not url.isprintable() or len(text) >= _LONGEST_URL:
         raise UsageError("invalid URL: expected one line such as postgres://USER:PASSWORD@HOST:5432/DATABASE")
     return url

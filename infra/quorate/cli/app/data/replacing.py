@@ -10,6 +10,7 @@ from quorate.cli.app.stack_change import report_findings
 from quorate.cli.confirmation import confirm
 from quorate.errors import EXIT_SUCCESS, Failed
 from quorate.operations.app.transfer.copies import check_sources
+from quorate.operations.app.transfer.migrations import migration_advice
 from quorate.operations.app.transfer.plans import Plan
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import Server, describe, kind_of
@@ -90,12 +91,7 @@ def _result_lines(session: DataSession, plan: Plan, outcome: Outcome) -> Iterato
     yield f"  To return to it: {session.suggest('data', 'restore', kept)}"
     yield f"  To free its space: {session.suggest('data', 'delete', kept)}"
     if any(entry.store.data.is_database for entry in plan.replacements):
-        reruns = [word for name in session.migrations for word in ("--rerun", name)]
-        if reruns:
-            yield f"No migration was run. To migrate this data, run {session.suggest('deploy', *reruns)}."
-        else:
-            command = session.suggest("run", "SERVICE")
-            yield f"No migration was run. To run one, use {command} with its command after `--`."
+        yield f"{migration_advice(session)}."
     for url in outcome.urls:
         yield f"warning: {url.message}" if url.is_warning else url.message
     if not outcome.started:

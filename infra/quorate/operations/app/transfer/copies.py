@@ -52,6 +52,7 @@ def load_copy(session: DataSession, plan: Plan) -> Copy:
         for replacement in plan.replacements:
             _load(session, copy, replacement)
     except (QuorateError, KeyboardInterrupt):
+        session.say(session.stack, f"deleting the incomplete copy {copy.name}")
         with suppress(QuorateError):  # It stays in the record, and the next load deletes it.
             delete_copy(session, copy)
         raise

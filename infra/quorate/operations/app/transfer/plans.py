@@ -89,7 +89,7 @@ def plan_server_import(session: DataSession, server: Server, database: str | Non
     login_of(server.url)  # Refuse an invalid URL before the user is asked.
     replacement = Replacement(_select(session, "database", database), "the server's database", server)
     # The record must not have a hash of the password, which precedes the host or is in the query.
-    address = server.url.partition("?")[0].rpartition("@")[2]
+    address = server.url.rpartition("@")[2].partition("?")[0]
     request = _digest(address, database)
     plan = Plan([replacement], "before the import from a server", not session.is_stopped, request)
     return _repeat(session, request) or plan

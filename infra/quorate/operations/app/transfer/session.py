@@ -28,7 +28,6 @@ from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.data.record import Copy, Data, DataRecord, Switch
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import HELD_REASON, is_held
-from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -48,6 +47,7 @@ class DataSession:
         self.stack = application.stack
         self.table = table
         self.say = say
+        self.services: Sequence[SwarmService] = ()
         self.stores: Sequence[Store] = ()
         self.left_out: Sequence[LeftOut] = ()
         self.pause = Pause(table, leader, self.stack, say, timeout)
@@ -66,7 +66,6 @@ class DataSession:
         )
         self._data = StackData(table, leader.ask, self.stack, RefusalPolicy(), say)
         self._specs: dict[str, Raw] = {}
-        self._services: Sequence[SwarmService] = ()
         self._is_own = True
         self._network = ""
         self._meter: Meter | None = None
@@ -90,7 +89,7 @@ class DataSession:
             self._tick,
         )
         self._specs = context.specs
-        self._services = [service for service in services if service.name in self._specs]
+        self.services = [service for service in services if service.name in self._specs]
         if self._is_own:
             select_services(self.application, services)
         elif not self._specs:
@@ -155,14 +154,8 @@ class DataSession:
         self._data.require_no_switch(self._specs, self.application.env)
 
     @property
-    def migrations(self) -> list[str]:
-        return [
-            self.application.short_name(service.name) for service in self._services if is_migration(service)
-        ]
-
-    @property
     def is_stopped(self) -> bool:
-        return any_paused(self._services)
+        return any_paused(self.services)
 
     @contextmanager
     def measuring(self, store: Store, participle: str, total: int = 0) -> Iterator[Progress]:

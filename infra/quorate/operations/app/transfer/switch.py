@@ -13,6 +13,7 @@ from quorate.errors import Failed
 from quorate.operations.app.routes import RouteCheck
 from quorate.operations.app.transfer.advice import advising
 from quorate.operations.app.transfer.copies import check_sources, copies_without, load_copy, new_copy
+from quorate.operations.app.transfer.migrations import migration_advice
 from quorate.operations.app.transfer.plans import Plan, describe_place
 from quorate.operations.app.transfer.session import DataSession
 from quorate.swarm.data.record import Data, Switch
@@ -52,8 +53,8 @@ def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
     session.close_tasks()  # A durable volume serves one task at a time.
     if switch.starts:
         with advising(
-            f"The data is replaced, and no migration has run. Try again with {session.suggest('start')}, or "
-            f"return to the earlier data with {undo}"
+            f"The data is replaced. {migration_advice(session)}. Verify the site with "
+            f"{session.suggest('start')}, or return to the earlier data with {undo}"
         ):
             outcome.urls = _start(session)
         outcome.started = True

@@ -1,0 +1,253 @@
+"""The real `quorate data` commands, with stores in memory."""
+
+import io
+import stat
+import sys
+from itertools import count
+
+import pytest
+
+from quorate.cli.app.data import replacing
+from quorate.swarm.state.deployments import LABEL_LOCK_OF
+
+from .....memory_swarm.cluster import service
+from .stacks import EFS, LIVE, SERVICES, VOLUMES, Stacks
+
+OLD = ["old", "old"]
+NEW = ["new", "new"]
+SERVING = {(200, "1")}
+STAGING = "shop-staging"
+IMPORT = ("data", "import", "../export", "--yes")
+COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
+
+
+@pytest.fixture
+def stacks(shop, site, monkeypatch):
+    """The live data is "old", and ../export has "new"."""
+    stacks = Stacks(shop, monkeypatch)
+    shop.given(SERVICES, volumes=VOLUMES)
+    stacks.write("new")
+    shop.succeed("data", "export", "../export")
+    stacks.write("old")
+    return stacks
+
+
+def refusal(shop, *arguments):
+    result = shop.run(*arguments)
+    assert result.code in (1, 2), result.output
+    return result.stderr
+
+
+def test_an_import_loads_while_serving_and_keeps_the_old_data_until_deleted(shop, site, stacks):
+    responses = {}
+    stacks.on_step = lambda name: responses.update({name: site.responses()})
+
+    result = shop.succeed(*IMPORT, "--json")
+
+    kept = result.document["kept"]
+    assert responses["load"] == site.responses() == SERVING
+    assert (stacks.read(), stacks.read(kept)) == (NEW, OLD)
+    assert "No migration was run" in result.stderr
+    assert result.document["urls"]
+    shop.succeed("deploy")
+    restored = shop.succeed("data", "restore", kept, "--yes", "--json")
+    kept = restored.document["kept"]
+    assert (stacks.read(), stacks.read(kept)) == (OLD, NEW)
+    assert "the checkout's migrations" in restored.stderr
+    assert "--yes" in refusal(shop, "data", "delete", kept)
+    shop.succeed("data", "delete", kept, "--check")
+    assert stacks.kill_after(1, "data", "delete", kept, "--yes", step="delete")
+    assert "is incomplete" in refusal(shop, "data", "restore", kept, "--yes")
+    shop.succeed("data", "delete", kept, "--yes")
+    assert list(stacks.contents.values()) == [{LIVE: "old"}] * 2
+    assert not stacks.record().copies
+
+
+def test_refusals_checks_and_a_failed_load_leave_the_old_data_serving(shop, site, stacks, tmp_path):
+    failures = site.watch()
+    assert "stay only in that copy" in shop.succeed(*IMPORT, "--check").stdout
+    for command, cause in {
+        "import ../export": "Pass --yes",
+        "import": "either SOURCE or --from-server",
+        "import missing": "No such file",
+        "import .": "is not an export",
+        "import compose.yaml": "is not a dump",
+        "import . --volume=pg": "one of uploads",
+        "copy --from=shop": "also the destination",
+        "copy --from=other": "has no stack other",
+        "restore 20200101-000000": "has no copy",
+        "delete unknown": "has no copy",
+        "export ../export": "is not empty",
+        "export compose.yaml": "Not a directory",
+    }.items():
+        assert cause in refusal(shop, "data", *command.split())
+    assert not stacks.loads
+    for file, content, cause in [
+        ("uploads.tar.gz", "bad", "the source is damaged. The live data is unchanged"),
+        ("db.dump", "n", "was exported with 3"),
+        ("quorate-export.json", '{"schema": 1', "cannot read"),
+    ]:
+        (tmp_path / "export" / file).write_text(content)
+        assert cause in refusal(shop, *IMPORT)
+
+    assert not failures
+    assert list(stacks.contents.values()) == [{LIVE: "old"}] * 2
+    assert not stacks.record().copies
+
+
+def test_an_export_is_private_and_unusable_until_it_is_whole(shop, stacks, tmp_path):
+    assert stacks.kill_after(2, "data", "export", "../second")
+
+    for source in (["../second"], ["../second", "--volume=uploads"], ["../second/db.dump.partial"]):
+        assert "incomplete" in refusal(shop, "data", "import", *source, "--yes")
+    shop.succeed("data", "export", "../second")
+    paths = [tmp_path / "second", *(tmp_path / "second").iterdir()]
+    modes = {path.name: stat.S_IMODE(path.stat().st_mode) for path in paths}
+    assert modes == {"second": 0o700, "db.dump": 0o600, "uploads.tar.gz": 0o600, "quorate-export.json": 0o600}
+
+
+def test_an_unfinished_switch_blocks_other_commands_and_can_be_undone(shop, site, stacks):
+    assert stacks.kill_after(3, *IMPORT, step="rename")
+    switch = stacks.record().switch
+
+    for command in (
+        "start",
+        "deploy",
+        "remove --yes",
+        "data export ../second",
+        "data import ../export --database=db --yes",
+        f"data delete {switch.incoming} --yes",
+    ):
+        assert f"`quorate data restore {switch.incoming}`" in refusal(shop, *command.split())
+    undo = ("data", "restore", switch.kept.name, "--yes")
+    assert stacks.kill_after(1, *undo, step="rename")
+    shop.succeed(*undo)
+
+    assert (stacks.read(), stacks.read(switch.incoming)) == (OLD, NEW)
+    assert [copy.name for copy in stacks.record().copies] == [switch.incoming]
+    assert site.responses() == SERVING
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("command", "stack"), [(IMPORT, "shop"), ((*COPY, "--start"), STAGING)])
+def test_a_repeat_finishes_a_command_that_was_killed_after_any_step(shop, stacks, command, stack):
+    if stack == STAGING:
+        shop.succeed("deploy", "--env=staging")
+        stacks.write("new")
+    for steps in count(1):
+        before = [f"before {steps}"] * 2
+        stacks.write(before[0], stack)
+        if not stacks.kill_after(steps, *command):
+            break
+        shop.sleep(15)
+        is_serving = "web 1" in shop.running(stack)
+        assert not is_serving or stacks.read(stack=stack) in (before, NEW)
+        loads = stacks.loads
+
+        shop.succeed(*command)
+
+        record = stacks.record(stack)
+        assert stacks.read(stack=stack) == NEW
+        assert "web 1" in shop.running(stack)
+        assert is_serving or stacks.loads == loads
+        assert before in [stacks.read(copy.name, stack) for copy in record.copies]
+        assert stacks.contents[f"{stack}_db"].keys() == {LIVE, *(copy.name for copy in record.copies)}
+        assert all(copy.is_whole for copy in record.copies)
+        assert not record.switch
+    assert steps > 12
+
+
+@pytest.mark.slow
+def test_a_copy_stays_stopped_while_its_source_serves(shop, site, stacks):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", STAGING)
+    networks = shop.names("network")
+    failures = site.watch()
+
+    result = shop.succeed(*COPY)
+
+    assert stacks.read() == stacks.read(stack=STAGING) == OLD
+    assert shop.running(STAGING) == ["db None"]
+    assert "`quorate start --env staging`" in result.stdout
+    assert not failures
+    assert shop.names("network") == networks
+
+
+@pytest.mark.slow
+def test_a_move_finds_a_renamed_volume_and_names_what_it_leaves_out(shop, stacks):
+    shop.succeed("stop")
+    legacy = service(volumes=["mysql:/var/lib/mysql"])
+    volumes = {
+        **VOLUMES,
+        "mysql": {"x-quorate": {"storage": "pinned"}},
+        "uploads": {**EFS, "name": "shop_moved"},
+    }
+    shop.given(
+        {**SERVICES, "legacy": legacy}, "--allow=volume-replaced", "--allow=not-pinned", volumes=volumes
+    )
+    stacks.contents["shop_moved"] = {LIVE: ""}
+
+    result = shop.succeed(*IMPORT)
+
+    assert stacks.contents["shop_moved"][LIVE] == "new"
+    assert "mysqldump" in result.stderr
+    assert shop.running() == ["db None"]
+
+
+@pytest.mark.slow
+def test_a_server_import_hides_its_url_and_loads_again_after_a_manual_start(shop, stacks, monkeypatch):
+    url = "postgres://shop:hunter2@old.example.com/shop"
+    command = ("data", "import", "--from-server", "--yes")
+    assert "hunter2" not in refusal(shop, *command, url)
+    monkeypatch.setattr(sys, "stdin", io.StringIO(url))
+    assert stacks.kill_after(4, *command, step="record")
+    assert stacks.record().switch.is_renamed
+    shop.succeed("start")
+    stacks.write("old")
+    shop.succeed("stop")
+    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{url}\r\n"))
+
+    result = shop.succeed(*command)
+
+    assert stacks.read() == ["from the server", "old"]
+    assert "stop the server's writers" in result.stdout
+    assert "hunter2" not in result.output + stacks.record().to_json()
+
+
+@pytest.mark.slow
+def test_nothing_is_switched_after_a_lost_lock_or_a_change_during_the_prompt(shop, stacks, monkeypatch):
+    def lose_lock(step):
+        if step == "load":
+            shop.engine.remove_config(*shop.engine.configs(LABEL_LOCK_OF, "shop"))
+            shop.sleep(11)
+
+    stacks.on_step = lose_lock
+    assert "lost its lock" in refusal(shop, *IMPORT)
+    monkeypatch.setattr(replacing, "confirm", lambda *_: shop.succeed("stop"))
+    assert "has changed meanwhile" in refusal(shop, *IMPORT)
+    assert stacks.read() == OLD
+
+
+@pytest.mark.slow
+def test_a_site_that_fails_on_the_new_data_is_a_failure_with_a_way_back(shop, site, stacks, monkeypatch):
+    monkeypatch.setattr(shop.swarm, "response", lambda *_: 500 if stacks.read() == NEW else 200)
+
+    result = shop.run(*IMPORT, "--json")
+
+    kept = result.document["kept"]
+    assert result.code == 1
+    assert f"`quorate data restore {kept}`" in result.document["error"]
+    shop.succeed("data", "restore", kept, "--yes")
+    assert site.responses() == SERVING
+
+
+@pytest.mark.slow
+def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, stacks):
+    assert stacks.kill_after(1, *IMPORT, step="rename")
+    stacks.contents["shop_uploads"] = {LIVE: ""}
+
+    assert "no longer exists in the shared volume shop_uploads" in refusal(shop, *IMPORT)
+
+    assert shop.running() == ["db None"]
+    shop.succeed(*IMPORT, "--volume=uploads")
+    assert stacks.read() == NEW

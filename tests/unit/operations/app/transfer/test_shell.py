@@ -1,0 +1,67 @@
+"""Shells, with local processes."""
+
+from dataclasses import replace
+from itertools import repeat
+
+import pytest
+
+from quorate.errors import Failed, Unknown
+from quorate.operations.app.transfer import processes, shell
+from quorate.operations.app.transfer.shell import Result, pipe
+
+from .....memory_swarm.local_shell import local_shell
+
+
+@pytest.fixture
+def task(monkeypatch):
+    monkeypatch.setattr(processes, "_TICK_SECONDS", 0.01)
+    return local_shell()
+
+
+def raising(error):
+    def callback():
+        raise error
+
+    return callback
+
+
+def test_streams_larger_than_a_pipe_flow_in_both_directions(task):
+    chunks = [bytes([number]) * 300_000 for number in range(4)]
+
+    result = task.run(["sh", "-c", "seq 30000 >&2; cat; printf end >&2"], stdin=[b"", *chunks])
+
+    assert result.output == b"".join(chunks)
+    assert result.errors.endswith("30000\nend")
+    assert len(result.errors) < 1000
+
+
+def test_a_command_that_stops_reading_reports_its_own_error(task):
+    result = task.run(["sh", "-c", "echo full >&2; exit 4"], stdin=repeat(b"x" * 1000))
+
+    assert result == Result(4, b"", "full")
+
+
+def test_a_silent_command_does_not_delay_callbacks(task):
+    with pytest.raises(Failed, match="disk"):
+        task.run(["sleep", "1000"], meanwhile=raising(Failed("disk")))
+
+
+def test_a_lost_connection_is_not_a_result(task):
+    with pytest.raises(Unknown):
+        replace(task, require_connection=raising(Unknown("lost"))).run(["false"])
+
+
+def test_a_pipe_returns_the_result_of_each_side(task):
+    sent, received = pipe(task, ["sh", "-c", "seq 100000; echo cut >&2; exit 3"], task, ["wc", "-l"])
+
+    assert sent == Result(3, b"", "cut")
+    assert received == Result(0, b"100000\n")
+
+
+def test_a_pipe_ends_if_its_sender_never_connects(task, monkeypatch):
+    monkeypatch.setattr(shell, "_EXIT_SECONDS", 0.0)
+
+    sent, received = pipe(replace(task, command=lambda _: ["false"]), ["true"], task, ["cat"])
+
+    assert sent.status
+    assert received.status
