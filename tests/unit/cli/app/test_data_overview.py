@@ -19,7 +19,7 @@ def test_the_list_has_each_volume_its_completed_backup_and_the_copies(shop, monk
     data = (database("shop_db", ""), rows, dumps, files)
     record = DataRecord(data, copies=(copy,), switch=Switch("2", copy, "", starts=True))
     RecordStore(shop.table.session, "memory").write("shop", record)
-    registry = VolumeRegistry(1, (DurableVolume("key", "shop_rows", "use1-az1", VolumeOptions()),))
+    registry = VolumeRegistry(1, (DurableVolume("key", "shop_rows", "use1-az1", VolumeOptions(10)),))
     shop.table.write(VOLUMES_ITEM, document=registry.to_json())
     states = enumerate(("completed", "completed", "pending"), 1)
     snapshots = [SimpleNamespace(started=time, state=state, tags={}) for time, state in states]

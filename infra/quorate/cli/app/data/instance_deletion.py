@@ -49,7 +49,12 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
                 return None
             print(f"This deletes the RDS instance {name}, with its copies and its point-in-time backups.")
             print("RDS keeps a final snapshot, which is billed until you delete it.")
-            result = {"stack": application.stack, "deleted": name}
+            result = {
+                "stack": application.stack,
+                "copy": name,
+                "deleted": not arguments.check,
+                "remains_in": [],
+            }
             if arguments.check:
                 update.require_nothing_else(deletes=True)
                 return result

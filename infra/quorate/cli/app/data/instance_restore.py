@@ -159,7 +159,7 @@ class _Switch:
         instance = read_databases(self.stack.table).named(self.name)
         if instance is None:
             raise Unknown(f"the cluster does not list database {self.name}. Run `quorate up --no-deploy`")
-        options = {"allow": [CHANGE, *(self.arguments.allow or ())], "json": False, "delete_volumes": None}
+        options = {"allow": [CHANGE, *(self.arguments.allow or ())], "json": False}
         arguments = argparse.Namespace(**vars(self.arguments) | options)
         document: dict[str, Any] = {}
         try:

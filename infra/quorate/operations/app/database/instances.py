@@ -97,6 +97,8 @@ class StackInstances:
         services = {service for entry in recorded for service in entry.services}
         if services or not _TIME_SUFFIX.search(instance):
             return services
+        if any(entry.instance == instance for record in self._records.values() for entry in record.data):
+            return set()  # Another stack's instance can have the same stem.
         return {relay for relay, current in self.relays.items() if _stem(current) == _stem(instance)}
 
     def stacks_on(self, instance: str) -> set[str]:

@@ -1,11 +1,12 @@
 """`data restore --time` gives the running release a new instance, and keeps the old one."""
 
+from dataclasses import replace
 from itertools import count
 
 import pytest
 
 from quorate.operations.data.store import RecordStore
-from quorate.swarm.data.record import DataRecord, database
+from quorate.swarm.data.record import Copy, DataRecord, database
 from quorate.timestamps import format_timestamp
 
 from .....memory_swarm.cluster import service
@@ -103,6 +104,21 @@ def test_a_kept_instance_that_another_stack_uses_is_left_alone(shop, project):
     assert not copies(shop)
     for command in ("restore", "delete"):
         assert_refused(shop.run("data", command, "main", "--yes"), "blog")
+
+
+@pytest.mark.slow
+def test_a_restore_keeps_counts_and_warns_of_a_later_import(shop, project):
+    time = moment(shop)
+    shop.succeed("scale", "web=3")
+    store = RecordStore(shop.table.session, "memory")
+    record = store.read("shop")
+    store.write("shop", replace(record, copies=(Copy("1", shop.swarm.now, "an import", record.data),)))
+
+    assert "copy 1 (an import) was made later" in restore(shop, time).stderr
+
+    assert shop.running().count("web 1") == 3
+    shop.succeed("deploy")
+    assert hosts(shop) == {f"{list(project.databases)[-1]}.test"}
 
 
 @pytest.mark.slow
