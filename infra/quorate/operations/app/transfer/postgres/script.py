@@ -59,6 +59,8 @@ class Script:
     def filtered(self, blocks: Iterable[bytes]) -> Iterator[bytes]:
         """Each block must end with a newline. Raises BadScript."""
         for block in blocks:
+            if b"\0" in block:  # psql would silently skip the rest of the line.
+                raise BadScript("is damaged: it has a NUL byte")
             position = 0
             while position < len(block):
                 position = self._advance(block, position)

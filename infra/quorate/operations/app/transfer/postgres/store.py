@@ -88,7 +88,7 @@ class PostgresStore:
         copy = self._prefix + incoming
         old = self._prefix + kept
         present = {live, copy, old}.intersection(self.client.databases())
-        if present == {live, old}:
+        if present - {live} == {old}:
             return
         if present == {copy}:  # The live database was dropped, so an empty one is kept.
             self.client.sql(packaged("create.sql"), live=copy, new=live)

@@ -65,6 +65,7 @@ def test_the_same_lines_stay_in_strings_and_rows(template):
         ("\\i other.sql\n", "psql command"),
         ("SELECT 1 \\c shop\n", "backslash"),
         ("COPY t FROM stdin;\n", "truncated"),
+        ("COPY t FROM stdin;\n\0\n", "NUL byte"),
     ],
 )
 def test_a_script_that_pg_dump_would_not_write_is_refused(text, cause):

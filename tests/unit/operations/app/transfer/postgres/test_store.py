@@ -240,6 +240,7 @@ def test_a_dropped_database_can_be_replaced(postgres, load):
     store = postgres.store("dropped")
 
     load(store, postgres.dump())
+    store.switch("kept", "new")  # This undoes a switch that has not begun.
     store.switch("new", "kept")
 
     assert postgres.sql("dropped", "SELECT count(*) FROM notes") == "2"
