@@ -12,7 +12,16 @@ from .conftest import ONE_NODE
 
 pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(1200)]
 VOLUMES = ("durable", "pinned")
-WORKERS = [{"name": "general", "min": 1, "desired": 1, "max": 1, "zones": ["use1-az1"]}]
+WORKERS = [
+    {
+        "name": "general",
+        "min": 1,
+        "desired": 1,
+        "max": 1,
+        "instanceTypes": ["t3.small"],
+        "zones": ["use1-az1"],
+    }
+]
 STAGING = "--env=staging"
 
 
