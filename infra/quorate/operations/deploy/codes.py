@@ -52,8 +52,18 @@ RULES_2_HAZARDS = frozenset(
 )
 """Version 0.4.0 did not have these, so they are only warnings unless the application sets `rules: 2`."""
 
-HAZARDS = RULES_2_HAZARDS | frozenset(
+WARNINGS = frozenset(
     {
+        "laptop-address",
+        "sample-secret",
+    }
+)
+"""These hazards are never refused, because earlier versions released them under the same rules."""
+
+HAZARDS = frozenset(
+    {
+        *RULES_2_HAZARDS,
+        *WARNINGS,
         "alias-in-use",
         "anonymous-volume",
         "data-downgrade",

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.codes import FORCEABLE_PROBLEMS, HAZARDS, NOTES, RULES_2_HAZARDS
+from quorate.operations.deploy.codes import FORCEABLE_PROBLEMS, HAZARDS, NOTES, RULES_2_HAZARDS, WARNINGS
 
 
 class Level(StrEnum):
@@ -71,6 +71,8 @@ class RefusalPolicy:
     """The application's `x-quorate.rules`, or 0 for a stack that is not an application."""
 
     def refuses(self, finding: Finding) -> bool:
+        if finding.code in WARNINGS:
+            return False
         if finding.code in RULES_2_HAZARDS and self.rules <= 1:
             return False
         if finding.level is Level.HAZARD:

@@ -19,7 +19,8 @@ ROOT = Path(__file__).parents[4]
     ("title", "expected"),
     [
         ("Note", codes.NOTES),
-        ("Hazard", codes.HAZARDS - codes.RULES_2_HAZARDS),
+        ("Hazard", codes.HAZARDS - codes.RULES_2_HAZARDS - codes.WARNINGS),
+        ("Hazard that only warns", codes.WARNINGS),
         ("Hazard with `rules: 2`", codes.RULES_2_HAZARDS),
         ("Problem", codes.PROBLEMS - codes.FORCEABLE_PROBLEMS),
         ("Problem that `--force` overrides", codes.FORCEABLE_PROBLEMS),
