@@ -11,6 +11,7 @@ import time
 from contextlib import ExitStack, closing, contextmanager
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
+from itertools import count
 
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate_lab.hosts.namespaces import inside
@@ -42,9 +43,12 @@ class _Task(BaseHTTPRequestHandler):
         self.send_response_only(int(self.headers.get("Test-Status", 200)))
         for _ in range(int(self.headers.get("Test-Cookies", 0))):
             self.send_header("Set-Cookie", "a=" + "b" * 4000)
+        for name, value in json.loads(self.headers.get("Test-Headers", "{}")).items():
+            self.send_header(name, value)
         self.end_headers()
         time.sleep(float(self.headers.get("Test-Pause", 0)))
         body = {"service": self.server.service, "path": self.path, "headers": dict(self.headers)}
+        body["task"] = self.server.server_address[0]
         self.wfile.write(json.dumps(body).encode())
 
     do_POST = do_GET
@@ -54,6 +58,8 @@ class HaproxyPair:
     def __init__(self, root, namespace, stack):
         self.root, self.namespace, self.stack = root, namespace, stack
         self.tasks, self.received = {ROUTER: [ROUTER_ADDRESS]}, []
+        self.servers = {}
+        self._numbers = count(1)
         self._serve(socketserver.UDPServer, ("127.0.0.11", 53), _Dns)
 
     def _serve(self, kind, address, handler):
@@ -64,19 +70,20 @@ class HaproxyPair:
         return server
 
     def add_task(self, service, *, listens=True):
-        address = f"127.0.2.{sum(map(len, self.tasks.values()))}"
+        address = f"127.0.2.{next(self._numbers)}"
         if listens:
-            self._serve(socketserver.ThreadingTCPServer, (address, TASK_PORT), _Task).service = service
+            self.servers[address] = self._serve(socketserver.ThreadingTCPServer, (address, TASK_PORT), _Task)
+            self.servers[address].service = service
         self.tasks.setdefault(service, []).append(address)
 
-    def start(self, service, address):
+    def start(self, service, address, cookie_key="key"):
         """Run a service's own command and files, except for its address and two shorter timers."""
         for name, text in service.files.items():
             own = text.replace("bind :8080", f"bind {address}:8080").replace("client 60s", "client 1s")
             own = own.replace("ka-idle 50s", "ka-idle 1s").replace("ka-intvl 10s", "ka-intvl 1s")
             if not (file := self.root / "etc/haproxy" / name).exists():
                 file.write_text(own.replace("fd-hard-limit 65536", "fd-hard-limit 1024"))
-        spec = service.spec({service.config_name(name): "" for name in service.files})
+        spec = service.spec({service.config_name(name): "" for name in service.files}, cookie_key)
         container = spec["TaskTemplate"]["ContainerSpec"]
         variables = dict(entry.split("=", 1) for entry in container["Env"])
         variables["PATH"] = f"{os.environ['PATH']}:/usr/local/sbin:/usr/sbin"

@@ -1,5 +1,7 @@
 """Requests through the real proxy and router, without engines."""
 
+import json
+import re
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -29,6 +31,8 @@ ROUTES = [
     Route("example.com", "new", TASK_PORT, "shop", "/new", is_pending=True),
     Route("only.example.com", "api", TASK_PORT, "shop", "/api"),
     Route("*.example.com", "tenants", TASK_PORT, "other"),
+    Route("sticky.example.com", "cart", TASK_PORT, "shop", is_sticky=True),
+    Route("sticky.example.com", "api", TASK_PORT, "shop", "/api", is_sticky=True),
 ]
 
 
@@ -36,7 +40,7 @@ ROUTES = [
 def pair(request, tmp_path_factory):
     rootfs = example_rootfs("web") if request.param == "2.6" else haproxy_rootfs(tmp_path_factory.mktemp("3"))
     with haproxy_pair(rootfs, tmp_path_factory.mktemp("haproxy")) as pair:
-        for service in ("web", "web", "web", "api", "hasty", "tenants"):
+        for service in ("web", "web", "web", "api", "hasty", "tenants", "cart", "cart", "cart"):
             pair.add_task(service)
         pair.router = pair.start(router_service("", ROUTES), ROUTER_ADDRESS)
         pair.start(
@@ -136,6 +140,91 @@ def test_only_a_trusted_proxy_can_name_the_visitor(pair, source, header, expecte
     headers = pair.request("example.com", sent, source=source).seen["headers"]
     assert headers["x-forwarded-for"] == headers["true-client-ip"] == expected
     assert of_cdn & headers.keys() == (set() if source == VISITOR else of_cdn)
+
+
+def first_visit(pair, url="sticky.example.com", cookie=""):
+    """Return the cookie that the router assigns, and the task that it stands for."""
+    response = pair.request(url, {"Cookie": cookie}, method="POST")
+    assert response.status == 200
+    return response.headers["Set-Cookie"].partition(";")[0], response.seen["task"]
+
+
+def visited_tasks(pair, cookie):
+    methods = ["GET", "POST"] * 5
+    responses = [pair.request("sticky.example.com", {"Cookie": cookie}, method=method) for method in methods]
+    return {response.seen["task"] for response in responses}
+
+
+def replace_router(pair, **options):
+    pair.router.terminate()
+    pair.router.wait()
+    pair.router = pair.start(router_service("", ROUTES), ROUTER_ADDRESS, **options)
+    eventually(lambda: destination(pair, "sticky.example.com") == "cart", 30)
+
+
+def test_visitors_are_spread_and_keep_their_tasks_through_another_router(pair):
+    visitors = dict(first_visit(pair) for _ in range(9))
+    assert sorted(visitors.values()) == sorted(pair.tasks["cart"])
+    pair.tasks["cart"].reverse()  # Docker's DNS shuffles its answers.
+    replace_router(pair)
+    for cookie, task in visitors.items():
+        assert visited_tasks(pair, cookie) == {task}
+
+
+def test_the_cookie_cannot_be_derived_from_an_address_without_the_key(pair):
+    attributes = "path=/; HttpOnly; Secure; SameSite=None"
+    cookie = pair.request("sticky.example.com/api").headers["Set-Cookie"]
+    assert re.fullmatch(rf"quorate-\w{{8}}=\w{{16}}; {attributes}", cookie)
+    replace_router(pair, cookie_key="another")
+    other = pair.request("sticky.example.com/api").headers["Set-Cookie"]
+    replace_router(pair)
+    assert other != cookie
+
+
+def test_each_sticky_service_has_its_own_cookie_and_does_not_see_it(pair):
+    cart, _ = first_visit(pair)
+    api, _ = first_visit(pair, "sticky.example.com/api")
+    assert cart.partition("=")[0] != api.partition("=")[0]
+    assert pair.request("sticky.example.com", {"Cookie": f"a=b; {cart}"}).seen["headers"]["cookie"] == "a=b"
+    assert "Set-Cookie" not in pair.request("example.com").headers
+
+
+@pytest.mark.parametrize("status", [200, 302])
+@pytest.mark.parametrize(
+    ("own", "expected"),
+    [
+        ({}, {"private"}),
+        ({"Cache-Control": "no-store", "Set-Cookie": "a=b"}, {"private", "no-store"}),
+        ({"Cache-Control": "Public, max-age=60, s-maxage=600"}, {"private", "max-age=60"}),
+        ({"CDN-Cache-Control": "max-age=60", "Surrogate-Control": "max-age=60"}, {"private"}),
+    ],
+)
+def test_only_the_response_that_sets_the_cookie_is_kept_from_shared_caches(pair, status, own, expected):
+    headers = {"Test-Status": status, "Test-Headers": json.dumps(own)}
+    first = pair.request("sticky.example.com", headers).headers
+    directives = ", ".join(value for name, value in first.items() if name.endswith("-control"))
+    assert set(re.split(", ?", directives)) == expected
+
+    cookie, _ = first_visit(pair)
+    later = pair.request("sticky.example.com", {**headers, "Cookie": cookie}).headers
+    for name in ("Cache-Control", "Set-Cookie", *own):
+        assert later.get_all(name, [None]) == [own.get(name)]
+
+
+def test_a_visitor_moves_once_when_the_task_stops_and_its_successor_gets_a_cookie(pair):
+    cookie, stopped = first_visit(pair)
+    pair.servers[stopped].shutdown()
+    pair.servers[stopped].server_close()
+
+    cookie, task = first_visit(pair, cookie=cookie)
+
+    pair.tasks["cart"].remove(stopped)
+    pair.add_task("cart")
+    successor = pair.tasks["cart"][-1]
+    eventually(lambda: successor in visited_tasks(pair, ""), 30)
+    assert visited_tasks(pair, cookie) == {task}
+    cookies = {task: cookie for cookie, task in (first_visit(pair) for _ in range(9))}
+    assert visited_tasks(pair, cookies[successor]) == {successor}
 
 
 def logged(pair, path, headers=None):

@@ -130,8 +130,12 @@ def awaited_tasks(state: StackState, name: str) -> str | None:
 
 def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:
     labels = {LABEL_STACK: INGRESS_STACK}
-    if engine.swarm_network(EDGE_NETWORK) is None:
-        engine.create_object("network", {"Name": EDGE_NETWORK, "Driver": "overlay", "Labels": labels})
+    if network := engine.swarm_network(EDGE_NETWORK):
+        network_id = network["Id"]
+    else:
+        network_id = engine.create_object(
+            "network", {"Name": EDGE_NETWORK, "Driver": "overlay", "Labels": labels}
+        )
     present = engine.service(wanted.name)
     if present and present.labels.get(LABEL_DIGEST) == wanted.digest:
         return  # The response to an earlier attempt was lost.
@@ -143,7 +147,8 @@ def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:
             data = base64.b64encode(text.encode()).decode()
             own = {**labels, LABEL_DIGEST: wanted.name}
             ids[name] = engine.create_object("config", {"Name": name, "Labels": own, "Data": data})
-    spec = wanted.spec(ids)
+    # This ID is random, outlives every router, and never reaches a visitor.
+    spec = wanted.spec(ids, cookie_key=network_id)
     used = set(referenced(spec, "config"))
     if present:
         spec = {**spec, "Mode": restored_spec(present)["Mode"]}

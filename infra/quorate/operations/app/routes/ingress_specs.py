@@ -52,7 +52,8 @@ class IngressService:
     def config_name(self, file: str) -> str:
         return f"{self.name}-{self.digest}-{file}"
 
-    def spec(self, config_ids: Mapping[str, str]) -> Raw:
+    def spec(self, config_ids: Mapping[str, str], cookie_key: str = "") -> Raw:
+        """Return the service's spec. Only the router uses `cookie_key`, for its sticky routes."""
         paths = {self.config_name(file): f"/etc/haproxy/{file}" for file in self.files}
         configuration = [path for path in paths.values() if path.endswith(".cfg")]
         access = {"UID": "0", "GID": "0", "Mode": 0o444}
@@ -68,7 +69,10 @@ class IngressService:
                 {"ConfigID": config_ids[name], "ConfigName": name, "File": {"Name": path, **access}}
                 for name, path in paths.items()
             ],
+            **self.container,
         }
+        if self.name == ROUTER and cookie_key:
+            container["Env"] = [*self.container["Env"], f"COOKIE_KEY={cookie_key}"]
         # The delay lets each node become a healthy target before the next one is updated.
         order = {"Order": "stop-first", "Delay": 60 * _SECOND} if self.ports else {"Order": "start-first"}
         ports = [
@@ -80,7 +84,7 @@ class IngressService:
             "Labels": {LABEL_STACK: INGRESS_STACK, LABEL_DIGEST: self.digest},
             "Mode": {"Global": {}} if self.ports else {"Replicated": {"Replicas": 2}},
             "TaskTemplate": {
-                "ContainerSpec": {**container, **self.container},
+                "ContainerSpec": container,
                 "Networks": [{"Target": EDGE_NETWORK}],
                 "Placement": self.placement,
                 "RestartPolicy": {"Delay": _SECOND},

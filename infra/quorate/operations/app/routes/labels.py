@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_TIMEOUT
+from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
 from quorate.domains import DOMAIN, canonical_name
 from quorate.durations import parse_duration
 from quorate.operations.deploy.findings import Finding
@@ -31,7 +31,8 @@ class Route:
     """A host name or wildcard, and its destination. `service` is the name in the swarm.
 
     `path` is empty, or a prefix such as `/api`. `timeout` is in seconds. A pending route is being added by a
-    release, so its requests stay with the route that had them until it has a task.
+    release, so its requests stay with the route that had them until it has a task. A sticky route keeps
+    each visitor on one task.
     """
 
     host: str
@@ -41,6 +42,7 @@ class Route:
     path: str = ""
     timeout: int = DEFAULT_TIMEOUT_SECONDS
     is_pending: bool = False
+    is_sticky: bool = False
 
     @property
     def address(self) -> str:
@@ -70,6 +72,12 @@ def split_address(address: str) -> tuple[str, str]:
 def parse_hosts(text: str) -> list[str]:
     """Return the canonical `HOST[/PATH]` entries of a comma-separated list, or raise ValueError."""
     addresses = [split_address(address) for address in text.split(",", maxsplit=_MAX_HOSTS)]
+    for host, _ in addresses:
+        if not host.isascii():
+            raise ValueError(
+                f"invalid {LABEL_HOST} {host!r:.80}: write international names in Punycode, such as "
+                "xn--bcher-kva.example.com"
+            )
     if len(addresses) > _MAX_HOSTS or not all(DOMAIN.fullmatch(host) for host, _ in addresses):
         raise ValueError(
             f"invalid {LABEL_HOST} {text!r:.80}: expected up to {_MAX_HOSTS} comma-separated names such as "
@@ -98,6 +106,12 @@ def timeout_of(labels: Mapping[str, str]) -> int:
     return DEFAULT_TIMEOUT_SECONDS
 
 
+def parse_sticky(text: str) -> bool:
+    if text not in {"true", "false"}:
+        raise ValueError(f'invalid {LABEL_STICKY} {text!r:.40}: expected "true" or "false"')
+    return text == "true"
+
+
 def parse_port(text: str) -> int:
     if not re.fullmatch(r"[1-9][0-9]{0,4}", text) or int(text) > _LAST_PORT:
         raise ValueError(
@@ -115,8 +129,11 @@ def routes_of(specs: Mapping[str, Raw]) -> list[Route]:
             with suppress(KeyError, ValueError):
                 port = parse_port(labels[LABEL_PORT])
                 stack = labels.get(LABEL_STACK, name)
+                is_sticky = labels.get(LABEL_STICKY) == "true"
                 for host, path in map(split_address, parse_hosts(labels[LABEL_HOST])):
-                    routes.append(Route(host, name, port, stack, path, timeout_of(labels)))
+                    routes.append(
+                        Route(host, name, port, stack, path, timeout_of(labels), is_sticky=is_sticky)
+                    )
     return routes
 
 

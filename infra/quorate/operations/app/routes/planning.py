@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_TIMEOUT
+from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
 from quorate.domains import covers
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import has_fixed_timeout, https_listener, ingress_obstacle
@@ -14,6 +14,7 @@ from quorate.operations.app.routes.labels import (
     Route,
     parse_hosts,
     parse_port,
+    parse_sticky,
     parse_timeout,
     routes_of,
     split_address,
@@ -40,9 +41,10 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
                 names.append(name)
             except ValueError as error:
                 yield Finding("invalid-route", draft.application.service(name), f"{name}: {error}")
-        elif LABEL_TIMEOUT in draft.labels(name):
-            cause = f"{LABEL_TIMEOUT} has no effect on {name}, which has no {LABEL_PORT}"
-            yield Finding("other", draft.application.service(name), cause)
+        else:
+            for label in sorted(draft.labels(name).keys() & {LABEL_STICKY, LABEL_TIMEOUT}):
+                cause = f"{label} has no effect on {name}, which has no {LABEL_PORT}"
+                yield Finding("other", draft.application.service(name), cause)
     if not names:
         return
     plan = draft.table.plan()
@@ -94,6 +96,8 @@ def _validate(draft: Draft, name: str) -> None:
     parse_port(labels[LABEL_PORT])
     if LABEL_TIMEOUT in labels:
         parse_timeout(labels[LABEL_TIMEOUT])
+    if LABEL_STICKY in labels:
+        parse_sticky(labels[LABEL_STICKY])
     if LABEL_HOST in labels:
         labels[LABEL_HOST] = ",".join(parse_hosts(labels[LABEL_HOST]))
     networks = draft.document.get("networks") or {}

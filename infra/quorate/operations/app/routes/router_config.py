@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
@@ -23,7 +24,7 @@ _NO_BACKEND = "none"
 class _Rule:
     """A condition on a request, and the backend that gets the request if it holds.
 
-    An optional rule is skipped while its backend has no task.
+    An optional rule is skipped while its backend has no task. `cookie` names the cookie of a sticky route.
     """
 
     condition: str
@@ -31,6 +32,7 @@ class _Rule:
     destinations: Sequence[tuple[str, int]] = ()
     timeout: int = 0
     is_optional: bool = False
+    cookie: str = ""
 
 
 def router_config(routes: Iterable[Route]) -> str:
@@ -66,11 +68,20 @@ def _rules(routes: Sequence[Route]) -> Iterator[_Rule]:
             destinations,
             max(member.timeout for member in group),
             is_optional=route.address in pending and any(_overlaps(other, route) for other in served),
+            cookie=_cookie_name(group),
         )
         lacks_root_route = bool(route.path) and group is last_of_host[route.host]
         if lacks_root_route and any(other.host == route.host for other in served):
             # The host's other paths must not reach a wildcard, which can belong to another stack.
             yield _Rule(_condition(route.host, path=""))
+
+
+def _cookie_name(routes: Sequence[Route]) -> str:
+    """Name the cookie after the service, so that services on one host do not overwrite each other's."""
+    services = [route.service for route in routes if route.is_sticky]
+    if not services:
+        return ""
+    return f"quorate-{hashlib.sha256(min(services).encode()).hexdigest()[:8]}"
 
 
 def _overlaps(served: Route, new: Route) -> bool:
