@@ -25,6 +25,7 @@ from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.services import hidden_variables
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.update_order import choose_update_order
+from quorate.operations.app.variables.laptop_values import check_laptop_values
 from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.app.variables.usage import track_variables
 from quorate.operations.deploy.findings import Finding, InvalidFiles
@@ -51,6 +52,7 @@ def run_steps(draft: Draft, resolved: Resolved, images: Mapping[str, str] | None
         complete_creators,
         plan_routes,
         check_outbound,
+        check_laptop_values,
         choose_update_order,
     )
     findings = [finding for step in steps for finding in step(draft)]

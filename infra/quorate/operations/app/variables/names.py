@@ -112,6 +112,14 @@ def needed_names(model: Model, templates: Sequence[Model], values: Mapping[str, 
     return needed
 
 
+def written_environment(templates: Sequence[Model], service: str) -> dict[str, Any]:
+    """Return a service's `environment` before interpolation, with None for a name that is passed through."""
+    environment: dict[str, Any] = {}
+    for _, definition in _definitions(templates, service, seen=set()):
+        environment |= _assignments(definition.get("environment"))
+    return environment
+
+
 def references(text: str) -> set[str]:
     return set(_REFERENCE.findall(text)) - {""}  # Each $$ gives an empty name.
 

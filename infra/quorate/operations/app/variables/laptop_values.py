@@ -1,0 +1,255 @@
+"""Warn about values that suit only a laptop: localhost as the site's address, and sample secrets."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property, partial
+from pathlib import Path
+
+from quorate.contract.databases import LABEL_DATABASE
+from quorate.errors import Failed, QuorateError
+from quorate.operations.app.application import OVERLAY_FILE, Application
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.database.step import SHORTEST_PASSWORD
+from quorate.operations.app.database_images import database_of
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.overlay.selection import Selection
+from quorate.operations.app.overlay.structure import read_structure
+from quorate.operations.app.routes import draft_routes
+from quorate.operations.app.translate.sources import Sources, unescaped
+from quorate.operations.app.variables.dotenv import local_values
+from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models
+from quorate.operations.app.variables.own_address import public_value
+from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value
+from quorate.operations.programs import output_of
+
+_UNKNOWN_URL = "https://YOUR-DOMAIN"
+_ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
+_SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
+_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG|POSTGRES|MONGO|REDIS", re.IGNORECASE)
+_AFTER_RELEASE = (
+    "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
+    "password. See `quorate docs variables values-from-your-laptop`"
+)
+
+
+@dataclass(frozen=True, repr=False)
+class _Setting:
+    """One entry of a service's environment."""
+
+    service: str
+    name: str
+    value: str
+
+
+@dataclass(frozen=True)
+class _Site:
+    """A routed service, its address in the cluster, and its ports on a laptop."""
+
+    service: str
+    url: str
+    ports: frozenset[int]
+
+
+def check_laptop_values(draft: Draft) -> Iterator[Finding]:
+    """This step must follow `plan_routes`."""
+    application = draft.application
+    services = draft.model["services"]
+    sites = []
+    for route in sorted(draft_routes(draft), key=lambda route: (route.is_wildcard, route.path)):
+        name = application.short_name(route.service)
+        url = _UNKNOWN_URL if route.is_wildcard else route.url
+        sites.append(_Site(name, url, _ports(services[name]) | {route.port}))
+    review = _Review(application, draft.model, is_stored=draft.dotenv is not None)
+    yield from review.addresses(sites)
+    on_rds = [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]
+    yield from review.secrets(partial(_was_released, draft), on_rds)
+
+
+def init_findings(
+    root: Path,
+    files: Sequence[Path],
+    stack: str,
+    url: str,
+    *,
+    model: Model | None = None,
+    public: Collection[str] | None = None,
+) -> list[Finding]:
+    """Check an application before its first release. `url` may be empty, and `public` names its services."""
+    try:
+        model = model or read_structure(Selection(root, list(map(str, files))), stack)
+    except QuorateError:
+        return []
+    services = model["services"]
+    routed = services if public is None else public
+    sites = [_Site(name, url or _UNKNOWN_URL, _ports(services[name])) for name in routed]
+    review = _Review(Application(root, tuple(files), stack, project=""), model, is_stored=False)
+    return [*review.addresses(sites), *review.secrets(was_released=lambda: False)]
+
+
+def _was_released(draft: Draft) -> bool:
+    """A removed stack's data still depends on its secrets."""
+    if draft.running:
+        return True
+    try:
+        return bool(draft.data and draft.data.read({}).data)
+    except QuorateError:
+        return True
+
+
+def _ports(service: Model) -> frozenset[int]:
+    mapped = [port.get(key) for port in service.get("ports") or () for key in ("published", "target")]
+    return frozenset(int(port) for port in (*mapped, *(service.get("expose") or ())) if str(port).isdecimal())
+
+
+class _Review:
+    """The environments of an application's services, and the origin of each value."""
+
+    def __init__(self, application: Application, model: Model, *, is_stored: bool) -> None:
+        self._application = application
+        self._model = model
+        self._is_stored = is_stored
+        self._env_option = f" --env {application.env}" if application.env else ""
+        self._settings = [
+            _Setting(service, name, unescaped(value))
+            for service, definition in model["services"].items()
+            for name, value in (definition.get("environment") or {}).items()
+            if value
+        ]
+
+    def addresses(self, sites: Sequence[_Site]) -> Iterator[Finding]:
+        groups: dict[tuple[str, str], list[_Setting]] = {}
+        for setting in self._settings:
+            if right := _right_address(setting, sites):
+                groups.setdefault((self._variable(setting) or setting.name, right), []).append(setting)
+        env = self._application.env
+        overlay = f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
+        for (name, right), settings in groups.items():
+            if self._is_stored and all(map(self._variable, settings)):
+                remedy = f"Run `quorate variables set {shlex.quote(f'{name}={right}')}{self._env_option}`"
+            else:
+                remedy = f"In {overlay}, set {_places(settings)} to `{right}` under `environment`"
+            cause = f"{name} gives a local address as the site's own"
+            yield self._finding("laptop-address", settings[0], cause, remedy)
+
+    def secrets(self, was_released: Callable[[], bool], on_rds: Collection[str] = ()) -> Iterator[Finding]:
+        for name, settings in self._secret_groups().items():
+            first = settings[0]
+            is_rds_login = any(own.service in on_rds and own.name == "POSTGRES_PASSWORD" for own in settings)
+            if is_rds_login and len(first.value) < SHORTEST_PASSWORD:
+                continue  # The database's own check reports it.
+            if weakness := next(filter(None, map(self._weakness, settings)), ""):
+                remedy = _AFTER_RELEASE if was_released() else self._replacement(name, settings)
+                yield self._finding("sample-secret", first, f"{name} {weakness}", remedy)
+
+    def _secret_groups(self) -> dict[str, list[_Setting]]:
+        """Group the settings that must keep the same value, by the variable that would replace them."""
+        secrets = [setting for setting in self._settings if holds_secret(setting.name, setting.value)]
+        logins = [setting for setting in secrets if _DATABASE_NAME.search(setting.name)]
+        servers = {own.value: own for own in logins if database_of(self._model["services"][own.service])}
+        groups: dict[str, list[_Setting]] = {}
+        for setting in secrets:
+            origin = servers.get(setting.value, setting) if _DATABASE_NAME.search(setting.name) else setting
+            groups.setdefault(self._variable(origin) or origin.name, []).append(setting)
+        return groups
+
+    def _weakness(self, setting: _Setting) -> str:
+        if is_placeholder(setting.value):
+            return "is a placeholder, which anyone can guess"
+        with suppress(InvalidValue):
+            if compose_value(self._written[setting.service].get(setting.name) or "", {}) == setting.value:
+                return "has its value from a Compose file, so anyone with the repository knows it"
+        for file, values in self._committed.items():
+            if values.get(self._variable(setting) or setting.name) == setting.value:
+                return f"has its value from {file}, so anyone with the repository knows it"
+        return ""
+
+    def _replacement(self, name: str, settings: Sequence[_Setting]) -> str:
+        steps = []
+        if others := [setting for setting in settings if self._variable(setting) != name]:
+            steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
+        if not self._is_stored:  # The first stored variable replaces these files.
+            for file in filter(os.path.isfile, self._application.dotenv_files):
+                path = shlex.quote(os.path.relpath(file, self._application.root))
+                steps.append(f"run `quorate variables import {path}{self._env_option}` once")
+        command = f"quorate variables set {shlex.quote(name)}{self._env_option}"
+        source = generator(name)
+        steps.append(f"run `{source} | {command}`" if source else f"run `{command}`")
+        urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]
+        if copies := [url for url in urls if name not in (self._written[url.service].get(url.name) or "")]:
+            steps.append(f"update it in {_places(copies)}")
+        return f"Before the first release, {', then '.join(steps)}"
+
+    def _variable(self, setting: _Setting) -> str:
+        """Return the variable that supplies the whole value, or "" if storing one would not change it."""
+        written = self._written[setting.service]
+        if setting.name not in written:
+            return setting.name if self._usage[setting.service].among([setting.name]) else ""
+        if written[setting.name] is None:
+            return setting.name
+        found = _ONE_VARIABLE.fullmatch(written[setting.name])
+        return (found[1] or found[2]) if found else ""
+
+    def _finding(self, code: str, setting: _Setting, cause: str, remedy: str) -> Finding:
+        path = ("services", setting.service)
+        place = self._sources.search(rf"^{re.escape(setting.name)}(=|$)", *path) or self._sources.locate(
+            *path
+        )
+        return Finding(code, self._application.service(setting.service), cause, remedy, *place)
+
+    @cached_property
+    def _sources(self) -> Sources:
+        return Sources(self._application)
+
+    @cached_property
+    def _templates(self) -> list[Model]:
+        return written_models(self._application)
+
+    @cached_property
+    def _written(self) -> dict[str, Model]:
+        return {name: written_environment(self._templates, name) for name in self._model["services"]}
+
+    @cached_property
+    def _usage(self) -> dict[str, Usage]:
+        values = local_values(self._application.dotenv_files)
+        return read_usage(self._application, self._model, self._templates, values)
+
+    @cached_property
+    def _committed(self) -> dict[str, Mapping[str, str]]:
+        """The values of each env file that Git tracks, and of the samples beside the env files."""
+        root = self._application.root
+        used = set(self._application.dotenv_files).union(*(usage.env_files for usage in self._usage.values()))
+        neighbors = {other for file in used for other in file.parent.glob("*env*")} - used
+        files = [file for file in neighbors if _SAMPLE_FILE.search(file.name)]
+        files += filter(_is_tracked, filter(os.path.isfile, used))
+        return {os.path.relpath(file, root): local_values([file]) for file in sorted(files)}
+
+
+def _right_address(setting: _Setting, sites: Sequence[_Site]) -> str | None:
+    """Prefer the site whose port the value names, and then the service's own."""
+
+    def closeness(site: _Site) -> tuple[bool, bool]:
+        names_port = any(re.search(rf":{port}\b", setting.value) for port in site.ports)
+        return names_port, site.service == setting.service
+
+    if not sites:
+        return None
+    site = max(sites, key=closeness)
+    return public_value(setting.name, setting.value, site.url, site.ports)
+
+
+def _places(settings: Sequence[_Setting]) -> str:
+    return " and ".join(f"{setting.name} of {setting.service}" for setting in settings)
+
+
+def _is_tracked(file: Path) -> bool:
+    with suppress(Failed):
+        return bool(output_of(["git", "-C", file.parent, "ls-files", "--", file.name]))
+    return False
