@@ -20,7 +20,7 @@ from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.write.single_runs import finished_services
+from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, finished_services
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided
 from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.services import SwarmService
@@ -59,12 +59,18 @@ def from_files(
         if service.name in released or not is_undecided(service) or _has_kept_running(service, state):
             existing[service.name] = service
     undeclared = may_run_once(draft)
-    first_runs = frozenset(undeclared - existing.keys())
+    new = frozenset(undeclared - existing.keys())
+    first_runs = new
+    if draft.application.rules == 1:
+        # Version 0.4.0 restarted these. One that a later version has begun to run once keeps doing so.
+        first_runs &= {
+            service.name for service in state.services if is_done(service) or is_undecided(service)
+        }
     repeating = {name for name in undeclared & existing.keys() if clean_exit(existing[name], state.tasks)}
     for name in sorted(repeating):
-        report(name, 'warning: it exits with 0 and keeps restarting. To run it once, set `restart: "no"`')
+        report(name, REPEATS_WARNING)
     defaults = TaskDefaults(draft, report, first_runs)
-    unchecked = {name for name in first_runs if not defaults.has_check(name)}
+    unchecked = {name for name in new if not defaults.has_check(name)}
     rules = ReleaseRules(
         add_defaults=defaults.add,
         removed_last=needed_services(state.specs)
@@ -75,6 +81,7 @@ def from_files(
         # Only a task's node knows whether a health check made it exit, so the steward cannot decide that.
         first_runs={name: _STEWARD_SECONDS if name in unchecked else 0 for name in first_runs},
         repeating=repeating,
+        may_repeat=new - first_runs,
         image_independent=creators(draft),
     )
     return Candidate(files, _keeping_stopped(rules, state), draft_routes(draft))

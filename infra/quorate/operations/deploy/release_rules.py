@@ -35,6 +35,8 @@ class ReleaseRules:
     """The services that are done if they exit with 0, and the seconds in which the steward may say so."""
     repeating: Set[str] = frozenset()
     """The services that have exited with 0 and restarted before this release, which is then no failure."""
+    may_repeat: Set[str] = frozenset()
+    """The new services whose exit with 0 gets a warning. They keep restarting."""
     image_independent: Set[str] = frozenset()
     """The migrations that do not run again when a service that waits for them gets another image."""
     strict_addresses: Set[str] = frozenset()

@@ -27,7 +27,7 @@ from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.write.adoption import risks_adoption, with_new_tasks
 from quorate.operations.deploy.write.migration_runs import MigrationRuns
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
-from quorate.operations.deploy.write.single_runs import SingleRuns, finished_services
+from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, SingleRuns, finished_services
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
 from quorate.operations.deploy.write.unchanged import has_settings, is_steady, is_unchanged
 from quorate.swarm.docker.stack_client import StackEngine
@@ -103,6 +103,8 @@ class Rollout:
 
     def decide_first_runs(self) -> None:
         self._single_runs.conclude(self._stack)
+        for name in sorted(self._single_runs.repeated):
+            self._report(name, REPEATS_WARNING)
 
     def start(self) -> None:
         """Write the networks, configs and secrets, and the services that have no dependencies."""

@@ -27,6 +27,7 @@ STALE_NETWORK = re.compile(
     r"|^(starting container failed: .*)?network \S+ not found"  # with or without that prefix
 )
 """Errors of a task that never started, because its node still had an earlier network of the same name."""
+REPEATS_WARNING = 'warning: it exits with 0 and keeps restarting. To run it once, set `restart: "no"`'
 _START_RETRIES = 3
 
 
@@ -74,6 +75,8 @@ class SingleRuns:
     inspected: set[str] = field(default_factory=set)
     """The services whose exit with 0 counts as a success only if `explain` agrees."""
     _retries: StartRetries = field(default_factory=StartRetries)
+    repeated: set[str] = field(default_factory=set)
+    """The services of `rules.may_repeat` that have exited with 0."""
 
     def review(
         self, progress: ServiceProgress, live: SwarmService, state: StackState, restarted: Callable[[], None]
@@ -86,7 +89,10 @@ class SingleRuns:
             return ServiceProgress(
                 name, "converged", ready=1, wanted=1, reason="it has exited with 0, and is not restarted"
             )
-        if (is_first_run or name in self.rules.repeating) and self._has_exited(live, state):
+        may_exit = is_first_run or name in self.rules.repeating or name in self.rules.may_repeat
+        if may_exit and self._has_exited(live, state):
+            if name in self.rules.may_repeat:
+                self.repeated.add(name)
             if not is_first_run:
                 return replace(progress, state="converged", task=None, reason="it exits with 0 and restarts")
             self.ask(partial(_rewrite, live=live, change=done_spec))
