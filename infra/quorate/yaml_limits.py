@@ -63,7 +63,13 @@ class LimitedLoader(yaml.SafeLoader):  # type: ignore[misc]
         # Converting a number takes quadratic time.
         if value is not None and len(value) > _LONGEST_NUMBER:
             return str(self.DEFAULT_SCALAR_TAG)
-        return str(super().resolve(kind, value, implicit))
+        tag = str(super().resolve(kind, value, implicit))
+        if tag.endswith(":timestamp"):
+            try:
+                self.construct_yaml_timestamp(yaml.ScalarNode(tag, value))
+            except ValueError:  # Such as February 30. As text, it gets an error that names its key.
+                return str(self.DEFAULT_SCALAR_TAG)
+        return tag
 
 
 def _checked_parser(stream: str | bytes | IO[Any], kind: Any) -> Any:

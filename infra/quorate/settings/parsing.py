@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import json
+import re
 from collections.abc import Mapping, Sequence
 from typing import get_origin
 
@@ -11,7 +12,13 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from quorate.settings.problems import Problem, SettingsRefused, argument_namespace, is_configuration
+from quorate.settings.problems import (
+    Problem,
+    SettingsRefused,
+    argument_namespace,
+    is_configuration,
+    shortened,
+)
 from quorate.settings.schema.cluster import CLUSTER, LONGEST_CLUSTER, Settings
 from quorate.settings.schema.fields import SWITCH, Bound, model_within
 from quorate.settings.validation import rules
@@ -101,11 +108,8 @@ def _cluster_name(name: str) -> list[Problem]:
 def _innermost(problems: Sequence[Problem]) -> list[Problem]:
     """Keep one problem per key, and drop a container's problem if one of its items has its own."""
     first = {problem.key: problem for problem in reversed(problems)}
-    return [
-        problem
-        for key, problem in reversed(first.items())
-        if not any(other.startswith((f"{key}[", f"{key}.")) for other in first)
-    ]
+    containers = {key[: separator.start()] for key in first for separator in re.finditer(r"[.\[]", key)}
+    return [problem for key, problem in reversed(first.items()) if key not in containers]
 
 
 def _problem(details: ErrorDetails, *, by_name: bool) -> Problem:
@@ -120,7 +124,7 @@ def _problem(details: ErrorDetails, *, by_name: bool) -> Problem:
 def _unknown_key(where: Sequence[int | str], value: object, *, by_name: bool) -> Problem:
     fields = _model_at(where[:-1]).model_fields
     known = list(fields) if by_name else [str(field.alias) for field in fields.values()]
-    given = str(where[-1])
+    given = shortened(str(where[-1]))
     nearest = difflib.get_close_matches(given, known, n=1, cutoff=0.0)[0]
     return Problem(
         _path(where), value, f"unknown key (did you mean {nearest}?)", f"valid keys are {', '.join(known)}"
@@ -128,7 +132,9 @@ def _unknown_key(where: Sequence[int | str], value: object, *, by_name: bool) ->
 
 
 def _path(where: Sequence[int | str]) -> str:
-    text = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in where if part != "[key]")
+    text = "".join(
+        f"[{part}]" if isinstance(part, int) else f".{shortened(part)}" for part in where if part != "[key]"
+    )
     return text.removeprefix(".")
 
 

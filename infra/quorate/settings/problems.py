@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from quorate.errors import UsageError
 
 LONGEST_VALUE = 80
+_MAX_LINES = 50
 
 
 def argument_namespace(cluster: str) -> str:
@@ -45,10 +46,13 @@ class Problem:
 
 
 class SettingsRefused(UsageError):
-    """The configuration is invalid. The message has one line per problem."""
+    """The configuration is invalid. The message has one line per problem, up to a limit."""
 
     def __init__(self, namespace: str, problems: Sequence[Problem]) -> None:
-        super().__init__("\n".join(problem.line(namespace) for problem in problems))
+        lines = [problem.line(namespace) for problem in problems[:_MAX_LINES]]
+        if len(problems) > _MAX_LINES:
+            lines.append(f"and {len(problems) - _MAX_LINES:,} more")
+        super().__init__("\n".join(lines))
         self.problems = tuple(problems)
 
 
@@ -56,4 +60,8 @@ def _quoted(value: object) -> str:
     """Format a value as in a stack file, truncating it if necessary."""
     plain = isinstance(value, str) and value != ""
     text = str(value) if plain else json.dumps(value, ensure_ascii=False, default=str)
+    return shortened(text)
+
+
+def shortened(text: str) -> str:
     return text if len(text) <= LONGEST_VALUE else f"{text[:LONGEST_VALUE]}…"

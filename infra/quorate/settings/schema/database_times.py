@@ -9,7 +9,7 @@ from quorate.settings.schema.fields import Bound
 
 A_TIME = Bound(
     'must be a quoted time with its zone, such as "2027-01-05T09:30:00Z"',
-    "other forms are ambiguous, and Pulumi rewrites an unquoted time",
+    "the date must exist, other forms are ambiguous, and Pulumi rewrites an unquoted time",
 )
 _EXACT_TIME = re.compile(
     r"(?P<local>\d{4}-?\d\d-?\d\d[Tt ]\d\d:?\d\d(:?\d\d([.,]\d+)?)?)"

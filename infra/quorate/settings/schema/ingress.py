@@ -49,9 +49,9 @@ def _check_source(source: str) -> str:
 
 def _check_proxy(block: str) -> str:
     network = ip_network(block)
-    if str(network) != block or not network.prefixlen or "%" in block:
-        raise ValueError("not a canonical CIDR block")
-    return block
+    if not block.endswith(f"/{network.prefixlen}") or not network.prefixlen or "%" in block:
+        raise ValueError("not a CIDR block")
+    return str(network)
 
 
 class HealthKeys(BaseModel):
