@@ -1,7 +1,9 @@
 """Everything in the recordings of earlier releases still works."""
 
+import argparse
 import re
 from fnmatch import fnmatch
+from functools import cache
 from importlib import import_module
 from operator import attrgetter
 from pathlib import Path
@@ -80,6 +82,33 @@ def test_released_subcommands_and_flags_still_exist(release):
         assert commands.keys() <= current.keys(), builder
         for command, flags in commands.items():
             assert set(flags.split()) <= current[command], f"{builder} {command}"
+
+
+def subparser(parser, command):
+    for word in command.split():
+        (group,) = (action for action in parser._actions if isinstance(action, argparse._SubParsersAction))
+        parser = group.choices[word]
+    return parser
+
+
+def lost_abbreviations(parser, options):
+    for option in options:
+        for prefix in (option[:length] for length in range(3, len(option))):
+            was_unique = sum(other.startswith(prefix) for other in options) == 1
+            if was_unique and [match[1] for match in parser._get_option_tuples(prefix)] != [option]:
+                yield f"{parser.prog} {prefix} meant {option}"
+
+
+def test_released_abbreviations_keep_their_meaning():
+    lost = set()
+    build = cache(lambda builder: resolve_name(builder)())
+    for file in Path(__file__).with_name("releases").glob("*.*.*.yaml"):
+        for builder, commands in yaml.load(file.read_text(), yaml.CSafeLoader)["flags"].items():
+            for command, flags in commands.items():
+                parser = subparser(build(builder), command)
+                if parser.allow_abbrev:
+                    lost.update(lost_abbreviations(parser, ["--help", *re.findall(r"--\S+", flags)]))
+    assert not lost, "\n".join(["Add these to quorate.cli.abbreviations:", *sorted(lost)])
 
 
 def test_released_json_fields_of_the_layout_planner_still_exist(release):

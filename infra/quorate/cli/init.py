@@ -123,6 +123,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.operations.app.compose_cli import is_utf_16
     from quorate.operations.github.vendoring import dependency_warning, initial_files
     from quorate.operations.init import repository
+    from quorate.operations.init.existing_project import kept_files
     from quorate.operations.init.files import missing_files, render, stack_settings, write_files
     from quorate.operations.init.requirement import installed_requirement
     from quorate.project import PROJECT_FOLDER
@@ -132,14 +133,17 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     blueprint = _with_databases(blueprint, overlay, arguments.database)
     files = render(blueprint, installed_requirement().line)
     warnings = []
-    settings = stack_settings(blueprint, files)
     folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
     copy = initial_files(root / folder, unlocked=files.pop(f"{folder}requirements.txt"))
     vendored = {folder + name: content for name, content in copy.items()}
     if blueprint.repository:
         files |= repository.workflows(root, blueprint)
         warnings.append(dependency_warning())
-    missing: dict[str, str | bytes] = {**missing_files(root, files), **missing_files(root, vendored)}
+    needs_efs = bool(overlay and overlay.decisions and "efs" in overlay.decisions.storage.values())
+    kept = kept_files(root, blueprint, files, needs_efs=needs_efs)
+    settings = stack_settings(blueprint, files | kept)
+    wanted = {name: text for name, text in files.items() if name not in kept}
+    missing: dict[str, str | bytes] = {**missing_files(root, wanted), **missing_files(root, vendored)}
     ignore_files = repository.incomplete_ignore_files(root, overlay.selection) if overlay else []
     if overlay:
         files[OVERLAY_FILE] = overlay.text

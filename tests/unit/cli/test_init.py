@@ -185,6 +185,32 @@ def test_a_second_init_keeps_the_requirements_of_an_earlier_version(generate):
     assert generate(*TRIAL, "--stack", "other")["created"] == ["Pulumi.other.yaml"]
 
 
+@pytest.mark.parametrize(
+    "option",
+    ["--domain=example.com", "--notify=ops@example.com", "--name=other", "--zones=use1-az2"],
+)
+def test_a_second_init_refuses_an_option_that_the_kept_files_would_ignore(generate, option):
+    generate(*TRIAL)
+    with pytest.raises(Failed, match="never overwrites"):
+        generate(*TRIAL, option)
+
+
+def test_a_second_init_prices_the_stack_file_that_it_keeps(generate):
+    first = generate(*TRIAL)
+    file = Path("mine/Pulumi.trial.yaml")
+    file.write_text(file.read_text().replace("egress: public", "egress: single"))
+
+    second = generate(*TRIAL)
+
+    assert second["created"] == []
+    assert second["cost"] != first["cost"]
+
+
+def test_init_still_accepts_the_abbreviations_that_newer_options_share():
+    arguments = init.parser().parse_args(["mine", "--d=example.com", "--n", "shop"])
+    assert (arguments.domain, arguments.name) == ("example.com", "shop")
+
+
 GIT = {"vcs_info": {"vcs": "git", "commit_id": "abc123", "requested_revision": "main"}}
 
 

@@ -40,9 +40,10 @@ def vendored_files() -> dict[str, bytes]:
 def initial_files(project: Path, unlocked: str) -> dict[str, bytes]:
     """Return the files for `init`. An existing project keeps its own, which `quorate up` updates.
 
-    `unlocked` is the requirements.txt that earlier versions wrote for this installation.
+    `unlocked` is the requirements.txt that earlier versions wrote. Its first line identifies such a file.
     """
-    if has_copy_or_local_source(project) or _read(project) == unlocked:
+    heading = unlocked.splitlines()[:1]
+    if has_copy_or_local_source(project) or _read(project).splitlines()[:1] == heading:
         return {_REQUIREMENTS: read_limited(project / _REQUIREMENTS)}
     return vendored_files()
 

@@ -15,6 +15,7 @@ from quorate.operations.init.blueprint import Blueprint
 from quorate.operations.init.ingress_stack import ingress_files
 from quorate.project import PROJECT_FOLDER
 from quorate.settings import Settings, parse
+from quorate.yaml_limits import LimitedLoader
 
 _Content = TypeVar("_Content", str, bytes)
 OPTIONAL = (".gitignore", "compose.yaml")
@@ -51,7 +52,7 @@ def render(blueprint: Blueprint, requirement: str) -> dict[str, str]:
 def stack_settings(blueprint: Blueprint, files: Mapping[str, str]) -> Settings:
     """Parse the rendered stack file with the Pulumi program's rules."""
     folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
-    config = yaml.safe_load(files[folder + blueprint.stack_file])["config"]
+    config = yaml.load(files[folder + blueprint.stack_file], LimitedLoader)["config"]  # noqa: S506 - safe
     return parse(config | {"quorate:cluster": blueprint.cluster}, project="quorate", stack=blueprint.stack)
 
 
