@@ -149,6 +149,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
         warnings.append(selection_warning(overlay, check=arguments.check))
+        warnings += overlay.warnings()
     for name in [name for name in ignore_files if is_utf_16(root / name)]:
         ignore_files.remove(name)
         warnings.append(f"{name} is UTF-16, which Docker cannot read. Save it as UTF-8, and run init again")
@@ -175,6 +176,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         "dns": blueprint.dns if blueprint.domain else None,
         "ignored_in": ignore_files,
         "application": overlay and overlay.to_json(),
+        "warnings": list(filter(None, warnings)),
     }
     print(json.dumps(result) if arguments.json else _summary(result, overlay.summary if overlay else []))
     if blueprint.domain and not overlay and "compose.yaml" not in missing:
@@ -281,6 +283,7 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
         routes=bool(blueprint.domain),
         without_rds=without_rds,
         efs_backups=True,
+        domain=blueprint.domain,
     )
     ask = not (arguments.check or arguments.json)
     return prepare_overlay(

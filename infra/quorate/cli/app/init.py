@@ -10,12 +10,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from quorate.cli.command import complain, printable
+from quorate.cli.confirmation import is_confirmed
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.overlay.file import Overlay, plan_overlay
 from quorate.operations.app.overlay.selection import Selection, select_files
+from quorate.operations.app.overlay.volumes import Pin
+from quorate.operations.app.overlay.warnings import pin_question
 from quorate.operations.cluster.find_cluster import find_target
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.init.files import write_files
@@ -36,9 +39,10 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
         selection=selection,
         public=arguments.public,
     )
+    warnings = list(filter(None, [selection_warning(overlay, check=arguments.check), *overlay.warnings()]))
     if not (arguments.check or overlay.exists):
         write_files(root, overlay.new_files)
-    if warning := selection_warning(overlay, check=arguments.check):
+    for warning in warnings:
         complain("quorate init", f"warning: {warning}")
     enter = [] if root == Path.cwd() else [f"cd {shlex.quote(str(arguments.directory))}"]
     commands = [*enter, "quorate deploy"]
@@ -53,6 +57,7 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
             "kept": [OVERLAY_FILE] if overlay.exists else [],
             "application": overlay.to_json(),
             "next": commands,
+            "warnings": warnings,
         }
         print(json.dumps(result))
         return 0
@@ -72,9 +77,18 @@ def prepare_overlay(
     selection: Selection | None = None,
     public: tuple[str, int] | None = None,
 ) -> Overlay:
-    """Return the file without writing it. On a terminal, ask which service is public if that is unclear."""
-    choose = _ask_for_public if ask and _has_terminal() else lambda _ports: None
-    return plan_overlay(root, target, name, choose, selection=selection, public=public)
+    """Return the file without writing it. On a terminal, ask about an unclear route and pinned volumes."""
+    if ask and _has_terminal():
+        return plan_overlay(
+            root,
+            target,
+            name,
+            _ask_for_public,
+            selection=selection,
+            public=public,
+            choose_remedy=_ask_for_remedy,
+        )
+    return plan_overlay(root, target, name, lambda _ports: None, selection=selection, public=public)
 
 
 def selected_files(arguments: argparse.Namespace) -> Selection:
@@ -112,6 +126,11 @@ def _ask_for_public(ports: Mapping[str, int]) -> str | None:
         print("Type one name, or press Enter for none: ", end="", file=sys.stderr, flush=True)
         if not (answer := sys.stdin.readline().strip()) or answer in ports:
             return answer or None
+
+
+def _ask_for_remedy(pin: Pin) -> bool:
+    question = "\n".join(map(printable, pin_question(pin).splitlines()))
+    return is_confirmed(question)
 
 
 def _read_target(table: RequestTable) -> Target:

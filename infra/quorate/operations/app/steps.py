@@ -7,11 +7,12 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from quorate.errors import Explanation, UsageError
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.lab_images import copy_to_lab
-from quorate.operations.app.build.plan import plan_images
+from quorate.operations.app.build.plan import check_builds, plan_images
 from quorate.operations.app.database.step import use_databases
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import complete_creators
@@ -20,7 +21,7 @@ from quorate.operations.app.near_misses import near_misses
 from quorate.operations.app.outbound import check_outbound
 from quorate.operations.app.ownership import claim_stack
 from quorate.operations.app.routes import plan_routes
-from quorate.operations.app.storage import assign_storage
+from quorate.operations.app.storage import assign_storage, unmanaged_data
 from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.services import hidden_variables
 from quorate.operations.app.translate.sources import Sources
@@ -30,7 +31,9 @@ from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.app.variables.usage import track_variables
 from quorate.operations.deploy.findings import Finding, InvalidFiles
 from quorate.operations.deploy.read.compose import REPRODUCE
+from quorate.operations.deploy.read.compose_document import read_document
 from quorate.operations.deploy.read.files import ComposeFiles, read_files
+from quorate.operations.deploy.read.ignored_keys import ignored_keys
 
 _REMEDIES = {"revision-not-converged": "Choose one that `quorate history` lists as good"}
 """These replace remedies that name an option of `cluster deploy`."""
@@ -60,13 +63,17 @@ def run_steps(draft: Draft, resolved: Resolved, images: Mapping[str, str] | None
     return [finding if finding.file else located(sources, draft.application, finding) for finding in findings]
 
 
+def check_files(draft: Draft) -> list[Finding]:
+    """Run the checks that use neither the draft's `table` nor its `ask`, for `init`."""
+    steps = (translate, near_misses, unmanaged_data, check_builds)
+    findings = [finding for step in steps for finding in step(draft)]
+    document = read_document(str(_write_document(draft)))
+    return [*findings, *ignored_keys(draft.application.stack, [document], ordered=True)]
+
+
 def stack_files(draft: Draft) -> ComposeFiles:
     """Write the document, and read it as the pipeline's input. Raises InvalidFiles if Docker rejects it."""
-    file = draft.folder / "stack.yaml"
-    # JSON's surrogate pairs are not valid YAML.
-    text = json.dumps(draft.document, indent=1, ensure_ascii=False)
-    text = _UNPRINTABLE.sub(_unicode_escape, text)
-    file.write_text(text, encoding="utf-8")
+    file = _write_document(draft)
     try:
         return replace(
             read_files(draft.application.stack, [str(file)]),
@@ -88,11 +95,20 @@ def for_user(application: Application, findings: Iterable[Finding]) -> list[Find
     sources = Sources(application)
     adapted = []
     for finding in findings:
-        # `assign_storage` reports local data unless the user has chosen it.
+        # `assign_storage` reports local data, and only warns if the user has chosen it.
         if finding.code != "local-data":
             remedy = _REMEDIES.get(finding.code, finding.remedy)
             adapted.append(located(sources, application, replace(finding, remedy=remedy)))
     return adapted
+
+
+def _write_document(draft: Draft) -> Path:
+    file = draft.folder / "stack.yaml"
+    # JSON's surrogate pairs are not valid YAML.
+    text = json.dumps(draft.document, indent=1, ensure_ascii=False)
+    text = _UNPRINTABLE.sub(_unicode_escape, text)
+    file.write_text(text, encoding="utf-8")
+    return file
 
 
 def _unicode_escape(character: re.Match[str]) -> str:

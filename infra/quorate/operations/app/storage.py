@@ -44,6 +44,16 @@ class Volume:
     definition: Model
     users: list[tuple[str, Model]]
 
+    @property
+    def mounts(self) -> list[tuple[str, str]]:
+        """The service and the target of each mount."""
+        return [
+            (name, mount["target"])
+            for name, service in dict(self.users).items()
+            for mount in _volume_mounts(service)
+            if mount.get("source") == self.key
+        ]
+
     def default_storage(self, *, durable: bool, efs: bool) -> str:
         """Return the storage for a new volume on a cluster with these features."""
         per_task = ".Task.Slot" in self.definition.get("name", "")
@@ -84,6 +94,11 @@ def assign_storage(draft: Draft) -> list[Finding]:
     return findings
 
 
+def unmanaged_data(draft: Draft) -> Iterator[Finding]:
+    """Report the data that is outside the managed volumes. This needs no cluster."""
+    return _Assignment(draft, Sources(draft.application)).unmanaged_data()
+
+
 def stored_volumes(draft: Draft, keys: Collection[str]) -> Iterator[str]:
     """Yield the names of those of these volumes that exist in the cluster."""
     assignment = _Assignment(draft, Sources(draft.application))
@@ -122,6 +137,8 @@ class _Assignment:
         elif kind == "pinned" and not recorded:
             cause = f"volume {key} is stored on one node's disk, and is lost with that node"
             yield self.sources.finding("storage-undecided", path, cause, f"To accept that, {record}")
+        elif kind == "pinned":
+            yield self._no_backup(key)
         if not existing and kind != "efs":
             yield from self._unrecorded_files(volume, kind)
         own = volume.definition.pop("driver_opts", {})
@@ -154,6 +171,13 @@ class _Assignment:
                         f"Set its `external: false` or `x-quorate: {{storage: pinned}}` in {OVERLAY_FILE}"
                     )
                     yield self.sources.finding("storage-undecided", ("volumes", key), cause, remedy)
+                elif definition.get("external") and is_data(key, service):
+                    yield self._no_backup(key)
+
+    def _no_backup(self, key: str) -> Finding:
+        cause = f"volume {key} is pinned: it has no backup, and is lost with its node"
+        remedy = "To move it, or to mark it as disposable, see `quorate docs compose storage`"
+        return self.sources.finding("no-backup", ("volumes", key), cause, remedy)
 
     def marked_files(self, managed: Collection[str]) -> Iterator[Finding]:
         """A mark such as disposable keeps a volume on its node, whatever its `storage` is."""

@@ -57,7 +57,7 @@ def needed_services(specs: Mapping[str, Raw]) -> set[str]:
             aliases = {name}
             for network in spec["TaskTemplate"].get("Networks") or ():
                 aliases.update(network.get("Aliases") or ())
-            is_called = starts_first(spec) or _is_addressed(name, aliases, texts)
+            is_called = starts_first(spec) or is_addressed(name, aliases, texts)
         if is_called or LABEL_PORT in spec["Labels"] or published(spec.get("EndpointSpec")):
             needed.add(name)
     return needed
@@ -108,7 +108,7 @@ def _is_called(draft: Draft, name: str, texts: dict[str, str]) -> bool:
     aliases = {name, draft.application.service(name)}
     for network in (draft.services[name].get("networks") or {}).values():
         aliases.update((network or {}).get("aliases", ()))
-    if _is_addressed(name, aliases, texts):
+    if is_addressed(name, aliases, texts):
         return True
     # A web server's image often has the address of its backend.
     routed = (service for key, service in draft.services.items() if LABEL_PORT in draft.labels(key))
@@ -126,7 +126,7 @@ def _has_check(draft: Draft, name: str) -> bool:
     return name in image_sources(draft) and bool(has_health_check(draft, name))
 
 
-def _is_addressed(name: str, aliases: Collection[str], texts: Mapping[str, str]) -> bool:
+def is_addressed(name: str, aliases: Collection[str], texts: Mapping[str, str]) -> bool:
     """Return whether another service's settings use one of a service's aliases as a host."""
     any_alias = "|".join(map(re.escape, aliases))
     host = rf"(?:tasks\.)?(?:{any_alias})"

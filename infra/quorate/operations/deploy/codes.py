@@ -55,6 +55,7 @@ RULES_2_HAZARDS = frozenset(
 WARNINGS = frozenset(
     {
         "laptop-address",
+        "no-backup",
         "sample-secret",
     }
 )

@@ -87,6 +87,15 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
             yield from _expected_dotenv(draft, source)
 
 
+def check_builds(draft: Draft) -> Iterator[Finding]:
+    """Yield the findings of `plan_images` that can refuse a release, and that need no cluster."""
+    sources = image_sources(draft)
+    for name in sources:
+        yield from unstored_data(draft, name)
+    for source in sorted(set(sources.values())):
+        yield from _build_findings(draft, source)
+
+
 def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
     build = draft.model["services"][name]["build"]
     service = draft.application.service(name)

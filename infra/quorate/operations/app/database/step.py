@@ -73,7 +73,7 @@ def _problems(
     database = named[name]
     version = postgres.major_version(draft.services[name])
     instance = cluster.named(database)
-    reasons = list(postgres.obstacles(name, draft.model["services"]))
+    reasons = list(postgres.obstacles(name, sources.without_dropped_mounts(draft.model["services"])))
     if not reasons and instance and version != instance.version:
         reasons.append(f"its image is PostgreSQL {version}, and the instance has version {instance.version}")
     if not reasons and _setting(draft, name, "POSTGRES_PASSWORD") == "":

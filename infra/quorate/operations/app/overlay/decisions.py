@@ -6,23 +6,24 @@ import copy
 import os
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import product
 from pathlib import Path, PurePosixPath
 
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE, LABEL_STICKY
 from quorate.errors import UsageError
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.database.postgres import is_postgres_server, major_version
 from quorate.operations.app.database_images import database_of
-from quorate.operations.app.overlay import zones
+from quorate.operations.app.overlay import site, zones
 from quorate.operations.app.overlay.image_contents import (
-    dockerfile_text,
     ignore_rule,
     image_contains,
     paths_in_image,
 )
-from quorate.operations.app.overlay.source_mounts import data_directories, needed_files
+from quorate.operations.app.overlay.settings import build_of, instructions
+from quorate.operations.app.overlay.source_mounts import data_directories, is_new_directory, needed_files
+from quorate.operations.app.overlay.volumes import PACKAGES, Contents, Pin, contents_of, pin_of, storage_of
 from quorate.operations.app.storage import Volume, is_data, managed_volumes
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
@@ -31,13 +32,8 @@ from quorate.scaling.scale_labels import scale_labels
 
 ChoosePublic = Callable[[Mapping[str, int]], str | None]
 """Takes the port of each service that could be public, and returns one of their names or None."""
-_HTTP_PORTS = (80, 8080, 8000, 3000, 5000)
-_OTHER_PORTS = frozenset(
-    {22, 25, 53, 443, 1433, 3306, 5005, 5432, 5672, 5678, 6379, 9092, 9229, 11211, 27017}
-)
-"""Databases, brokers, debuggers and other servers that do not take plain HTTP requests."""
-_COMMENT = re.compile(r"^[ \t]*#.*", re.MULTILINE)
-_PROXY = re.compile(r"caddy|envoy|httpd|nginx|openresty|proxy|traefik|varnish")
+ChooseRemedy = Callable[[Pin], bool]
+"""Returns whether to drop a pin's extra mounts, or to put its unknown files on EFS."""
 _DATA_PATH = re.compile(
     r"^/(var/lib|data|bitnami)/"  # below one of these directories
     r"|[/_](data|logs?|media|storage|uploads)$"  # or ending in one of these words
@@ -58,6 +54,8 @@ class Target:
     without_rds: str = "init does not change an existing cluster. See `quorate docs databases`"
     """Why PostgreSQL stays in a container, or empty if it may use RDS."""
     efs_backups: bool = False
+    domain: str = ""
+    """Empty if it is not known."""
 
 
 @dataclass
@@ -79,12 +77,35 @@ class ServiceDecisions:
     loses_writes: list[str] = field(default_factory=list)
     """The dropped mounts that were writable directories."""
     stops_for: list[str] = field(default_factory=list)
-    """The volumes for which each release stops this public service."""
+    """The volumes for which each release stops this service of the site."""
     database: str = ""
     stays_container: str = ""
     """Why this PostgreSQL server is not on RDS."""
     binds_hostname: bool = False
     """Whether the server would listen on only one of its networks, which may not be the router's."""
+    sticky: bool = False
+    behind: str = ""
+    """The public proxy that passes requests to this built service."""
+    starts_first: bool = False
+    lacks_health_check: bool = False
+    """Whether a new task would get its proxy's requests before it listens."""
+    local_sessions: str = ""
+    """The setting that prevents a second replica."""
+    hostname_aliases: dict[str, str] = field(default_factory=dict)
+    """By network, the alias that replaces `hostname`, which other stacks could resolve."""
+    stable_hostname: bool = False
+    """Whether its data may depend on a host name that never changes."""
+    unshared: list[str] = field(default_factory=list)
+    """The mounts of another service's database that the user has agreed to drop."""
+    left_out: bool = False
+    """Whether this is a TLS proxy that the load balancer replaces."""
+
+    @property
+    def network_aliases(self) -> dict[str, list[str]]:
+        networks: dict[str, list[str]] = {}
+        for network, alias in sorted({*self.aliases.items(), *self.hostname_aliases.items()}):
+            networks.setdefault(network, []).append(alias)
+        return networks
 
 
 @dataclass(frozen=True)
@@ -106,7 +127,13 @@ class Decisions:
     with_dotenv: tuple[str, ...] = ()
     """The services whose image would contain this machine's `.env`."""
     unknown_files: tuple[str, ...] = ()
-    """The volumes on EFS whose name and path do not suggest uploads."""
+    """The volumes on EFS whose name and path do not suggest plain files."""
+    contents: Mapping[str, Contents] = field(default_factory=dict)
+    pins: tuple[Pin, ...] = ()
+    candidates: Mapping[str, int] = field(default_factory=dict)
+    """The port of each service that the user may have wanted to be public instead."""
+    stop_first: tuple[str, ...] = ()
+    """The services outside the site that stop to hand over a volume."""
 
 
 def decide(
@@ -115,6 +142,8 @@ def decide(
     target: Target,
     choose_public: ChoosePublic,
     route: tuple[str, int] | None = None,
+    *,
+    choose_remedy: ChooseRemedy = lambda _pin: False,
 ) -> Decisions:
     """`route` is the service and port that the user has made public. Raises UsageError if it is invalid."""
     original = model["services"]
@@ -124,21 +153,31 @@ def decide(
     for service in services.values():
         service.setdefault("volumes", [])
         service.setdefault("deploy", {}).setdefault("labels", {})
+    public = _choose_public_services(services, decided, target, choose_public, route)
+    for name in site.replaced_proxies(public, services):
+        decided[name].left_out = True
+        del services[name]
+    proxies = {backend: name for name in public for backend in site.backends(name, services)}
+    serving = sorted({*public, *proxies})
     _replace_data_directories(repository_of(root), model, decided)
     for name in services:
         _drop_source_mounts(services, name, decided[name])
         _name_anonymous_volumes(model, name, decided[name])
         decided[name].binds_hostname = _binds_hostname(services[name])
+    _drop_package_volumes(model, decided)
+    contents = {volume.key: contents_of(volume, original) for volume in managed_volumes(model)}
+    _offer_remedies(model, contents, decided, target, choose_remedy)
     volumes = list(managed_volumes(model))
+    storage = {volume.key: _storage(volume, contents[volume.key], target, serving) for volume in volumes}
     databases = _choose_databases(services, decided, target)
-    database_volumes = tuple(volume.key for volume in volumes if zones.holds_database(volume, original))
-    public = _choose_public_services(services, decided, target, choose_public, route)
-    storage = {}
-    for volume in volumes:
-        can_use_efs = target.efs and volume.key not in database_volumes
-        storage[volume.key] = _storage(volume, replace(target, efs=can_use_efs), services, public)
-    for name in public:
-        _plan_availability(services[name], decided[name], storage, target)
+    for name in serving:
+        build = build_of(services[name], services)
+        if name in public:
+            _plan_public(services[name], decided[name], storage, target, is_built=build is not None)
+        elif build is not None:
+            decided[name].behind = proxies[name]
+            _plan_backend(services[name], build, decided[name], storage, target)
+        decided[name].stops_for = _exclusive_volumes(services[name], decided[name], storage)
     for volume in volumes:
         if storage[volume.key] == "durable":
             for name, service in volume.users:
@@ -148,15 +187,23 @@ def decide(
     unused = [volume.key for volume in volumes if all(decided[name].database for name, _ in volume.users)]
     builds = {name: service["build"] for name, service in services.items() if "build" in service}
     on_efs = [volume for volume in volumes if storage[volume.key] == "efs"]
+    pinned = [volume for volume in volumes if storage[volume.key] == "pinned" and volume.key not in unused]
+    others = [name for name in services if name not in serving and not decided[name].database]
     return Decisions(
         services=changed,
         storage=storage,
         public=tuple(public),
         databases=databases,
-        database_volumes=database_volumes,
+        database_volumes=tuple(key for key in storage if contents[key] is Contents.DATABASE),
         unused_volumes=tuple(unused),
         with_dotenv=tuple(name for name, build in builds.items() if paths_in_image(build, root / ".env")),
-        unknown_files=tuple(volume.key for volume in on_efs if not zones.holds_uploads(volume)),
+        unknown_files=tuple(volume.key for volume in on_efs if not zones.is_named_for_files(volume)),
+        contents=contents,
+        pins=tuple(pin_of(volume, contents[volume.key], durable=target.durable) for volume in pinned),
+        candidates={} if route else _other_candidates(services, decided, public),
+        stop_first=tuple(
+            name for name in others if _exclusive_volumes(services[name], decided[name], storage)
+        ),
     )
 
 
@@ -171,10 +218,7 @@ def _choose_public_services(
     public = [
         name for name, service in services.items() if ROUTE_LABELS.intersection(service["deploy"]["labels"])
     ]
-    ports = {}
-    for name, service in services.items():
-        if port := _http_port(service):
-            ports[name] = port
+    ports = site.http_ports(services)
     if route:
         name, port = route
         if name not in services:
@@ -186,28 +230,72 @@ def _choose_public_services(
         decided[name].port = port
         return sorted({*public, name})
     if ports and target.routes and not public:
-        chosen = _sole_server(services, ports) or choose_public(ports)
+        chosen = site.sole_server(services) or choose_public(ports)
         if chosen:
             decided[chosen].port = ports[chosen]
             return [chosen]
     return public
 
 
-def _plan_availability(
-    service: Model, decided: ServiceDecisions, storage: Mapping[str, str], target: Target
+def _other_candidates(
+    services: Mapping[str, Model], decided: Mapping[str, ServiceDecisions], public: list[str]
+) -> dict[str, int]:
+    if not public:
+        return site.candidates(services)
+    return site.callers(public[0], services) if decided[public[0]].port else {}
+
+
+def _plan_public(
+    service: Model, decided: ServiceDecisions, storage: Mapping[str, str], target: Target, *, is_built: bool
 ) -> None:
-    """Record the volumes for which a public service must stop, and replicate it where that helps."""
-    for mount in service["volumes"]:
-        kind = storage.get(mount.get("source"))
-        if kind == "durable" or (kind == "pinned" and not mount.get("read_only")):
-            decided.stops_for.append(mount["source"])
+    written = [mount for mount in service["volumes"] if mount.get("source") and not mount.get("read_only")]
+    kinds = {storage.get(mount["source"]) for mount in written if mount["type"] == "volume"}
+    # Some ready-made applications cannot run twice on the same files.
+    may_run_twice = is_built or site.is_proxy(service) or not kinds
     # A single replica must stop before its successor may use its volume.
     uses_efs = any(storage.get(mount.get("source")) == "efs" for mount in service["volumes"])
-    if (target.zones > 1 or uses_efs) and _can_replicate(service, storage):
-        decided.replicas = 2
-        alias: str = service.get("container_name", "")
-        if alias:
-            decided.aliases = dict.fromkeys(service["networks"], alias)
+    if may_run_twice and (target.zones > 1 or uses_efs) and _can_replicate(service, storage):
+        _replicate(service, decided)
+        decided.sticky = LABEL_STICKY not in service["deploy"]["labels"]
+    # `deploy` itself removes the host name of a routed service that writes no data.
+    hostname = service.get("hostname", "")
+    if written and hostname and "{{" not in hostname:
+        decided.hostname_aliases = dict.fromkeys(service.get("networks", ()), hostname)
+        decided.stable_hostname = bool(kinds - {"efs"})
+
+
+def _plan_backend(
+    service: Model, build: Model, decided: ServiceDecisions, storage: Mapping[str, str], target: Target
+) -> None:
+    """The router's cookie selects a task of the proxy, so it cannot keep a visitor on one of these."""
+    decided.lacks_health_check = not site.has_health_check(service, build)
+    if not _can_replicate(service, storage):
+        return
+    decided.starts_first = "order" not in service["deploy"].get("update_config", {})
+    decided.local_sessions = site.local_sessions({**service, "build": build})
+    if target.zones > 1 and not decided.local_sessions:
+        _replicate(service, decided)
+
+
+def _replicate(service: Model, decided: ServiceDecisions) -> None:
+    decided.replicas = 2
+    alias: str = service.get("container_name", "")
+    if alias:
+        decided.aliases = dict.fromkeys(service["networks"], alias)
+
+
+def _exclusive_volumes(service: Model, decided: ServiceDecisions, storage: Mapping[str, str]) -> list[str]:
+    """Return the volumes that a task must release before its successor starts."""
+    deploy = service["deploy"]
+    replicas = decided.replicas or int(deploy.get("replicas", service.get("scale", 1)))
+    starts_first = decided.starts_first or deploy.get("update_config", {}).get("order") == "start-first"
+    exclusive = []
+    for mount in service["volumes"]:
+        kind = storage.get(mount.get("source"))
+        has_one_writer = kind == "pinned" or (kind == "efs" and replicas == 1 and not starts_first)
+        if kind == "durable" or (has_one_writer and not mount.get("read_only")):
+            exclusive.append(mount["source"])
+    return exclusive
 
 
 def _choose_databases(
@@ -224,53 +312,66 @@ def _choose_databases(
     return databases
 
 
-def _storage(volume: Volume, target: Target, services: Mapping[str, Model], public: list[str]) -> str:
-    """Beside a database server, an application's other volumes hold plain files."""
-    has_public_user = any(name in public for name, _ in volume.users)
-    has_built_user = any("build" in user for _, user in volume.users)
-    has_server = any(map(zones.is_database_server, services.values()))
-    has_files = zones.holds_uploads(volume) or has_server
-    # Otherwise, a volume of several services would be pinned, and lost with its node.
-    is_shared = has_server and zones.holds_shared_uploads(volume)
-    has_site_files = has_public_user and has_built_user and has_files
-    is_template = "{{" in volume.definition.get("name", "")
-    if target.efs and not is_template and (has_site_files or is_shared):
-        return "efs"
-    return volume.default_storage(durable=target.durable, efs=target.efs)
+def _storage(volume: Volume, contents: Contents, target: Target, serving: list[str]) -> str:
+    return storage_of(volume, contents, serving, durable=target.durable, efs=target.efs)
 
 
-def _sole_server(services: Mapping[str, Model], ports: Mapping[str, int]) -> str | None:
-    """Return the only built HTTP server, unless a route to it might bypass a proxy."""
-    built = [name for name in ports if "build" in services[name]]
-    if len(built) != 1:
-        return None
-    (server,) = built
-    for name, other in services.items():
-        if name == server:
+def _offer_remedies(
+    model: Model,
+    contents: dict[str, Contents],
+    decided: Mapping[str, ServiceDecisions],
+    target: Target,
+    choose_remedy: ChooseRemedy,
+) -> None:
+    """Only the user knows whether a mount is needed, and what an unknown volume holds."""
+    for volume in list(managed_volumes(model)):
+        if _storage(volume, contents[volume.key], target, serving=[]) != "pinned":
             continue
-        published = {str(port.get("published")) for port in other.get("ports", ())}
-        has_web_port = "80" in published or "443" in published
-        is_caller = name in ports and server in other.get("depends_on", ())
-        is_proxy = bool(published and _PROXY.search(other.get("image", "")))
-        if has_web_port or is_caller or is_proxy:
-            return None
-    return server
+        pin = pin_of(volume, contents[volume.key], durable=target.durable)
+        could_use_efs = _storage(volume, Contents.FILES, target, serving=[]) == "efs"
+        if pin.extra and choose_remedy(pin):
+            for name, path in pin.extra:
+                _remove_mount(model["services"][name], decided[name], path)
+                decided[name].unshared.append(path)
+        elif pin.contents is Contents.UNKNOWN and could_use_efs and choose_remedy(pin):
+            contents[volume.key] = Contents.FILES
+
+
+def _drop_package_volumes(model: Model, decided: Mapping[str, ServiceDecisions]) -> None:
+    """Such a volume would hide the packages of every later image."""
+    services = model["services"]
+    for volume in list(managed_volumes(model)):
+        has_packages = all(PACKAGES.search(path) for _, path in volume.mounts)
+        if has_packages and all(_runs_own_image(user, services) for _, user in volume.users):
+            for name, path in volume.mounts:
+                _remove_mount(services[name], decided[name], path)
+                decided[name].drop_mounts.append(path)
+
+
+def _runs_own_image(service: Model, services: Mapping[str, Model]) -> bool:
+    """An image that still needs its source mounted has not installed that source's packages."""
+    build = build_of(service, services)
+    binds = (mount["source"] for mount in service["volumes"] if mount["type"] == "bind")
+    return build is not None and build.get("context") not in binds
+
+
+def _remove_mount(service: Model, decided: ServiceDecisions, path: str) -> None:
+    service["volumes"] = [mount for mount in service["volumes"] if mount["target"] != path]
+    decided.volumes.pop(path, None)
 
 
 def _binds_hostname(service: Model) -> bool:
     """Next.js's standalone server listens on $HOSTNAME, which Docker sets to the container's name."""
     if "build" not in service:
         return False
-    text = _COMMENT.sub("", dockerfile_text(service["build"]))
+    text = instructions(service["build"])
     is_chosen = re.search(r"\bHOSTNAME\b", text) or "HOSTNAME" in (service.get("environment") or ())
     return ".next/standalone" in text and not is_chosen
 
 
 def _copied_mounts(services: Mapping[str, Model], service: Model) -> Iterator[tuple[Model, Model]]:
     """Yield each bind mount whose path the Dockerfile copies to the same place, with the build."""
-    # The two defaults differ, so that services without an image do not match each other.
-    same_image = (other for other in services.values() if other.get("image", "") == service.get("image"))
-    build = next((other["build"] for other in (service, *same_image) if "build" in other), None)
+    build = build_of(service, services)
     if not build:
         return
     for mount in list(service["volumes"]):
@@ -305,15 +406,21 @@ def _replace_data_directories(root: Path, model: Model, decided: Mapping[str, Se
     binds: list[tuple[str, Model]] = []
     for name, service in model["services"].items():
         binds += [(name, mount) for mount in service["volumes"] if mount["type"] == "bind"]
+    services = model["services"]
+    copied = {
+        mount["source"] for service in services.values() for mount, _ in _copied_mounts(services, service)
+    }
     keys: dict[str, str] = {}
     for name, mount in binds:
         source = mount["source"]
         target = mount["target"]
         is_data_path = bool(_DATA_PATH.search(target)) and not CONFIGURATION_PATH.search(target)
-        holds_data = source in data or is_data_path
+        is_in_project = Path(unescaped(source)).is_relative_to(root)
+        is_new = is_in_project and source not in copied and is_new_directory(mount)
+        holds_data = source in data or is_data_path or is_new
         is_file = os.path.isfile(unescaped(source))  # noqa: PTH113 - it never raises
         # Other paths, such as /var/lib/docker, belong to the host rather than to the project.
-        is_own = Path(unescaped(source)).is_relative_to(root) or Path(source).is_relative_to(Path.home())
+        is_own = is_in_project or Path(source).is_relative_to(Path.home())
         if is_file or mount.get("read_only") or source in keys:
             continue
         if holds_data and is_own:
@@ -352,7 +459,8 @@ def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: Servi
             if mount["type"] == "volume" and _BUILD_OUTPUT.search(mount["target"])
         ]
     decided.drop_mounts = [mount["target"] for mount in dropped]
-    service["volumes"] = [mount for mount in service["volumes"] if mount not in dropped]
+    for path in decided.drop_mounts:
+        _remove_mount(service, decided, path)
 
 
 def _keeps_sqlite(service: Model, mount: Model) -> bool:
@@ -396,15 +504,6 @@ def _new_volume(model: Model, service: str, target: str) -> str:
         key += "-2"
     model["volumes"][key] = {}
     return key
-
-
-def _http_port(service: Model) -> int:
-    """Return the port that most likely serves HTTP, or 0."""
-    ports = [int(port["target"]) for port in service.get("ports", ()) if port.get("protocol", "tcp") == "tcp"]
-    for port in _HTTP_PORTS:
-        if port in ports:
-            return port
-    return next((port for port in ports if port not in _OTHER_PORTS), 0)
 
 
 def _can_replicate(service: Model, storage: Mapping[str, str]) -> bool:

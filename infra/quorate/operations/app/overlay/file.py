@@ -8,7 +8,7 @@ import os
 import re
 import socket
 import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
@@ -21,21 +21,19 @@ from quorate.contract.labels import LABEL_PORT
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application, find_application, find_compose_file
 from quorate.operations.app.database.postgres import major_version
-from quorate.operations.app.overlay.decisions import ChoosePublic, Decisions, Target, decide
+from quorate.operations.app.overlay import site
+from quorate.operations.app.overlay.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
+from quorate.operations.app.overlay.refusals import refusals
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.structure import read_structure
-from quorate.operations.app.storage import DEFAULT_GIB
+from quorate.operations.app.overlay.summary import describe, survival
+from quorate.operations.app.overlay.warnings import decision_warnings, unrouted
 from quorate.operations.app.translate.mounted_files import repository_of
+from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.read.compose import LONGEST_NAME
 from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
-
-_SURVIVAL = {
-    "durable": "survives its node. If its zone fails, it is down until the zone returns or you restore it",
-    "pinned": "keeps its users on one node, has no backup, and is lost with that node",
-    "efs": "survives the loss of a zone. It has no backup unless the cluster sets efsBackups",
-}
 
 
 @dataclass(frozen=True)
@@ -74,7 +72,7 @@ class Overlay:
 
     @property
     def summary(self) -> list[str]:
-        lines = list(_describe(self.decisions, self.target)) if self.decisions else []
+        lines = list(describe(self.decisions, self.target)) if self.decisions else []
         if self.decisions and self.decisions.with_dotenv:
             names = ", ".join(self.decisions.with_dotenv)
             lines.append(f"warning: the image of {names} would contain your .env. Add .env to .dockerignore")
@@ -86,6 +84,28 @@ class Overlay:
             f"Application {self.stack} on cluster {self.target.cluster}",
             *(f"  {line}" for line in lines),
         ]
+
+    def warnings(self) -> list[str]:
+        """Return what the user should change before the first release. This runs Compose again."""
+        if not self.selection:
+            return []
+        if not self.decisions:
+            return self._missing_route(self.selection)
+        return [
+            *decision_warnings(self.decisions, self.target),
+            *refusals(self.selection, self.stack, self.text),
+        ]
+
+    def _missing_route(self, selection: Selection) -> list[str]:
+        if not self.target.routes:
+            return []
+        try:
+            model = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]), self.stack)
+        except UsageError:  # The files are kept, and `deploy` reports their errors.
+            return []
+        services = model.get("services", {})
+        labels = (service.get("deploy", {}).get("labels", {}) for service in services.values())
+        return [] if any(map(ROUTE_LABELS.intersection, labels)) else [unrouted(site.candidates(services))]
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -104,6 +124,7 @@ def plan_overlay(
     *,
     selection: Selection | None = None,
     public: tuple[str, int] | None = None,
+    choose_remedy: ChooseRemedy = lambda _pin: False,
 ) -> Overlay:
     """Return the file without writing it. Raises Failed if one exists for another cluster or stack."""
     selection = selection or select_files(root, public=public)
@@ -130,7 +151,7 @@ def plan_overlay(
         raise UsageError(
             f"{selection.files[0]} defines no services without a profile. Add one, or set COMPOSE_PROFILES"
         )
-    decisions = decide(root, model, target, choose_public, public)
+    decisions = decide(root, model, target, choose_public, public, choose_remedy=choose_remedy)
     environment = jinja2.Environment(undefined=jinja2.StrictUndefined, trim_blocks=True)  # noqa: S701 - YAML
     environment.filters["yaml"] = _yaml_value
     template = Path(__file__).with_name(f"{OVERLAY_FILE}.j2").read_text(encoding="utf-8")
@@ -142,7 +163,7 @@ def plan_overlay(
         project=_project_id(root),
         rules=LATEST_RULES,
         decisions=decisions,
-        survival=_survival(target),
+        survival=survival(target),
     )
     return Overlay(stack, target, text, decisions, selection)
 
@@ -206,78 +227,3 @@ def _yaml_value(value: str | list[str]) -> str:
     # A name or path needs no quotes, unless YAML reads it as another type, as it does `no`.
     is_plain = re.fullmatch(r"[a-z/][\w./:-]*\w", value) and yaml.safe_load(value) == value
     return value if is_plain else json.dumps(value, ensure_ascii=False)
-
-
-def _describe(decisions: Decisions, target: Target) -> Iterator[str]:
-    if not decisions.public:
-        if target.routes:
-            yield f"no service is public: choose one in {OVERLAY_FILE}, or with --public SERVICE:PORT"
-        else:
-            yield "no service is public: the cluster has no domain"
-    for name in decisions.services:
-        yield from _describe_service(name, decisions, target)
-    yield from _describe_data(decisions, target)
-
-
-def _describe_service(name: str, decisions: Decisions, target: Target) -> Iterator[str]:
-    service = decisions.services[name]
-    if service.port:
-        yield f"{name} is public, and gets its requests on port {service.port}"
-    if service.binds_hostname:
-        yield f"{name} gets HOSTNAME=0.0.0.0, because Next.js would listen on only one of its networks"
-    if service.replicas and target.zones > 1:
-        yield f"{name} has {service.replicas} replicas in different zones"
-    elif service.replicas:
-        yield f"{name} has {service.replicas} replicas, so that releases do not interrupt it"
-    if service.drop_mounts:
-        yield f"{name} uses its image's files instead of the mounts at {', '.join(service.drop_mounts)}"
-    if paths := ", ".join(service.loses_writes):
-        yield f"files that {name} writes to {paths} outside a volume are lost at each release"
-    if service.disposable:
-        yield f"{name} loses {service.disposable} when it restarts"
-    if not service.database:
-        for path, key in service.volumes.items():
-            yield f"{name} stores {path} in volume {key}, without your local data"
-    if service.stops_for:
-        remedy = "use `storage: efs`, or keep the files in S3"
-        if set(service.stops_for).intersection(decisions.database_volumes):
-            remedy = "use PostgreSQL: database files are not safe on EFS"
-        yield (
-            f"each release interrupts the site, because {name} must stop to hand over "
-            f"{', '.join(service.stops_for)}. To avoid that, {remedy}"
-        )
-
-
-def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
-    for name, service in decisions.services.items():
-        if service.database:
-            yield (
-                f"{name} is PostgreSQL {decisions.databases[service.database]} on RDS, and fails over to "
-                "another zone. It starts empty. `--database container` declines"
-            )
-        if service.stays_container:
-            yield f"{name} stays in a container: {service.stays_container}"
-    used = {key: kind for key, kind in decisions.storage.items() if key not in decisions.unused_volumes}
-    for key, kind in used.items():
-        details = [kind]
-        if kind == "durable":
-            details.append(f"{DEFAULT_GIB} GiB by default")
-            if key in decisions.database_volumes:
-                details.append("hourly snapshots")
-        yield f"volume {key} ({', '.join(details)}) {_survival(target)[kind]}"
-        if key in decisions.unknown_files:
-            yield (
-                f"warning: if volume {key} holds SQLite or other database files, replicas on EFS can corrupt "
-                f"them. In that case, set `storage: durable` and `replicas: 1` in {OVERLAY_FILE}"
-            )
-    zonal = [f"volume {key}" for key, kind in used.items() if kind != "efs"]
-    if zonal and target.zones > 1:
-        yield f"still depends on one zone: {', '.join(zonal)}"
-    if used or decisions.databases:
-        yield "to bring existing data, run `quorate data import` after the first release"
-
-
-def _survival(target: Target) -> dict[str, str]:
-    if target.efs_backups:
-        return _SURVIVAL | {"efs": "survives the loss of a zone, and is backed up daily"}
-    return _SURVIVAL

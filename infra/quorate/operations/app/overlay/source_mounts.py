@@ -38,6 +38,7 @@ _DATA_PARENTS = frozenset({"data", "instance", "public", "static", "storage", "v
 """Directories that are searched for data even if they have no source."""
 _COMPOSE_FILE_LEVELS = 3
 _GENERATED = re.compile(r"_?build|assets|bin|dist|out|static(files)?")
+_FILE_WITHOUT_SUFFIX = re.compile(r"\.env|.*(file|passwd|password|htaccess|crontab|key|token)|\.\w+rc|id_\w+")
 _CODE = re.compile(r"[Dd]ockerfile$|\.(go|java|[jt]sx?|php|py|rb)$")
 """Git may also ignore code, such as a generated client or a checkout of another project."""
 _NOT_NEEDED = re.compile(
@@ -69,6 +70,20 @@ def data_directories(service: Model, mount: Model) -> dict[str, Path]:
         target = PurePosixPath(mount["target"], escaped(path.relative_to(source)))
         directories[str(target)] = path
     return directories
+
+
+def is_new_directory(mount: Model) -> bool:
+    """Return whether a bind mount is of an empty or absent directory, which the container is to fill."""
+    source = Path(unescaped(mount["source"]))
+    target = PurePosixPath(mount["target"])
+    # The user has yet to create a file, a directory such as conf.d, or the output of a build.
+    if target.suffix or _GENERATED.fullmatch(source.name):
+        return False
+    if not os.path.lexists(source):
+        return not source.suffix and not _FILE_WITHOUT_SUFFIX.fullmatch(target.name)
+    with suppress(OSError):
+        return all(path.name in PLACEHOLDERS for path in source.iterdir())
+    return False
 
 
 def needed_files(service: Model, mount: Model, build: Model) -> Iterator[Path]:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import re
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from quorate.errors import UsageError
-from quorate.operations.app.compose_cli import InvalidModel, Model, run_config
+from quorate.operations.app.compose_cli import ComposeOutput, InvalidModel, Model, run_config
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.view import View
 
@@ -18,14 +19,30 @@ _REQUIRED = re.compile(r"required variable (\w+)")
 _ENV_FILE = re.compile(r"env file (.+?) not found")
 
 
+@dataclass(frozen=True)
+class Structure:
+    """Compose's model, and the variables and env files that it has been read without."""
+
+    model: Model = field(repr=False)
+    unset: frozenset[str]
+    missing_files: frozenset[Path]
+
+
 def read_structure(selection: Selection, stack: str = "app") -> Model:
     """Return Compose's model, with stand-ins for missing variables and env files. Raises UsageError."""
+    return read_with_gaps(selection, stack).model
+
+
+def read_with_gaps(selection: Selection, stack: str) -> Structure:
+    """Like `read_structure`, but also name what is missing."""
     root = selection.root
     placeholders = dict[str, str]()
     added = {root / name: text for name, text in selection.generated.items()}
     while True:
         try:
-            return _without_unknowns(_read(selection, stack, placeholders, added))
+            output = _read(selection, stack, placeholders, added)
+            missing = frozenset(added).difference(selection.files)
+            return Structure(_without_unknowns(output.model), output.unset.union(placeholders), missing)
         except InvalidModel as error:
             files = {Path(os.path.normpath(root / name)) for name in _ENV_FILE.findall(str(error))}
             names = set(_REQUIRED.findall(str(error))) or error.unset
@@ -42,11 +59,13 @@ def read_structure(selection: Selection, stack: str = "app") -> Model:
                 raise UsageError(message) from None
 
 
-def _read(selection: Selection, stack: str, placeholders: dict[str, str], added: dict[Path, str]) -> Model:
+def _read(
+    selection: Selection, stack: str, placeholders: dict[str, str], added: dict[Path, str]
+) -> ComposeOutput:
     environment = {**os.environ, **placeholders, "COMPOSE_PROFILES": ",".join(selection.profiles)}
     flags = ["--no-consistency"] if placeholders else []
     if not added:
-        return run_config(selection.root, selection.files, stack, environment, flags).model
+        return run_config(selection.root, selection.files, stack, environment, flags)
     with TemporaryDirectory(prefix="quorate-") as folder:
         view = View(Path(folder).resolve())
         view.create(added)
@@ -56,7 +75,7 @@ def _read(selection: Selection, stack: str, placeholders: dict[str, str], added:
             )
         except InvalidModel as error:
             raise InvalidModel(str(error).replace(str(view.folder), ""), error.unset) from None
-        return view.with_real_paths(output.model)
+        return replace(output, model=view.with_real_paths(output.model))
 
 
 def _without_unknowns(model: Model) -> Model:

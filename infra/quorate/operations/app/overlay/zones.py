@@ -11,6 +11,7 @@ from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.database import postgres
 from quorate.operations.app.database_images import database_of
 from quorate.operations.app.overlay.image_contents import dockerfile_text
+from quorate.operations.app.overlay.settings import image_names
 from quorate.operations.app.storage import Volume
 from quorate.operations.app.translate.mounted_files import sqlite_files
 from quorate.operations.app.translate.sources import unescaped
@@ -22,6 +23,15 @@ _UPLOADS = re.compile(
     r"(?![a-z])",  # and not before one
     re.IGNORECASE,
 )
+_PLAIN_FILES = re.compile(
+    r"(?<![a-z])(static|asset|template|theme|log|backup|dump|export|import|download)(s|files)?(?![a-z])"
+)
+_DATA_SERVER = re.compile(
+    r"(.*-)?(cassandra|clickhouse|couchdb|elasticsearch|etcd|influxdb|kafka|mariadb|meilisearch|minio|mongo(db)?"
+    r"|mysql|neo4j|opensearch|postgres(ql)?|prometheus|qdrant|rabbitmq|redis|solr|typesense|valkey)(-server)?"
+)
+"""The images of databases, search engines and brokers, whoever has packaged them."""
+_DATA_DIRECTORY = re.compile(r"data|^/(var/lib|bitnami)/")
 _DATABASE_PATH = re.compile(
     r"sqlite"  # anywhere
     r"|(?<![a-z])(db|databases?|leveldb|rocksdb|duckdb)(?![a-z])",  # or one of these as a whole word
@@ -55,10 +65,31 @@ def is_database_server(service: Model) -> bool:
     return bool(database and not database.disposable) or postgres.is_postgres_server(service)
 
 
+def is_data_server(service: Model) -> bool:
+    """Return whether a service is a database, cache, search engine or broker."""
+    has_image = bool(_DATA_SERVER.fullmatch(image_names(service)[-1]))
+    return has_image or bool(database_of(service)) or is_database_server(service)
+
+
+def is_data_directory(service: Model, target: str) -> bool:
+    """Return whether a server keeps its own files at a mount's target."""
+    return is_data_server(service) and bool(_DATA_DIRECTORY.search(target))
+
+
+def names_of(volume: Volume) -> list[str]:
+    """Return a volume's name and those of its directories. A service's name in it says nothing."""
+    key = volume.key
+    for user, _ in volume.users:
+        key = re.sub(f"^{re.escape(user)}[_-]", "", key)
+    return [key, *(target.name for _, target in _targets(volume))]
+
+
 def holds_uploads(volume: Volume) -> bool:
-    names = [volume.key]
-    names += [target.name for _, target in _targets(volume)]
-    return any(_UPLOADS.search(name) for name in names)
+    return any(map(_UPLOADS.search, names_of(volume)))
+
+
+def is_named_for_files(volume: Volume) -> bool:
+    return holds_uploads(volume) or any(map(_PLAIN_FILES.search, names_of(volume)))
 
 
 def holds_shared_uploads(volume: Volume) -> bool:
@@ -76,17 +107,15 @@ def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
     """
     for name, target in _targets(volume):
         service = original[name]
-        if (
-            database_of(service)
-            or is_database_server(service)
-            or _DATABASE_PATH.search(f"{volume.key} {target}")
-        ):
+        is_for_files = _PLAIN_FILES.fullmatch(target.name) and not is_data_directory(service, str(target))
+        is_suggested = is_data_server(service) or _DATABASE_PATH.search(f"{volume.key} {target}")
+        if is_suggested and not is_for_files:
             return True
         settings = [*(service.get("environment") or {}).values(), *(service.get("command") or ())]
         if "build" in service:
             settings += _DOCKERFILE_SETTING.findall(dockerfile_text(service["build"]).replace("\\\n", " "))
         text = " ".join(setting for setting in settings if setting)
-        if "sqlite" in text.lower() and not _UPLOADS.search(target.name):
+        if "sqlite" in text.lower() and not _UPLOADS.search(target.name) and not is_for_files:
             return True
         files = _DATABASE_FILE.findall(text)
         if any(target.name in PurePosixPath(file).parts for file in files):
@@ -98,10 +127,7 @@ def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
 
 
 def _targets(volume: Volume) -> list[tuple[str, PurePosixPath]]:
-    mounts = ((name, mount) for name, service in volume.users for mount in service["volumes"])
-    return [
-        (name, PurePosixPath(mount["target"])) for name, mount in mounts if mount.get("source") == volume.key
-    ]
+    return [(name, PurePosixPath(target)) for name, target in volume.mounts]
 
 
 def _local_folders(service: Model, target: PurePosixPath) -> list[Path]:

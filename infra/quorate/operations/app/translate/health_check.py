@@ -39,6 +39,7 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
     service = draft.model["services"][name]
     check = draft.services[name].get("healthcheck", {})
     names = {name, service.get("container_name", name), service.get("hostname", name)}
+    names |= _own_aliases(draft, name)
     # /etc/hosts has these names, but a routed service can lose its host name.
     names -= {re.split("[=:]", entry)[0] for entry in service.get("extra_hosts", ())}
     if not is_routed:
@@ -54,3 +55,13 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
         check["test"] = test.split("\0")
         cause = f"the health check of {name} calls {_LOOPBACK}, because its name has only healthy tasks"
         yield sources.finding("other", ("services", name, "healthcheck", "test"), cause)
+
+
+def _own_aliases(draft: Draft, name: str) -> set[str]:
+    """Return the network aliases that no other service has. `init` turns fixed names into those."""
+    aliases: dict[str, set[str]] = {}
+    for key, service in draft.model["services"].items():
+        networks = filter(None, service.get("networks", {}).values())
+        aliases[key] = {key, *(alias for network in networks for alias in network.get("aliases", ()))}
+    own = aliases.pop(name)
+    return own.difference(*aliases.values())

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from yaml import MappingNode, Node, SequenceNode
 
 from quorate.contract.databases import DATABASE_NAME
 from quorate.operations.app.application import EXTENSION, Application
+from quorate.operations.app.compose_cli import Model
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,
@@ -84,6 +85,15 @@ class Sources:
     def dropped_mounts(self, service: str) -> set[str]:
         node = self._decision("services", service, "drop_mounts")
         return {unescaped(scalar(item)).rstrip("/") for item in items(node)}
+
+    def without_dropped_mounts(self, services: Mapping[str, Model]) -> dict[str, Model]:
+        result = {}
+        for name, service in services.items():
+            dropped = self.dropped_mounts(name)
+            mounts = service.get("volumes", ())
+            kept = [mount for mount in mounts if unescaped(mount["target"]).rstrip("/") not in dropped]
+            result[name] = {**service, "volumes": kept}
+        return result
 
     def database(self, service: str) -> str:
         """Return the service's RDS database, or an empty string. An environment never inherits one."""

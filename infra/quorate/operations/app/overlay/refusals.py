@@ -1,0 +1,64 @@
+"""Run those of `deploy`'s checks that need no cluster on an overlay that `init` has yet to write."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, cast
+
+from quorate.errors import UsageError
+from quorate.operations.app.application import OVERLAY_FILE, Application
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.overlay.selection import Selection
+from quorate.operations.app.overlay.structure import Structure, read_with_gaps
+from quorate.operations.app.steps import check_files
+from quorate.operations.app.variables.dotenv import local_values
+from quorate.operations.app.variables.resolve import referenced_names
+from quorate.operations.deploy.codes import LATEST_RULES
+from quorate.operations.deploy.findings import Level, RefusalPolicy, in_groups
+
+_POLICY = RefusalPolicy(strict=True, rules=LATEST_RULES)
+_NO_CLUSTER = cast("Any", None)
+
+
+def refusals(selection: Selection, stack: str, text: str) -> list[str]:
+    """Return what to change before `deploy` accepts the selected files with an overlay of this text."""
+    with TemporaryDirectory(prefix="quorate-") as folder:
+        overlay = Path(folder, OVERLAY_FILE)
+        overlay.write_text(text, encoding="utf-8")
+        merged = replace(selection, names=[*selection.names, str(overlay)])
+        application = Application(selection.root, tuple(merged.files), stack, project="", rules=LATEST_RULES)
+        try:
+            structure = read_with_gaps(merged, stack)
+            return [*_gaps(application, structure), *_refused(application, structure, Path(folder))]
+        except UsageError as error:
+            return [f"deploy will refuse this: {error}".replace(f"{folder}/", "")]
+
+
+def _gaps(application: Application, structure: Structure) -> Iterator[str]:
+    files = [os.path.relpath(file, application.root) for file in structure.missing_files]
+    if files:
+        yield f"deploy needs env files that do not exist. Create {', '.join(sorted(files))}"
+    # Any other name may be the part of a password after a $.
+    if names := structure.unset & referenced_names(application):
+        yield f"deploy needs variables that are not set. In .env, set {', '.join(sorted(names))}"
+
+
+def _refused(application: Application, structure: Structure, folder: Path) -> Iterator[str]:
+    draft = Draft(
+        application=application,
+        model=structure.model,
+        folder=folder,
+        variables={**local_values(application.dotenv_files), **os.environ},
+        table=_NO_CLUSTER,
+        ask=_NO_CLUSTER,
+    )
+    for group in in_groups(filter(_POLICY.refuses, check_files(draft))):
+        finding = replace(group[0], cause="; ".join(member.cause for member in group))
+        message = f"deploy will refuse this: {finding.message}"
+        if finding.level is Level.HAZARD:
+            message += f". To deploy it as it is, pass --allow {finding.code}"
+        yield message

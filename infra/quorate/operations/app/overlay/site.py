@@ -1,0 +1,157 @@
+"""Find the services that answer visitors: web servers, their proxies, and the applications behind those."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.overlay.image_contents import declarations
+from quorate.operations.app.overlay.settings import image_names, instructions, settings_text, variables_text
+from quorate.operations.app.overlay.zones import is_data_server
+from quorate.operations.app.update_order import is_addressed
+from quorate.operations.deploy.read.dependencies import Condition
+
+_HTTP_PORTS = (80, 8080, 8000, 3000, 5000)
+_HTTPS_PORT = 443
+_OTHER_PORTS = frozenset(
+    {22, 25, 53, 443, 1433, 3306, 5005, 5432, 5672, 5678, 6379, 9092, 9229, 11211, 27017}
+)
+"""Databases, brokers, debuggers and other servers that do not take plain HTTP requests."""
+_PROXY = re.compile(r"caddy|envoy|haproxy|httpd|nginx|openresty|traefik|varnish|\bproxy")
+_SESSION_STORE = re.compile(
+    r"^(\w*SESSIONS?_+(?:ADAPTER|BACKEND|DRIVER|ENGINE|(?:SAVE_)?HANDLER|PROVIDER|STORAGE|STORE|TYPE)\w*)=(.*)",
+    re.IGNORECASE | re.MULTILINE,
+)
+_LOCAL_STORE = re.compile(r"(.*[._])?(files?|filesystem|(in-?)?memory|local|native|apcu?)", re.IGNORECASE)
+_PHP_SHARED_SESSIONS = re.compile(r"session\.save_handler\W+(redis|memcache)")
+
+
+def http_ports(services: Mapping[str, Model]) -> dict[str, int]:
+    """Return the port that most likely serves HTTP, for each service that publishes one."""
+    ports = {name: _http_port(_published_ports(service)) for name, service in services.items()}
+    return {name: port for name, port in ports.items() if port}
+
+
+def candidates(services: Mapping[str, Model]) -> dict[str, int]:
+    """Return the services and ports to suggest for a route."""
+    servers = {name: service for name, service in services.items() if not is_data_server(service)}
+    exposed = {name: _http_port(_exposed_ports(service)) for name, service in servers.items()}
+    return http_ports(servers) or {name: port for name, port in exposed.items() if port}
+
+
+def sole_server(services: Mapping[str, Model]) -> str | None:
+    """Return the only built HTTP server, unless a route to it would bypass a proxy."""
+    built = [name for name in http_ports(services) if "build" in services[name]]
+    if len(built) != 1:
+        return None
+    others = (service for name, service in services.items() if name not in built and service.get("ports"))
+    if any(_has_web_port(other) or _has_proxy_image(other) for other in others):
+        return None
+    return built[0]
+
+
+def callers(name: str, services: Mapping[str, Model]) -> dict[str, int]:
+    """Return the port of each other web server that depends on this one, and so may be its gateway."""
+    ports = http_ports(services)
+    return {other: port for other, port in ports.items() if name in services[other].get("depends_on", ())}
+
+
+def is_proxy(service: Model) -> bool:
+    """An application that bundles its own web server has a longer name, such as nginx-php-fpm."""
+    name = image_names(service)[-1]
+    return bool(_PROXY.fullmatch(name.removesuffix("-unprivileged")))
+
+
+def backends(name: str, services: Mapping[str, Model]) -> list[str]:
+    """Return the services to which a public one passes its requests. Only a proxy has any."""
+    proxy = services[name]
+    is_gateway = "build" not in proxy and _has_web_port(proxy)
+    if not (is_gateway or _has_proxy_image(proxy)):
+        return []
+    others = [other for other in services if other != name and _may_serve(other, services)]
+    if addressed := _addressed_by(name, others, services):
+        return addressed
+    # A proxy may also wait for a worker, which must not run twice.
+    awaited = [other for other in others if other in proxy.get("depends_on", ())]
+    if len(awaited) == 1 and is_proxy(proxy):
+        return awaited
+    return [other for other in awaited if services[other].get("ports") or services[other].get("expose")]
+
+
+def replaced_proxies(public: Collection[str], services: Mapping[str, Model]) -> list[str]:
+    """Return the TLS proxies whose application is routed directly, and that no other service needs."""
+    replaced = []
+    for name, service in services.items():
+        ends_tls = _HTTPS_PORT in _published_ports(service) and is_proxy(service)
+        if not ends_tls or name in public or service.get("profiles"):
+            continue
+        is_awaited = any(name in other.get("depends_on", ()) for other in services.values())
+        is_called = any(_addressed_by(other, [name], services) for other in services)
+        behind = set(backends(name, services))
+        if behind and behind <= set(public) and not is_awaited and not is_called:
+            replaced.append(name)
+    return replaced
+
+
+def local_sessions(service: Model) -> str:
+    """Name the setting that keeps sessions in one task, or return an empty string."""
+    stores: list[tuple[str, str]] = _SESSION_STORE.findall(variables_text(service))
+    if stores:
+        return next((name for name, store in stores if _LOCAL_STORE.fullmatch(store)), "")
+    is_php = any("php" in name for name in image_names(service))
+    if is_php and not _PHP_SHARED_SESSIONS.search(settings_text(service)):
+        return "PHP's default session.save_handler"
+    return ""
+
+
+def has_health_check(service: Model, build: Model) -> bool:
+    check = service.get("healthcheck") or {}
+    if check.get("disable") or check.get("test") == ["NONE"]:
+        return False
+    return bool(check.get("test") or re.search(r"(?im)^[ \t]*HEALTHCHECK\s++(?!NONE)", instructions(build)))
+
+
+def _addressed_by(caller: str, names: Collection[str], services: Mapping[str, Model]) -> list[str]:
+    texts = {caller: settings_text(services[caller])}
+    return [name for name in names if is_addressed(name, _aliases(name, services[name]), texts)]
+
+
+def _aliases(name: str, service: Model) -> set[str]:
+    aliases = {name, service.get("container_name", name), service.get("hostname", name)}
+    for network in service.get("networks", {}).values():
+        aliases.update((network or {}).get("aliases", ()))
+    return aliases
+
+
+def _may_serve(name: str, services: Mapping[str, Model]) -> bool:
+    edges = (service.get("depends_on", {}).get(name, {}) for service in services.values())
+    is_migration = any(edge.get("condition") == Condition.COMPLETED for edge in edges)
+    return not is_migration and not is_data_server(services[name])
+
+
+def _has_proxy_image(service: Model) -> bool:
+    return bool(_PROXY.search(image_names(service)[-1]))
+
+
+def _has_web_port(service: Model) -> bool:
+    return any(str(port.get("published")) in {"80", "443"} for port in service.get("ports", ()))
+
+
+def _published_ports(service: Model) -> list[int]:
+    return [int(port["target"]) for port in service.get("ports", ()) if port.get("protocol", "tcp") == "tcp"]
+
+
+def _exposed_ports(service: Model) -> list[int]:
+    entries = (str(entry).removesuffix("/tcp") for entry in service.get("expose", ()))
+    ports = [int(entry) for entry in entries if entry.isdecimal()]
+    if not ports and "build" in service:
+        ports, _ = declarations(service["build"])
+    return ports
+
+
+def _http_port(ports: list[int]) -> int:
+    for port in _HTTP_PORTS:
+        if port in ports:
+            return port
+    return next((port for port in ports if port not in _OTHER_PORTS), 0)

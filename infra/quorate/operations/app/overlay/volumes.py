@@ -1,0 +1,107 @@
+"""Choose a new volume's storage from what it holds and who uses it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.overlay import zones
+from quorate.operations.app.overlay.settings import build_of, settings_text, variables_text
+from quorate.operations.app.storage import Volume
+
+PACKAGES = re.compile(
+    r"/(node_modules|(site|dist)-packages|\.?venv|(local|vendor)/bundle|\.cache/(pip|uv|yarn)|\.m2|\.npm|go/pkg/mod)/?$"
+)
+"""Directories that only a package manager fills."""
+_LIKELY_PACKAGES = re.compile(r"/(vendor|bundle|gems)$")
+_SOCKET_NAME = re.compile(r"^(/var)?/run(/|$)|(?<![a-z])sock(et)?s?(?![a-z])")
+_INDEX_NAME = re.compile(r"(?<![a-z])(index(es)?|indices|search|lucene|whoosh|bleve|xapian)(?![a-z])")
+_FILES_NAME = re.compile(r"(?<![a-z])(storage|files|documents|content|public)(?![a-z])")
+"""Without a database server, such a directory often has a SQLite file too."""
+_REMOTE_DATABASE = re.compile(r"=(jdbc:)?(postgres|postgis|mysql|mariadb|mongodb)[\w+]*://")
+
+
+class Contents(StrEnum):
+    """What a volume holds. Only files go on EFS."""
+
+    DATABASE = "database files"
+    INDEX = "a search index"
+    SOCKET = "a socket"
+    PACKAGES = "installed packages"
+    FILES = "plain files"
+    UNKNOWN = "unknown files"
+
+
+@dataclass(frozen=True)
+class Pin:
+    """The cause of a pinned volume.
+
+    `mounts` has the service and target of each mount. Without those in `extra`, it could be durable.
+    """
+
+    volume: str
+    contents: Contents
+    mounts: tuple[tuple[str, str], ...]
+    extra: tuple[tuple[str, str], ...] = ()
+
+
+def contents_of(volume: Volume, original: Mapping[str, Model]) -> Contents:
+    """`original` has the services with the bind mounts that volumes have replaced."""
+    targets = [target for _, target in volume.mounts]
+    if any(PACKAGES.search(target) or _LIKELY_PACKAGES.search(target) for target in targets):
+        return Contents.PACKAGES
+    if any(_SOCKET_NAME.search(name) for name in (volume.key, *targets)):
+        return Contents.SOCKET
+    if zones.holds_database(volume, original):
+        return Contents.DATABASE
+    if any(_names_socket(original[user], target) for user, target in volume.mounts):
+        return Contents.SOCKET
+    if any(map(_INDEX_NAME.search, zones.names_of(volume))):
+        return Contents.INDEX
+    return Contents.FILES if _holds_files(volume, original) else Contents.UNKNOWN
+
+
+def storage_of(volume: Volume, contents: Contents, site: Collection[str], *, durable: bool, efs: bool) -> str:
+    """`site` names the services that answer visitors. `durable` and `efs` say what the cluster has."""
+    is_template = "{{" in volume.definition.get("name", "")
+    needs_efs = len(volume.users) > 1 or any(name in site for name, _ in volume.users)
+    if efs and contents is Contents.FILES and needs_efs and not is_template:
+        return "efs"
+    # The user's own replicas already share their volume, whatever it holds.
+    may_share = contents in {Contents.FILES, Contents.UNKNOWN}
+    return volume.default_storage(durable=durable, efs=efs and may_share)
+
+
+def pin_of(volume: Volume, contents: Contents, *, durable: bool) -> Pin:
+    """A database's directory belongs to its server, and other services can usually do without it."""
+    services = dict(volume.users)
+    mounts = tuple(volume.mounts)
+    owners = [(name, target) for name, target in mounts if zones.is_data_directory(services[name], target)]
+    if contents is Contents.DATABASE and len(owners) == 1:
+        owner, _ = owners[0]
+        alone = Volume(volume.key, volume.definition, [(owner, services[owner])])
+        if alone.default_storage(durable=durable, efs=False) == "durable":
+            return Pin(volume.key, contents, mounts, tuple(mount for mount in mounts if mount not in owners))
+    return Pin(volume.key, contents, mounts)
+
+
+def _holds_files(volume: Volume, services: Mapping[str, Model]) -> bool:
+    """Beside a database server, an application keeps its records there rather than in its volumes."""
+    if zones.is_named_for_files(volume):
+        return True
+    users = dict(volume.users).values()
+    has_remote_server = any(_REMOTE_DATABASE.search(variables_text(user)) for user in users)
+    if not has_remote_server and not any(map(zones.is_database_server, services.values())):
+        return False
+    is_built = any(build_of(user, services) is not None for user in users)
+    return is_built or len(users) > 1 or any(map(_FILES_NAME.search, zones.names_of(volume)))
+
+
+def _names_socket(service: Model, target: str) -> bool:
+    directory = re.escape(target.rstrip("/"))
+    # As in unix:/tmp/app/web or /tmp/app/web.sock.
+    socket = rf"unix:/*{directory}/|(?<![\w.-]){directory}/[\w./-]*\.sock"
+    return bool(re.search(socket, settings_text(service)))

@@ -1,0 +1,64 @@
+"""Say what to change where `init` could not make a good decision by itself."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.overlay.decisions import Decisions, Target
+from quorate.operations.app.overlay.volumes import Contents, Pin
+
+
+def decision_warnings(decisions: Decisions, target: Target) -> Iterator[str]:
+    if not decisions.public and target.routes:
+        yield unrouted(decisions.candidates)
+    elif decisions.public and decisions.candidates:
+        yield (
+            f"{decisions.public[0]} is public, although another web server depends on it. If visitors must "
+            f"go through that one, {_choose_again(decisions.candidates)}"
+        )
+    for pin in decisions.pins:
+        yield f"{_pin_cause(pin)}. {_pin_remedy(pin, target)}"
+
+
+def unrouted(candidates: Mapping[str, int]) -> str:
+    return f"no service is public, so the domain serves nothing. To route one, {_choose_again(candidates)}"
+
+
+def pin_question(pin: Pin) -> str:
+    if pin.extra:
+        return f"{_pin_cause(pin)}.\nDrop the mount of {_listed(pin.extra)}?"
+    return (
+        f"{_pin_cause(pin)}.\nPut it on EFS? That is safe only if it has no database files, such as SQLite's."
+    )
+
+
+def _choose_again(candidates: Mapping[str, int]) -> str:
+    options = " or ".join(f"`--public {name}:{port}`" for name, port in candidates.items())
+    return f"delete {OVERLAY_FILE} if it exists, and run init with {options or '`--public SERVICE:PORT`'}"
+
+
+def _pin_cause(pin: Pin) -> str:
+    return (
+        f"volume {pin.volume} is pinned to one node, without a backup: it holds {pin.contents}, and is "
+        f"mounted by {_listed(pin.mounts)}"
+    )
+
+
+def _pin_remedy(pin: Pin, target: Target) -> str:
+    if pin.contents is Contents.SOCKET:
+        return "To let its users run on any node, connect them over TCP, and remove the volume"
+    if pin.extra:
+        drops = ", ".join(f"`x-quorate: {{drop_mounts: [{path}]}}` on {name}" for name, path in pin.extra)
+        return (
+            f"If only the server needs it, set {drops} and `storage: durable` on the volume in {OVERLAY_FILE}"
+        )
+    if len(pin.mounts) > 1 and pin.contents in {Contents.FILES, Contents.UNKNOWN}:
+        remedy = f"If it has no database files, set `storage: efs` in {OVERLAY_FILE}"
+        return remedy if target.efs else f"{remedy}, and the cluster's `efs: true`"
+    remedy = f"Mount it once, in a service with one replica, and set `storage: durable` in {OVERLAY_FILE}"
+    return remedy if target.durable else f"{remedy}. The cluster also needs `durableVolumes`"
+
+
+def _listed(mounts: Iterable[tuple[str, str]]) -> str:
+    return " and ".join(f"{name} at {path}" for name, path in mounts)
