@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 UNITS = {"d": 86_400, "h": 3600, "m": 60, "s": 1}
+_EXAMPLES = {"90s": 90, "10m": 600, "1h30m": 5400}
 
 
 def parse_duration(text: str, minimum: float, maximum: float, *, whole: bool = False) -> float:
@@ -15,9 +16,11 @@ def parse_duration(text: str, minimum: float, maximum: float, *, whole: bool = F
     """
     seconds = _seconds(text)
     if seconds is None or not minimum <= seconds <= maximum or (whole and seconds % 1):
+        examples = [example for example, length in _EXAMPLES.items() if minimum <= length <= maximum]
+        such_as = f", such as {' or '.join(examples)}" if examples else ""
         raise ValueError(
             f"expected a duration from {format_duration(minimum)} to {format_duration(maximum)}"
-            f"{' in whole seconds' if whole else ''}, such as 90s, 10m or 1h30m"
+            f"{' in whole seconds' if whole else ''}{such_as}"
         )
     return seconds
 

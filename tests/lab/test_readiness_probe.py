@@ -126,3 +126,19 @@ def test_a_first_response_may_take_longer_than_the_checks_timeout(server):
         server.probe(timeout=1)
     eventually(lambda: server.probe() == "ready")
     assert len(server.requests) == 1
+
+
+@pytest.mark.parametrize(
+    ("headers", "result"),
+    [
+        ("Location: http://localhost:8000/login", "redirects to localhost, unlike"),
+        ("Server: Caddy\r\nlocation: https://shop.example.com/", "redirects endlessly, unlike"),
+        ("Location: /\r\nSet-Cookie: seen=1", "ready"),
+        ("Location: /login?next=http://localhost/", "ready"),
+        ("Location: https://localhost.example.com/\r\n\r\nLocation: //localhost", "ready"),
+    ],
+)
+def test_a_broken_redirect_is_unready_only_if_the_serving_release_works(server, headers, result):
+    server.response = f"HTTP/1.1 302 Found\r\n{headers}\r\n\r\n".encode()
+    assert result in server.probe(ProbeTerms(FUTURE, frozenset({"shop.example.com/"})))
+    assert server.probe() == "ready"

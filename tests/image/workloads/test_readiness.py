@@ -1,4 +1,4 @@
-"""The node image's port probe keeps a starting task out of its service's virtual IP."""
+"""A virtual IP has only ready tasks, and lets an nginx that resolves it once follow each release."""
 
 from contextlib import closing, nullcontext
 from types import SimpleNamespace
@@ -13,9 +13,14 @@ from .vm_cluster import vm_cluster, wait
 
 IMAGE = "127.0.0.1:1/bare:1"
 CLIENT = r"""while :; do
-  printf 'POST / HTTP/1.0\r\n\r\n' | /app/busybox timeout 60 /app/busybox nc web 8000 2>&1 |
+  printf 'POST / HTTP/1.0\r\n\r\n' | /app/busybox timeout 60 /app/busybox nc front 80 2>&1 |
     /app/busybox grep POST || echo failed
 done"""
+NGINX = """mkdir -p /var/lib/nginx
+echo 'daemon off; pid /tmp/pid; events {}
+http { access_log off; proxy_ignore_client_abort on;
+server { location / { proxy_pass http://web:8000; } } }' >/tmp/nginx.conf
+exec nginx -c /tmp/nginx.conf"""
 
 
 def test_an_unready_task_gets_no_request_behind_a_virtual_ip(tmp_path):
@@ -35,6 +40,9 @@ def test_an_unready_task_gets_no_request_behind_a_virtual_ip(tmp_path):
             return set(docker(cluster.engine, "logs", "client", timeout=PATIENCE).splitlines())
 
         release(server(IMAGE, "first"))
+        front = ("--name=front", "--network=shop_default", cluster.load_image("web"), "sh", "-c", NGINX)
+        docker(cluster.engine, "run", "--detach", *front, timeout=PATIENCE)
+        wait(lambda: "pid" in docker(cluster.engine, "exec", "front", "ls", "/tmp", timeout=PATIENCE))
         client = ("--name=client", "--network=shop_default", IMAGE, "/app/busybox", "sh", "-c", CLIENT)
         docker(cluster.engine, "run", "--detach", *client, timeout=PATIENCE)
         wait(responses)

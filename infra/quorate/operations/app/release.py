@@ -312,6 +312,7 @@ class ReleaseCommand(ReleaseSession):
         state = self.state
         if deployment.has_converged:
             state.urls = verdict.confirmed(state.urls)
+            state.broken_redirects = verdict.broken_redirects()
             state.deployment.findings = [*state.deployment.findings, *verdict.status_changes()]
         else:
             state.urls = [url for url in state.urls if url.state == "failed"]
@@ -369,6 +370,8 @@ class ReleaseCommand(ReleaseSession):
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
         if not self.state.is_stopped and not self.state.urls and responds():
             self.state.urls = verify_routes(self.leader, self.stack, self.output.event, self.table)
+        broken = {check.url: check for check in self.state.broken_redirects}
+        self.state.urls = [broken.get(check.url, check) for check in self.state.urls]
 
     def _approve_images(self, findings: Sequence[Finding]) -> None:
         """Refuse images before they are pushed. Accepted findings appear in the preview."""

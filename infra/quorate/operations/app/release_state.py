@@ -52,6 +52,8 @@ class ReleaseState:
     deployment: DeployOutcome = field(default_factory=DeployOutcome)
     findings: Sequence[Finding] = ()
     urls: Sequence[RouteCheck] = ()
+    broken_redirects: Sequence[RouteCheck] = ()
+    """These were seen inside the cluster, so they apply even if this machine cannot reach the site."""
     target: int = 0
     """The revision that the user has asked to restore."""
     masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)

@@ -57,6 +57,7 @@ WARNINGS = frozenset(
         "laptop-address",
         "no-backup",
         "sample-secret",
+        "stale-upstream",
     }
 )
 """These hazards are never refused, because earlier versions released them under the same rules."""

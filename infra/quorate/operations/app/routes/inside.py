@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from pathlib import Path
 
 from quorate.errors import QuorateError, Unknown
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK, PROXY
@@ -25,37 +26,30 @@ NO_RESPONSE = 599
 _REQUEST_SECONDS = 30
 _RETRY_SECONDS = 15.0
 _PROXY_PORT = 8080
-# A program for the node. It requests each HOST/PATH in a thread, and prints the statuses as a JSON list.
-# It skips 1xx responses, and counts a status only if the response has the router's header.
-_REQUESTS = rf"""
-import socket, sys, threading
-node, port, seconds, *addresses = sys.argv[1:]
-statuses = dict.fromkeys(addresses, {NO_RESPONSE})
-def request(address, connection):
-    host, _, path = address.partition("/")
-    headers = "User-Agent: quorate\r\nAccept: */*\r\nQuorate-Verify: 1\r\nConnection: close"
-    connection.sendall(("GET /%s HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n" % (path, host, headers)).encode())
-    for line in connection.makefile("rb"):
-        if line.startswith(b"HTTP/"):
-            status = int(line.split()[1])
-        elif status >= 200 and line.lower().startswith(b"quorate-router:"):
-            statuses[address] = status
-        elif status >= 200 and not line.strip():
-            return
-connect = lambda: socket.create_connection((node, int(port)), float(seconds))
-threads = [threading.Thread(target=request, args=(address, connect())) for address in statuses]
-for thread in threads:
-    thread.start()
-for thread in threads:
-    thread.join()
-print([statuses[address] for address in addresses])
-"""
+
+
+class BrokenRedirect(int):
+    """The status of a redirect that leads nowhere. It counts as a 4xx status does, and `fault` says why."""
+
+    fault: str
+
+
+def with_fault(status: int, fault: str) -> int:
+    if not fault:
+        return status
+    redirect = BrokenRedirect(status)
+    redirect.fault = fault
+    return redirect
+
+
+def is_success(status: int) -> bool:
+    return status < HTTPStatus.BAD_REQUEST and not isinstance(status, BrokenRedirect)
 
 
 def is_acceptable(route: Route, status: int, strict: Collection[str]) -> bool:
-    is_strict = probed_address(route) in strict
-    first_error = HTTPStatus.BAD_REQUEST if is_strict else HTTPStatus.INTERNAL_SERVER_ERROR
-    return status < first_error
+    if probed_address(route) in strict:
+        return is_success(status)
+    return status < HTTPStatus.INTERNAL_SERVER_ERROR
 
 
 @dataclass
@@ -135,5 +129,5 @@ class NoProxy(Unknown):
 def _send(tunnel: EngineTunnel, port: int, routes: Sequence[Route], seconds: float) -> list[int]:
     arguments = [tunnel.running_node.address, str(port), str(seconds), *map(probed_address, routes)]
     command = shlex.join([*PYTHON, "-", *arguments])
-    output = tunnel.run(command, _REQUESTS.encode())
-    return list(json.loads(output))
+    results = json.loads(tunnel.run(command, Path(__file__).with_name("visit.py").read_bytes()))
+    return [with_fault(*results.get(probed_address(route), (NO_RESPONSE, ""))) for route in routes]

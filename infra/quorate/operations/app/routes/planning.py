@@ -20,6 +20,7 @@ from quorate.operations.app.routes.labels import (
     split_address,
     taken_hosts,
 )
+from quorate.operations.app.routes.upstreams import stale_upstreams
 from quorate.operations.cluster.ingress.certificates import certificate_domains
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
 from quorate.operations.deploy.findings import Finding
@@ -33,6 +34,7 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
     """Validate the routes' labels, and write their final values."""
     if lab_helper():
         _avoid_virtual_ips(draft)
+    yield from stale_upstreams(draft)
     names = []
     for name in draft.services:
         if draft.labels(name).keys() & {LABEL_HOST, LABEL_PORT}:
@@ -42,9 +44,7 @@ def plan_routes(draft: Draft) -> Iterator[Finding]:
             except ValueError as error:
                 yield Finding("invalid-route", draft.application.service(name), f"{name}: {error}")
         else:
-            for label in sorted(draft.labels(name).keys() & {LABEL_STICKY, LABEL_TIMEOUT}):
-                cause = f"{label} has no effect on {name}, which has no {LABEL_PORT}"
-                yield Finding("other", draft.application.service(name), cause)
+            yield from _unused_labels(draft, name)
     if not names:
         return
     plan = draft.table.plan()
@@ -86,6 +86,12 @@ def _avoid_virtual_ips(draft: Draft) -> None:
     for service in draft.services.values():
         if all(port.get("mode") == "host" for port in service.get("ports") or ()):
             service.setdefault("deploy", {}).setdefault("endpoint_mode", "dnsrr")
+
+
+def _unused_labels(draft: Draft, name: str) -> Iterator[Finding]:
+    for label in sorted(draft.labels(name).keys() & {LABEL_STICKY, LABEL_TIMEOUT}):
+        cause = f"{label} has no effect on {name}, which has no {LABEL_PORT}"
+        yield Finding("other", draft.application.service(name), cause)
 
 
 def _validate(draft: Draft, name: str) -> None:

@@ -49,14 +49,30 @@ needs_response() {
     [ "$("$0" date +%s)" -lt "$expires" ] || [ -n "$(for name in $predecessors; do resolve "$name" & done; wait)" ]
 }
 
+# Describe a redirect that cannot work, from its address and headers. visit.py follows longer ones later.
+redirect_fault() {
+    location=$(echo "$2" | "$0" sed -n 's/^location: *//Ip')
+    if echo "$location" | "$0" grep -Eiq '^(https?:)?//(localhost|127\.0\.0\.1|0\.0\.0\.0)(:[0-9]+)?([/?#]|$)'; then
+        echo "redirects to localhost"
+    elif ! echo "$2" | "$0" grep -iq '^set-cookie:'; then
+        case $location in "https://$1" | "http://$1" | "/${1#*/}") echo "redirects endlessly" ;; esac
+    fi
+}
+
 request() {
     echo "GET $1 gets no response on port $port" >"$mark.request"
-    status=$("$0" nc -w 2 "$ip" "$port" -e "$0" sh -c '
-        printf "GET /%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: quorate\r\nAccept: */*\r\nX-Forwarded-Proto: https\r\nConnection: close\r\n\r\n" "${0#*/}" "${0%%/*}"
+    response=$("$0" nc -w 2 "$ip" "$port" -e "$0" sh -c '
+        printf "GET /%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: quorate\r\nAccept: */*\r\nX-Forwarded-For: %s\r\nX-Forwarded-Proto: https\r\nConnection: close\r\n\r\n" "${0#*/}" "${0%%/*}" "$1"
         while read -t 25 -r version status _; do
-            case "$version $status" in "HTTP/"*" "[2-9][0-9][0-9]*) printf %.3s "$status" >&3; exit ;; esac
-        done' "$1" 3>&1 2>/dev/null)
+            case "$version $status" in "HTTP/"*" "[2-9][0-9][0-9]*) printf "%.3s\n" "$status" >&3; break ;; esac
+        done
+        case $status in 3*) while read -t 2 -r line && [ ${#line} -gt 1 ]; do echo "$line" >&3; done ;; esac' "$1" "$ip" 3>&1 2>/dev/null | "$0" tr -d '\r')
+    status=${response%%[!0-9]*}
     case $status$strict in
+        30[12378]*",$1,"*)
+            fault=$(redirect_fault "$1" "$response")
+            [ -n "$fault" ] || return 0
+            echo "GET $1 $fault, unlike the serving release. If that is intended, pass --allow status-change" >"$mark.status" ;;
         [23]*) return ;;
         4*",$1,"*) echo "GET $1 returns $status, unlike the serving release. If that is intended, pass --allow status-change" >"$mark.status" ;;
         4*) return ;;

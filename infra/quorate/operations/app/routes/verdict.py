@@ -8,7 +8,15 @@ from functools import partial
 from http import HTTPStatus
 
 from quorate.operations.app.routes.ingress import Say
-from quorate.operations.app.routes.inside import NO_RESPONSE, InsideClient, NoProxy, is_acceptable
+from quorate.operations.app.routes.inside import (
+    NO_RESPONSE,
+    BrokenRedirect,
+    InsideClient,
+    NoProxy,
+    is_acceptable,
+    is_success,
+    with_fault,
+)
 from quorate.operations.app.routes.labels import Route, routes_of
 from quorate.operations.app.routes.readiness import probed_address
 from quorate.operations.app.routes.verification import RouteCheck, verify_routes
@@ -46,7 +54,7 @@ class RouteVerdict:
             for route, status in statuses.items()
             if not is_acceptable(route, status, earlier)
         }
-        good = [route for route, status in statuses.items() if status < HTTPStatus.BAD_REQUEST]
+        good = [route for route, status in statuses.items() if is_success(status)]
         self._succeeding = {*earlier, *map(probed_address, good)}
         # A new host is held to the standard of its service's other hosts, or of the one that it replaces.
         present = {route.address for route in routes_of(specs)}
@@ -60,7 +68,7 @@ class RouteVerdict:
 
     @property
     def strict(self) -> frozenset[str]:
-        """The addresses that must keep answering below 400."""
+        """The addresses that must keep answering below 400, without a broken redirect."""
         if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, cause="")):
             return frozenset(self._succeeding)
         return frozenset()
@@ -77,7 +85,7 @@ class RouteVerdict:
             self.report(self.stack, f"warning: cannot request the routes from inside the cluster: {error}")
             # A status is known only if the response came from this cluster's router.
             checks = verify_routes(self.client.leader, self.stack, self.report)
-            known = {check.url: check.status for check in checks}
+            known = {check.url: with_fault(check.status, check.redirect) for check in checks if check.status}
             statuses = {route: known.get(route.url) for route in routes}
             self._statuses = {route: status for route, status in statuses.items() if status}
         return [
@@ -96,12 +104,20 @@ class RouteVerdict:
         """Discard earlier requests from outside if an old task may have answered one differently."""
         statuses = {route.url: status for route, status in self._statuses.items()}
         agree = all(check.status is None or check.status == statuses.get(check.url) for check in urls)
-        return urls if agree else ()
+        return urls if agree and not any(check.redirect for check in urls) else ()
+
+    def broken_redirects(self) -> Sequence[RouteCheck]:
+        """Return the accepted routes whose redirects lead nowhere."""
+        return [
+            RouteCheck(route.url, route.service, "ok", int(status), f"status {status}", redirect=status.fault)
+            for route, status in self._statuses.items()
+            if isinstance(status, BrokenRedirect)
+        ]
 
     def status_changes(self) -> Sequence[Finding]:
-        """Report the accepted routes that now answer with 4xx."""
+        """Report the accepted routes that now answer with 4xx or a broken redirect."""
         return [
-            Finding(_STATUS_CHANGE, route.service, f"{route.url} now responds with {status}")
+            Finding(_STATUS_CHANGE, route.service, f"{route.url} now {_describe(status)}")
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
@@ -118,10 +134,15 @@ def _accept_any_status(_route: Route, _status: int) -> bool:
     return True
 
 
+def _describe(status: int) -> str:
+    return status.fault if isinstance(status, BrokenRedirect) else f"responds with {status}"
+
+
 def _failure(route: Route, status: int) -> RouteCheck:
     if status == NO_RESPONSE:
         return RouteCheck(route.url, route.service, "failed", detail=f"{route.url} does not respond")
-    detail = f"{route.url} responds with {status}"
+    detail = f"{route.url} {_describe(status)}"
     if status < HTTPStatus.INTERNAL_SERVER_ERROR:
         detail += f", unlike the serving release. If that is intended, pass --allow {_STATUS_CHANGE}"
-    return RouteCheck(route.url, route.service, "failed", status, detail)
+    redirect = status.fault if isinstance(status, BrokenRedirect) else ""
+    return RouteCheck(route.url, route.service, "failed", int(status), detail, redirect=redirect)

@@ -7,7 +7,7 @@ import re
 import shutil
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from functools import cache, partial
@@ -19,6 +19,7 @@ from quorate.operations.app.routes.ingress import Say
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.labels import Route, routes_of
+from quorate.operations.app.routes.visit import Response, read_response, redirect_fault
 from quorate.operations.cluster.ingress.certificates import balancer_dns_name
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -42,14 +43,21 @@ class RouteCheck:
     detail: str = ""
     load_balancer: str = ""
     """Set if the URL works only when connecting to this name, because its DNS record is pending."""
+    redirect: str = ""
+    """Set if the URL redirects to localhost or endlessly, and says which."""
 
     @property
     def is_warning(self) -> bool:
         """An API may have nothing at `/`, but a 400 there usually applies to every request."""
-        return self.state != "ok" or self.status == HTTPStatus.BAD_REQUEST
+        return self.state != "ok" or self.status == HTTPStatus.BAD_REQUEST or bool(self.redirect)
 
     @property
     def message(self) -> str:
+        if self.redirect:
+            return (
+                f"{self.url} {self.redirect}, so visitors cannot use it. Set the application's own address "
+                "to this URL, and let it trust X-Forwarded-Proto. See `quorate docs domains redirects`"
+            )
         if self.load_balancer:
             return (
                 f"{self.url} works through the load balancer ({self.detail}), but DNS does not lead there "
@@ -138,16 +146,30 @@ def _balancer(table: RequestTable | None) -> str:
     return ""
 
 
-def _request(route: Route, router_id: str, *options: str) -> RouteCheck:
+def _curl(url: str, options: Sequence[str], cookie: str = "") -> subprocess.CompletedProcess[str]:
     command = [*lab_helper(), "curl", "--disable", "--silent", "--show-error", "--connect-timeout", "5"]
     command += ["--max-time", str(_REQUEST_SECONDS), "--dump-header", "-", "--output", os.devnull]
-    command += ["--header", "Quorate-Verify: 1", *options, route.url]
-    result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    command += ["--globoff", "--header", "Quorate-Verify: 1", "--header", "@-", *options, url]
+    header = f"Cookie: {cookie}" if cookie else ""
+    return subprocess.run(command, input=header, capture_output=True, encoding="latin-1", check=False)
+
+
+def _request(route: Route, router_id: str, *options: str) -> RouteCheck:
+    deadline = time.monotonic() + _REQUEST_SECONDS
+
+    def follow(url: str, cookie: str) -> Response | None:
+        if time.monotonic() > deadline:
+            return None
+        return read_response(_curl(url, options, cookie).stdout.split("\n"))
+
+    result = _curl(route.url, options)
     statuses = re.findall(r"^HTTP/\S+ (\d{3})", result.stdout, re.MULTILINE)
     if f"quorate-router: {router_id}" in result.stdout.lower():
         status = int(statuses[-1])
         failed = status >= HTTPStatus.INTERNAL_SERVER_ERROR
-        return RouteCheck(route.url, route.service, "failed" if failed else "ok", status, f"status {status}")
+        check = RouteCheck(route.url, route.service, "failed" if failed else "ok", status, f"status {status}")
+        response = read_response(result.stdout.split("\n"))
+        return replace(check, redirect=redirect_fault(route.url, response, follow))
     if result.returncode or not statuses:
         first_line, _, _ = result.stderr.strip().partition("\n")
         return _unverified(route, f"{first_line:.200}")

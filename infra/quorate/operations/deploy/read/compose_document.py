@@ -96,7 +96,10 @@ def _parse(name: str, content: bytes) -> ComposeDocument:
     except TooManyValues as error:
         raise UsageError(f"{name:.200}, line {error.problem_mark.line + 1}: {error.problem}") from None
     except yaml.MarkedYAMLError as error:
-        return ComposeDocument(name, error=f"line {error.problem_mark.line + 1}: {error.problem}")
+        problem = error.problem
+        if error.context == "while scanning an alias":
+            problem = 'a value that starts with * needs quotes, as in "*.example.com"'
+        return ComposeDocument(name, error=f"line {error.problem_mark.line + 1}: {problem}")
     except (yaml.YAMLError, ValueError, OverflowError, RecursionError):
         return ComposeDocument(name, error="it has invalid characters, or is nested too deeply")
     return ComposeDocument(name, text, root)

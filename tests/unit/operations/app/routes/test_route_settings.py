@@ -1,4 +1,4 @@
-"""Paths, wildcards and timeouts in labels. tests/lab/router sends requests through them."""
+"""Paths, wildcards, timeouts and cookies in labels. tests/lab/router sends requests through them."""
 
 import json
 from dataclasses import replace
@@ -7,8 +7,10 @@ import pytest
 
 from quorate.operations.app.routes import Route, draft_routes, plan_routes, routes_of
 from quorate.operations.app.routes.claim_format import claim_fields, claimed_routes
-from quorate.operations.app.routes.ingress_specs import PROXY
+from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 from quorate.operations.app.routes.router_config import router_config
+from quorate.operations.deploy.read.compose_document import read_document
+from quorate.operations.deploy.stack_specs import container_of
 
 from .routed_site import site, web
 
@@ -98,3 +100,63 @@ def test_a_timeout_that_an_older_proxy_would_cut_short_is_reported(site):
     draft = site.draft("shop", api=with_timeout("5m"))
     draft.live[PROXY]["TaskTemplate"]["ContainerSpec"]["Env"] = ["SCHEME=https"]
     assert [finding.remedy for finding in plan_routes(draft)] == ["Run `quorate up` to update it"]
+
+
+def with_label(key, value):
+    service = web()
+    service["deploy"]["labels"][f"quorate.{key}"] = value
+    return service
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "ending"),
+    [
+        ("sticky", "yes", 'expected "true" or "false"'),
+        ("host", "bücher.example.com", "in Punycode, such as xn--bcher-kva.example.com"),
+        ("timeout", "2h", "such as 90s or 10m"),
+    ],
+)
+def test_a_refused_label_gets_a_valid_example(site, key, value, ending):
+    (finding,) = plan_routes(site.draft("shop", web=with_label(key, value)))
+    assert finding.code == "invalid-route" and finding.cause.endswith(ending)
+
+
+def test_an_unquoted_wildcard_is_told_to_use_quotes(tmp_path):
+    (tmp_path / "file").write_text("labels:\n  quorate.host: *.example.com\n")
+    assert "line 2: a value that starts with * needs quotes" in read_document(str(tmp_path / "file")).error
+
+
+@pytest.mark.parametrize(("value", "has_cookie"), [("true", True), ("false", False)])
+def test_the_sticky_label_applies_from_the_start_of_its_release(site, value, has_cookie):
+    old = draft_routes(site.planned("shop", web=web()))
+    new = draft_routes(site.planned("shop", web=with_label("sticky", value)))
+    assert ("cookie" in router_config(new)) == has_cookie
+    assert router_config(claimed_routes(claim_fields(new, old))) == router_config(new)
+
+
+def test_the_cookies_key_outlives_a_change_of_routes_and_is_not_the_routers_public_id(site):
+    keys = set()
+    for stack in ("shop", "blog"):
+        site.release(stack, web=with_label("sticky", "true"))
+        router = site.cluster.engine.service(ROUTER)
+        keys.add(dict(entry.split("=") for entry in container_of(router.spec)["Env"])["COOKIE_KEY"])
+    assert len(keys) == 1 and router.id not in keys
+
+
+@pytest.mark.parametrize(
+    ("mode", "text", "is_stale"),
+    [
+        ("vip", "proxy_pass http://app:8000;", False),
+        ("vip", "proxy_pass http://tasks.app:8000;", True),
+        ("dnsrr", "fastcgi_pass app:9000;", True),
+        ("dnsrr", "upstream site { server app:8000 fail_timeout=0; }", True),
+        ("dnsrr", "upstream app { server app:8000 resolve; }\nproxy_pass http://app;", False),
+        ("dnsrr", "# proxy_pass http://app;\nset $app app; proxy_pass http://$app:8000;", False),
+    ],
+)
+def test_an_nginx_that_cannot_follow_new_tasks_is_reported(site, mode, text, is_stale):
+    (site.folder / "site.conf").write_text(text)
+    front = web(configs=[{"source": "site", "target": "/etc/nginx/conf.d/site.conf"}])
+    draft = site.draft("shop", front=front, app={"deploy": {"endpoint_mode": mode}})
+    draft.document["configs"] = {"site": {"file": str(site.folder / "site.conf")}}
+    assert [finding.code for finding in plan_routes(draft)] == (["stale-upstream"] if is_stale else [])
