@@ -49,9 +49,9 @@ CASES = {
     "two users": ({"users": [{}, {}]}, {}, ["storage-undecided"]),
     "two replicas": ({"users": [{"scale": 2}]}, {}, ["storage-undecided"]),
     "global": ({"users": [{"deploy": {"mode": "global"}}]}, {}, ["storage-undecided"]),
-    "recorded pin": ({"recorded": "pinned"}, {}, []),
+    "recorded pin": ({"recorded": "pinned"}, {}, ["no-backup"]),
     "no durable volumes": ({"table": Table(durable=False)}, {}, ["storage-undecided"]),
-    "no pins": ({"recorded": "pinned", "table": Table(pins=False)}, {}, ["not-pinned"]),
+    "no pins": ({"recorded": "pinned", "table": Table(pins=False)}, {}, ["no-backup", "not-pinned"]),
     "no EFS": ({"recorded": "efs"}, {}, ["volumes-disabled"]),
     "disposable": ({"users": [{"deploy": {"labels": {"quorate.volumes.disposable": "data"}}}]}, {}, []),
     "anonymous": ({"users": [{"volumes": [{"type": "volume", "target": "/a"}]}]}, {}, ["anonymous-volume"]),
@@ -91,8 +91,9 @@ def test_each_environment_has_an_efs_directory_that_is_created_first(tmp_path):
 )
 def test_a_stack_needs_consent_to_start_writing_to_the_data_of_another(tmp_path, definition, options):
     given = {"definition": definition, "recorded": "pinned", "env": "test", "live": running("", **options)}
-    assert assign(tmp_path, **given)[1] == ["volume-in-use"]
+    warnings = ["no-backup"] if "external" in definition else []
+    assert assign(tmp_path, **given)[1] == [*warnings, "volume-in-use"]
     reader = {"volumes": [USER["volumes"][0] | {"read_only": True}]}
-    assert assign(tmp_path, [reader], **given)[1] == []
+    assert assign(tmp_path, [reader], **given)[1] == warnings
     given["live"]["shop-test_0"] = given["live"]["shop_0"] | {"Labels": {LABEL_STACK: "shop-test"}}
-    assert assign(tmp_path, **given)[1] == []
+    assert assign(tmp_path, **given)[1] == warnings

@@ -23,7 +23,15 @@ from quorate.operations.app.overlay.image_contents import (
 )
 from quorate.operations.app.overlay.settings import build_of, instructions
 from quorate.operations.app.overlay.source_mounts import data_directories, is_new_directory, needed_files
-from quorate.operations.app.overlay.volumes import PACKAGES, Contents, Pin, contents_of, pin_of, storage_of
+from quorate.operations.app.overlay.volumes import (
+    PACKAGES,
+    Contents,
+    Pin,
+    contents_of,
+    has_database_server,
+    pin_of,
+    storage_of,
+)
 from quorate.operations.app.storage import Volume, is_data, managed_volumes
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
@@ -97,8 +105,23 @@ class ServiceDecisions:
     """Whether its data may depend on a host name that never changes."""
     unshared: list[str] = field(default_factory=list)
     """The mounts of another service's database that the user has agreed to drop."""
+    lacks_volume: bool = False
+    """Whether this is a ready-made application with a database, and nowhere to keep files."""
     left_out: bool = False
     """Whether this is a TLS proxy that the load balancer replaces."""
+
+    @property
+    def has_settings(self) -> bool:
+        """False if there is only something to report, and nothing to write."""
+        reports = ServiceDecisions(
+            stops_for=self.stops_for,
+            stays_container=self.stays_container,
+            behind=self.behind,
+            lacks_health_check=self.lacks_health_check,
+            local_sessions=self.local_sessions,
+            lacks_volume=self.lacks_volume,
+        )
+        return self != reports
 
     @property
     def network_aliases(self) -> dict[str, list[str]]:
@@ -173,7 +196,7 @@ def decide(
     for name in serving:
         build = build_of(services[name], services)
         if name in public:
-            _plan_public(services[name], decided[name], storage, target, is_built=build is not None)
+            _plan_public(services[name], services, decided[name], storage, target)
         elif build is not None:
             decided[name].behind = proxies[name]
             _plan_backend(services[name], build, decided[name], storage, target)
@@ -246,12 +269,18 @@ def _other_candidates(
 
 
 def _plan_public(
-    service: Model, decided: ServiceDecisions, storage: Mapping[str, str], target: Target, *, is_built: bool
+    service: Model,
+    services: Mapping[str, Model],
+    decided: ServiceDecisions,
+    storage: Mapping[str, str],
+    target: Target,
 ) -> None:
     written = [mount for mount in service["volumes"] if mount.get("source") and not mount.get("read_only")]
     kinds = {storage.get(mount["source"]) for mount in written if mount["type"] == "volume"}
-    # Some ready-made applications cannot run twice on the same files.
-    may_run_twice = is_built or site.is_proxy(service) or not kinds
+    # Some ready-made applications cannot run twice on the same data.
+    has_data = bool(kinds) or has_database_server(service, services)
+    may_run_twice = build_of(service, services) is not None or site.is_proxy(service) or not has_data
+    decided.lacks_volume = not may_run_twice and not kinds
     # A single replica must stop before its successor may use its volume.
     uses_efs = any(storage.get(mount.get("source")) == "efs" for mount in service["volumes"])
     if may_run_twice and (target.zones > 1 or uses_efs) and _can_replicate(service, storage):

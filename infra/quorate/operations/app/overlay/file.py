@@ -23,7 +23,7 @@ from quorate.operations.app.application import OVERLAY_FILE, Application, find_a
 from quorate.operations.app.database.postgres import major_version
 from quorate.operations.app.overlay import site
 from quorate.operations.app.overlay.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
-from quorate.operations.app.overlay.refusals import refusals
+from quorate.operations.app.overlay.review import review
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.structure import read_structure
 from quorate.operations.app.overlay.summary import describe, survival
@@ -91,9 +91,11 @@ class Overlay:
             return []
         if not self.decisions:
             return self._missing_route(self.selection)
+        domain = self.target.domain.removeprefix("*.")
+        url = f"https://{self.stack}.{domain}" if domain else ""
         return [
             *decision_warnings(self.decisions, self.target),
-            *refusals(self.selection, self.stack, self.text),
+            *review(self.selection, self.stack, self.text, url, self.decisions.public),
         ]
 
     def _missing_route(self, selection: Selection) -> list[str]:
@@ -163,6 +165,7 @@ def plan_overlay(
         project=_project_id(root),
         rules=LATEST_RULES,
         decisions=decisions,
+        services={name: service for name, service in decisions.services.items() if service.has_settings},
         survival=survival(target),
     )
     return Overlay(stack, target, text, decisions, selection)

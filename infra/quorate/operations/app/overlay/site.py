@@ -37,7 +37,9 @@ def candidates(services: Mapping[str, Model]) -> dict[str, int]:
     """Return the services and ports to suggest for a route."""
     servers = {name: service for name, service in services.items() if not is_data_server(service)}
     exposed = {name: _http_port(_exposed_ports(service)) for name, service in servers.items()}
-    return http_ports(servers) or {name: port for name, port in exposed.items() if port}
+    likely = http_ports(servers) or {name: port for name, port in exposed.items() if port}
+    published = {name: set(_published_ports(service)) - {_HTTPS_PORT} for name, service in servers.items()}
+    return likely or {name: max(ports) for name, ports in published.items() if ports}
 
 
 def sole_server(services: Mapping[str, Model]) -> str | None:

@@ -88,16 +88,21 @@ def pin_of(volume: Volume, contents: Contents, *, durable: bool) -> Pin:
     return Pin(volume.key, contents, mounts)
 
 
+def has_database_server(service: Model, services: Mapping[str, Model]) -> bool:
+    """Return whether the files have a database server, or this service has the URL of one."""
+    has_url = bool(_REMOTE_DATABASE.search(variables_text(service)))
+    return has_url or any(map(zones.is_database_server, services.values()))
+
+
 def _holds_files(volume: Volume, services: Mapping[str, Model]) -> bool:
     """Beside a database server, an application keeps its records there rather than in its volumes."""
-    if zones.is_named_for_files(volume):
-        return True
     users = dict(volume.users).values()
-    has_remote_server = any(_REMOTE_DATABASE.search(variables_text(user)) for user in users)
-    if not has_remote_server and not any(map(zones.is_database_server, services.values())):
-        return False
     is_built = any(build_of(user, services) is not None for user in users)
-    return is_built or len(users) > 1 or any(map(_FILES_NAME.search, zones.names_of(volume)))
+    if any(has_database_server(user, services) for user in users):
+        is_named = zones.is_named_for_files(volume) or any(map(_FILES_NAME.search, zones.names_of(volume)))
+        return is_built or is_named or len(users) > 1
+    # A volume such as photos-config can be named after its ready-made application.
+    return zones.is_named_for_files(volume) if is_built else zones.has_directories_for_files(volume)
 
 
 def _names_socket(service: Model, target: str) -> bool:

@@ -17,6 +17,13 @@ def decision_warnings(decisions: Decisions, target: Target) -> Iterator[str]:
             f"{decisions.public[0]} is public, although another web server depends on it. If visitors must "
             f"go through that one, {_choose_again(decisions.candidates)}"
         )
+    for name, service in decisions.services.items():
+        if service.lacks_volume:
+            yield (
+                f"{name} has no volume, so a restart deletes any uploads, even in its image's VOLUME. If it "
+                f"stores files, mount a named volume there in {OVERLAY_FILE}. If it stores none and can run "
+                "twice, set `replicas: 2`"
+            )
     for pin in decisions.pins:
         yield f"{_pin_cause(pin)}. {_pin_remedy(pin, target)}"
 

@@ -89,7 +89,13 @@ def holds_uploads(volume: Volume) -> bool:
 
 
 def is_named_for_files(volume: Volume) -> bool:
-    return holds_uploads(volume) or any(map(_PLAIN_FILES.search, names_of(volume)))
+    key, *_directories = names_of(volume)
+    return _suggests_files(key) or has_directories_for_files(volume)
+
+
+def has_directories_for_files(volume: Volume) -> bool:
+    """Every user must agree, because a backup service may mount a database at /backup."""
+    return all(_suggests_files(target.name) for _, target in _targets(volume))
 
 
 def holds_shared_uploads(volume: Volume) -> bool:
@@ -124,6 +130,10 @@ def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:
             if any(sqlite_files(folder)):
                 return True
     return False
+
+
+def _suggests_files(name: str) -> bool:
+    return bool(_UPLOADS.search(name) or _PLAIN_FILES.search(name))
 
 
 def _targets(volume: Volume) -> list[tuple[str, PurePosixPath]]:

@@ -22,7 +22,7 @@ _SECRET_NAME = re.compile(r"^\.env|\.(env|key|pem)$")
 _TMPFS_DEFAULTS = frozenset({"", "rw", "nodev", "noexec", "nosuid", "mode=1777"})
 _REMEDY = (
     f"In {OVERLAY_FILE}, mount a named volume there for data, repeat the mount with `:ro` for a few small "
-    "files, or list the target in the service's `x-quorate.drop_mounts` if the image has the files"
+    "files, or list the target in the service's `x-quorate.drop_mounts` once the Dockerfile copies the files"
 )
 
 

@@ -142,7 +142,9 @@ def decisions(root, **services):
     ("other", "public"),
     [
         ({"ports": [{"target": 443, "published": "443"}]}, ()),
-        ({"ports": [{"target": 8080}], "depends_on": {"app": {}}}, ()),
+        ({"ports": [{"target": 8080}], "depends_on": {"app": {}}}, ("app",)),
+        ({"ports": [{"target": 8080}], "image": "darthsim/imgproxy"}, ("app",)),
+        ({"ports": [{"target": 4180}], "image": "bitnami/oauth2-proxy"}, ()),
         ({"ports": [{"target": 80, "published": "8080"}], "image": "nginx"}, ()),
         ({"ports": [{"target": 80, "published": "8080"}], "image": "adminer"}, ("app",)),
     ],

@@ -35,9 +35,12 @@ def decisions(root, target=TARGET, **services):
 def test_the_written_decisions_make_a_laptop_project_deployable(tmp_path):
     write(tmp_path, {"compose.yaml": LAPTOP, "Dockerfile": "FROM a\nWORKDIR /app\nCOPY . .", "media/a": "a"})
     draft = draft_of(tmp_path, LAPTOP, prepare_overlay(tmp_path, TARGET, "shop").text)
-    assert {finding.code for finding in (*translate(draft), *assign_storage(draft))} == {"ignored-key"}
+    assert {finding.code for finding in (*translate(draft), *assign_storage(draft))} == {
+        "ignored-key",
+        "no-backup",
+    }
     assert draft.services["web"]["deploy"] == {
-        "labels": {"quorate.port": "4000"},
+        "labels": {"quorate.port": "4000", "quorate.sticky": "true"},
         "placement": {"preferences": [{"spread": "node.labels.quorate.zone"}]},
         "replicas": 2,
         "resources": {},

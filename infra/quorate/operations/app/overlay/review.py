@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -16,16 +16,17 @@ from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.structure import Structure, read_with_gaps
 from quorate.operations.app.steps import check_files
 from quorate.operations.app.variables.dotenv import local_values
+from quorate.operations.app.variables.laptop_values import init_findings
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.deploy.codes import LATEST_RULES
-from quorate.operations.deploy.findings import Level, RefusalPolicy, in_groups
+from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
 
 _POLICY = RefusalPolicy(strict=True, rules=LATEST_RULES)
 _NO_CLUSTER = cast("Any", None)
 
 
-def refusals(selection: Selection, stack: str, text: str) -> list[str]:
-    """Return what to change before `deploy` accepts the selected files with an overlay of this text."""
+def review(selection: Selection, stack: str, text: str, url: str, public: Collection[str]) -> list[str]:
+    """Return what to change before deploying the selected files with an overlay of this text."""
     with TemporaryDirectory(prefix="quorate-") as folder:
         overlay = Path(folder, OVERLAY_FILE)
         overlay.write_text(text, encoding="utf-8")
@@ -33,7 +34,14 @@ def refusals(selection: Selection, stack: str, text: str) -> list[str]:
         application = Application(selection.root, tuple(merged.files), stack, project="", rules=LATEST_RULES)
         try:
             structure = read_with_gaps(merged, stack)
-            return [*_gaps(application, structure), *_refused(application, structure, Path(folder))]
+            values = init_findings(
+                selection.root, selection.files, stack, url, model=structure.model, public=public
+            )
+            return [
+                *(finding.message for finding in _merged(values)),
+                *_gaps(application, structure),
+                *_refused(application, structure, Path(folder)),
+            ]
         except UsageError as error:
             return [f"deploy will refuse this: {error}".replace(f"{folder}/", "")]
 
@@ -44,7 +52,7 @@ def _gaps(application: Application, structure: Structure) -> Iterator[str]:
         yield f"deploy needs env files that do not exist. Create {', '.join(sorted(files))}"
     # Any other name may be the part of a password after a $.
     if names := structure.unset & referenced_names(application):
-        yield f"deploy needs variables that are not set. In .env, set {', '.join(sorted(names))}"
+        yield f"deploy needs these variables in .env, even if they are empty: {', '.join(sorted(names))}"
 
 
 def _refused(application: Application, structure: Structure, folder: Path) -> Iterator[str]:
@@ -56,9 +64,13 @@ def _refused(application: Application, structure: Structure, folder: Path) -> It
         table=_NO_CLUSTER,
         ask=_NO_CLUSTER,
     )
-    for group in in_groups(filter(_POLICY.refuses, check_files(draft))):
-        finding = replace(group[0], cause="; ".join(member.cause for member in group))
+    for finding in _merged(filter(_POLICY.refuses, check_files(draft))):
         message = f"deploy will refuse this: {finding.message}"
         if finding.level is Level.HAZARD:
             message += f". To deploy it as it is, pass --allow {finding.code}"
         yield message
+
+
+def _merged(findings: Iterable[Finding]) -> Iterator[Finding]:
+    for group in in_groups(findings):
+        yield replace(group[0], cause="; ".join(member.cause for member in group))
