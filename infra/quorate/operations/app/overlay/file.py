@@ -86,7 +86,7 @@ class Overlay:
         ]
 
     def warnings(self) -> list[str]:
-        """Return what the user should change before the first release. This runs Compose again."""
+        """Return what the user should change before the first release. Call it before writing the file."""
         if not self.selection:
             return []
         if not self.decisions:

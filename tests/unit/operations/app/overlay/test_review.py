@@ -109,17 +109,18 @@ def test_a_terminal_can_drop_the_mount_that_keeps_a_database_off_rds(tmp_path, m
 
 
 def initialize(shop, services):
-    write(shop.folder, {"compose.yaml": json.dumps({"services": services, "volumes": {"v": {}}})})
+    write(shop.folder, {"compose.yaml": json.dumps({"services": services, "volumes": {"run": {}}})})
     overlay = prepare_overlay(shop.folder, TARGET, public=("web", 8000))
+    warnings = overlay.warnings()
     write(shop.folder, overlay.new_files)
-    return overlay
+    return warnings
 
 
 @pytest.mark.slow
 def test_deploy_accepts_a_hostname_and_an_absent_directory(shop, site):
     shop.table.write(FILE_SYSTEM_ITEM, document=json.dumps("fs.example"))
     web = service("1", "serve 200", hostname="app.example.com", volumes=["./themes:/themes"])
-    assert initialize(shop, {"web": web}).warnings() == []
+    assert initialize(shop, {"web": web}) == []
     shop.succeed("deploy", "--check")
 
 
@@ -127,11 +128,11 @@ def test_deploy_accepts_a_hostname_and_an_absent_directory(shop, site):
 def test_the_users_of_a_socket_share_a_node_and_every_release_warns(shop, site):
     plan = replace(shop.table.plan(), pin_volumes=True)
     shop.table.write(PLAN_ITEM, document=json.dumps(plan.to_json()))
-    web = service("1", "serve 200", hostname="app.example.com", volumes=["v:/run/app"])
-    reader = service("1", "serve 200", restart="always", volumes=["v:/run/app:ro"])
+    web = service("1", "serve 200", hostname="app.example.com", volumes=["run:/run/app"])
+    reader = service("1", "serve 200", restart="always", volumes=["run:/run/app:ro"])
     initialize(shop, {"web": web, "reader": reader})
     for _ in range(2):
         output = shop.succeed("deploy").output
-        assert "volume v is pinned: it has no backup" in output
+        assert "volume run is pinned: it has no backup" in output
     homes = re.findall(r"is pinned to its data on (\S+)", output)
     assert len(homes) == 2 and len(set(homes)) == 1, output
