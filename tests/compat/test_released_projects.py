@@ -33,7 +33,7 @@ def differences(recorded, present, path):
         for key, value in recorded.items():
             yield from differences(value, present.get(key), f"{path}.{key}")
     elif recorded != present:
-        yield path, present
+        yield path, sorted(present) if isinstance(present, dict) else present
 
 
 def assert_as_recorded(case, step, result):
