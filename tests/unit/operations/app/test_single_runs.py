@@ -66,6 +66,8 @@ def test_a_finished_service_stays_finished_without_rules_2(shop):
         shop.given({"seed": service(version, "sleep 2")})
 
     assert started(shop, "shop_seed") == ["1", "2"]
+    shop.given({"seed": service("2", "sleep 20", restart="always")})
+    assert len(started(shop, "shop_seed")) > 10
 
 
 @pytest.mark.parametrize("rules", [None, 2])

@@ -16,7 +16,6 @@ from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.database.step import SHORTEST_PASSWORD
-from quorate.operations.app.database_images import database_of
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.structure import read_structure
@@ -33,7 +32,8 @@ from quorate.operations.programs import output_of
 _UNKNOWN_URL = "https://YOUR-DOMAIN"
 _ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
 _SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
-_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG|POSTGRES|MONGO|REDIS", re.IGNORECASE)
+_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG|POSTGRES|MONGO", re.IGNORECASE)
+_SERVER_PREFIXES = ("MARIADB_", "MONGO_INITDB_", "MYSQL_", "POSTGRES_")
 _AFTER_RELEASE = (
     "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
     "password. See `quorate docs variables values-from-your-laptop`"
@@ -152,8 +152,7 @@ class _Review:
     def _secret_groups(self) -> dict[str, list[_Setting]]:
         """Group the settings that must keep the same value, by the variable that would replace them."""
         secrets = [setting for setting in self._settings if holds_secret(setting.name, setting.value)]
-        logins = [setting for setting in secrets if _DATABASE_NAME.search(setting.name)]
-        servers = {own.value: own for own in logins if database_of(self._model["services"][own.service])}
+        servers = {setting.value: setting for setting in secrets if setting.name.startswith(_SERVER_PREFIXES)}
         groups: dict[str, list[_Setting]] = {}
         for setting in secrets:
             origin = servers.get(setting.value, setting) if _DATABASE_NAME.search(setting.name) else setting
@@ -246,7 +245,10 @@ def _right_address(setting: _Setting, sites: Sequence[_Site]) -> str | None:
 
 
 def _places(settings: Sequence[_Setting]) -> str:
-    return " and ".join(f"{setting.name} of {setting.service}" for setting in settings)
+    users: dict[str, list[str]] = {}
+    for setting in settings:
+        users.setdefault(setting.name, []).append(setting.service)
+    return " and ".join(f"{name} of {', '.join(services)}" for name, services in users.items())
 
 
 def _is_tracked(file: Path) -> bool:
