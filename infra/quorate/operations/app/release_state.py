@@ -52,11 +52,11 @@ class ReleaseState:
     deployment: DeployOutcome = field(default_factory=DeployOutcome)
     findings: Sequence[Finding] = ()
     urls: Sequence[RouteCheck] = ()
-    broken_redirects: Sequence[RouteCheck] = ()
-    """These were seen inside the cluster, so they apply even if this machine cannot reach the site."""
     target: int = 0
     """The revision that the user has asked to restore."""
     masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)
+    broken_redirects: Sequence[RouteCheck] = ()
+    """These were seen inside the cluster, so they apply even if this machine cannot reach the site."""
     has_switched: bool = False
     """Whether a failed release has left the stack on its new database."""
     restored_setups: set[str] = field(default_factory=set)
