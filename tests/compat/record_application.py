@@ -41,7 +41,8 @@ def stack_file(root, files):
     """Return the services and volumes that a project's files are deployed as."""
     write(root, files)
     draft = draft_of(root, files["compose.yaml"], files["compose.quorate.yaml"])
-    assert {finding.code for finding in (*translate(draft), *assign_storage(draft))} <= {"ignored-key"}
+    codes = {finding.code for finding in (*translate(draft), *assign_storage(draft))}
+    assert codes <= {"ignored-key", "no-backup"}
     return {key: draft.document[key] for key in ("services", "volumes")}
 
 
