@@ -140,3 +140,19 @@ def test_a_sample_secret_gets_a_command_only_while_no_data_depends_on_it(shop):
     for later in (running, removed):
         assert "stored data unreadable" in remedies(later, "sample-secret")["SECRET_KEY"]
         assert "openssl" not in later.output
+
+
+def test_init_names_a_local_address_with_its_right_value_and_a_sample_secret(shop):
+    files = {
+        "compose.yaml": 'services: {web: {build: ., ports: ["8000:8000"], env_file: .env}}',
+        "Dockerfile": "FROM busybox\n",
+        ".env": "BASE_URL=http://localhost:8000\nSECRET_KEY=changeme\n",
+    }
+    write(shop.folder, files)
+    options = ["--region=us-east-1", "--zones=use1-az1", "--domain=example.com", "--check"]
+
+    result = shop.succeed("init", ".", *options)
+
+    assert f"set BASE_URL of web to `{URL}`" in result.output
+    assert "quorate variables set SECRET_KEY" in result.output
+    assert "changeme" not in result.output
