@@ -101,6 +101,8 @@ def run_config(
             # Compose does not say which of the files it is.
             reason = f"{os.path.relpath(broken.name, root)} is not valid YAML: {broken.error}"
         one_line = " ".join(reason.split()).rstrip(".")
+        if one_line.endswith("conflicts with imported resource"):
+            one_line += ". To override an included service, upgrade Docker Compose"
         raise InvalidModel(f"Docker Compose cannot read the files: {one_line:.600}", unset)
     try:
         return ComposeOutput(dict(json.loads(result.stdout)), unset)
