@@ -13,7 +13,7 @@ _LOCAL = re.compile(
     re.IGNORECASE,
 )
 _SITE = "APP|APPLICATION|CANONICAL|EXTERNAL|FRONTEND|PUBLIC|ROOT|SITE|WEB|WEBAPP"
-_OWN_NAME = re.compile(rf"((BASE|{_SITE})_?)*(URL|URI|DOMAIN|ORIGIN)|SITE_ROOT")
+_OWN_NAME = re.compile(rf"((BASE|{_SITE})_?)*(URL|URI|DOMAIN|ORIGIN)|(\w+_)?SITE_(ROOT|URL)")
 """These mean the site even with another port, which is often left over from a sample."""
 _HOST_NAME = re.compile(
     r"(^|_)(DOMAIN(_NAME)?|(APPLICATION|CANONICAL|DEFAULT|EXTERNAL|PHX|PUBLIC|SITE|VIRTUAL)_HOST(NAME)?)$"

@@ -22,6 +22,7 @@ RANDOM = "9f2c41d07be85a36c1f04e7d"
     ("setting", "right"),
     [
         ("BASE_URL=http://localhost:3000", URL),
+        ("SHOP_SITE_URL=https://localhost:8443", URL),
         ("SITE_ROOT=http://127.0.0.1:8000/", f"{URL}/"),
         ("NEXTAUTH_URL=http://localhost:8000/api/auth", f"{URL}/api/auth"),
         (f"HOOK_URL=http://localhost:8000/{RANDOM}", f"{URL}/PATH"),
