@@ -1,8 +1,8 @@
 """The data commands keep the files of durable and pinned volumes, on real engines and block devices."""
 
 import io
+import json
 import os
-import re
 import tarfile
 
 import pytest
@@ -83,17 +83,17 @@ def test_files_are_imported_exported_restored_and_copied_between_nodes(shop):
     for name in VOLUMES:
         run(shop, name, "echo later > photos/a; rm c")
     shop.quorate("stop")
-    imported = shop.quorate("data", "import", "export", "--yes")
+    imported = shop.quorate("data", "import", "export", "--yes", "--json")
     shop.quorate("start")
     assert contents(shop) == exported
 
     shop.quorate("data", "copy", "--from=shop", STAGING, "--start", "--yes")
     assert contents(shop, STAGING) == exported
 
-    restored = shop.quorate("data", "restore", kept_copy(imported), "--yes")
+    restored = shop.quorate("data", "restore", kept_copy(imported), "--yes", "--json")
     shop.quorate("data", "delete", kept_copy(restored), "--yes")
     assert contents(shop) == [["photos", "later"]] * 2
 
 
 def kept_copy(result):
-    return re.findall(r"data restore (\d[\w-]+)", result.stderr + result.stdout)[-1]
+    return json.loads(result.stdout)["kept"]
