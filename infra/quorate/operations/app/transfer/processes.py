@@ -44,12 +44,12 @@ class Process:
         self,
         selector: selectors.BaseSelector,
         argv: Sequence[str],
-        stdin: Iterable[bytes],
+        stdin: Iterable[bytes] | None,
         stdout: Callable[[bytes], object] | None,
         on_error_line: Callable[[str], None] | None,
     ) -> None:
         self._selector = selector
-        self._chunks = iter(stdin)
+        self._chunks = iter(stdin or ())
         self._unsent = memoryview(b"")
         self._output = bytearray()
         self._on_output = stdout or self._output.extend
@@ -61,7 +61,8 @@ class Process:
         self._child = subprocess.Popen(
             argv, bufsize=0, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True
         )
-        self._watch(self._child.stdin, selectors.EVENT_WRITE, self._send)
+        if stdin is not None:
+            self._watch(self._child.stdin, selectors.EVENT_WRITE, self._send)
         self._watch(self._child.stdout, selectors.EVENT_READ, self._receive_output)
         self._watch(self._child.stderr, selectors.EVENT_READ, self._receive_errors)
 
@@ -79,6 +80,12 @@ class Process:
         self._child.wait()
         for stream in list(self._open):
             self._close(stream)
+        self.close_input()
+
+    def close_input(self) -> None:
+        """If `stdin` is None, the input stays open until this call."""
+        assert self._child.stdin
+        self._child.stdin.close()
 
     def _watch(self, stream: IO[bytes] | None, event: int, handle: Callable[[IO[bytes]], None]) -> None:
         assert stream is not None
@@ -137,7 +144,7 @@ class Processes:
     def start(
         self,
         argv: Sequence[str],
-        stdin: Iterable[bytes] = (),
+        stdin: Iterable[bytes] | None = (),
         stdout: Callable[[bytes], object] | None = None,
         on_error_line: Callable[[str], None] | None = None,
     ) -> Process:

@@ -30,6 +30,7 @@ port=$1; shift
 exec "$0" nc -l -p "$port" -e "$0" sh -c 'exec "$@" >&3 3>&-' sh "$@" 3>&1
 """
 _SEND = 'exec "$@" </dev/null'
+_DOWNLOAD = '"$@" </dev/null; status=$?; printf %s "$0"; read -r _; exit "$status"'
 _AWAIT_RECEIVER = f"""
 for _ in $("$0" seq {_CONNECT_SECONDS * 10}); do
     "$0" netstat -ltn 2>/dev/null | "$0" grep -q ":$1 " && exit
@@ -70,6 +71,33 @@ class Shell:
             result = processes.wait(processes.start(self.command(argv), stdin, stdout, on_error_line))
         if result.status:
             self.require_connection()
+        return result
+
+    def download(self, argv: Sequence[str], write: Callable[[bytes], object]) -> Result:
+        """Run a command in a container, and pass on all of its output, however slow the connection is.
+
+        Two seconds after a command's exit, Docker drops its unread output, and still reports success. So a
+        marker follows the output, and the command exits only when that has arrived.
+        """
+        marker = secrets.token_hex().encode()
+        tail = b""
+
+        def receive(chunk: bytes) -> None:
+            nonlocal tail
+            received = tail + chunk
+            write(received[: -len(marker)])
+            tail = received[-len(marker) :]
+            if tail == marker:
+                process.close_input()
+
+        command = self.command([BUSYBOX, "sh", "-c", _DOWNLOAD, marker.decode(), *argv])
+        with closing(Processes(self.keep_lock)) as processes:
+            process = processes.start(command, stdin=None, stdout=receive)
+            result = processes.wait(process)
+        if result.status:
+            self.require_connection()
+        elif tail != marker:
+            raise Failed("the end of the task's output has not arrived. Repeat the command")
         return result
 
 

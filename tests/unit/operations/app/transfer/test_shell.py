@@ -1,5 +1,6 @@
 """Shells, with local processes."""
 
+import time
 from dataclasses import replace
 from itertools import repeat
 
@@ -65,3 +66,21 @@ def test_a_pipe_ends_if_its_sender_never_connects(task, monkeypatch):
 
     assert sent.status
     assert received.status
+
+
+def test_a_download_does_not_exit_before_its_output_has_arrived(tmp_path):
+    local = local_shell()
+    exited = tmp_path / "exited"
+    shell = replace(
+        local, command=lambda argv: ["sh", "-c", '"$@"; touch "$0"', exited, *local.command(argv)]
+    )
+    output = bytearray()
+
+    def write_slowly(chunk):
+        time.sleep(0.05)
+        if not exited.exists():
+            output.extend(chunk)
+
+    shell.download(["echo", "rows"], write_slowly)
+
+    assert output == b"rows\n"
