@@ -18,7 +18,7 @@ from quorate.operations.app.transfer.postgres.client import (
     with_values,
 )
 from quorate.operations.app.transfer.postgres.dump_file import REDUMP, DumpFile, read_dump
-from quorate.operations.app.transfer.postgres.script import BadScript, Script, permissions_in
+from quorate.operations.app.transfer.postgres.script import BadScript, Script, read_schema
 from quorate.operations.app.transfer.postgres.url import login_of
 from quorate.operations.app.transfer.shell import Result, pipe
 from quorate.operations.app.transfer.stores import Progress, Server
@@ -30,12 +30,19 @@ _SILENT_TICKS = 60
 # A dump of INSERTs would wait for the disk after each row. The schema proves that all of them are durable.
 _BEFORE_SCRIPT = b"SET synchronous_commit = off;\n"
 _AFTER_SCRIPT = b"SET synchronous_commit = on;\nCREATE SCHEMA quorate_loaded;\n"
+# COPY stores any bytes that are declared as SQL_ASCII, even if the database's encoding does not allow them.
+_CHECK_TEXT = rb"""
+SELECT format('SELECT count(convert_to(ROW(t.*)::text, getdatabaseencoding())) FROM ONLY %s t', oid::regclass)
+FROM pg_stat_user_tables JOIN pg_class ON oid = relid
+WHERE relkind = 'r' AND has_table_privilege(oid, 'SELECT') AND NOT row_security_active(oid) \gexec
+"""
 _REMEDIES = {
-    r"end of file|too short": "The dump is truncated. Copy or dump it again",
+    r"end of file|too short|could not find block": "The dump is truncated. Copy or dump it again",
     r"could not (un|de)compress|unrecognized data block": "The dump is damaged. Copy or dump it again",
     r"unsupported version": "Its pg_dump is too new. Convert it with that version's `pg_restore -f dump.sql`",
     r"role .* does not exist": "A policy or mapping needs that role. Create it, and repeat the command",
-    r"extension": "Use a server that offers the extension, or drop it from the source",
+    r"invalid byte sequence": "Dump it with --encoding and the real encoding of its text, such as LATIN1",
+    r"extension": "Use a server that offers the extension, or dump only your own schemas with --schema",
     r"(relation|schema|type) .* does not exist": "Dump the whole database, without --data-only or --table",
 }
 
@@ -60,17 +67,19 @@ class Loader:
         if not self._require_space():
             self.say("warning: the free space is unknown, because POSTGRES_USER is not a superuser")
 
-    def load(self, new: str, source: Origin, progress: Progress) -> list[bytes]:
-        """Fill an empty database, and return the source's permissions. Raises unless all has arrived."""
+    def load(self, new: str, source: Origin, progress: Progress) -> Script:
+        """Fill an empty database, and return the source's script. Raises unless all has arrived."""
         if isinstance(source, Path):
-            permissions = self._load_file(new, read_dump(source), progress)
+            script = self._load_file(new, read_dump(source), progress)
         elif isinstance(source, Server):
             schema = self._run(new, ["load_server"], [login_of(source.url)], _Watch(_increments(progress)))
-            permissions = permissions_in(schema)
+            script = read_schema(schema)
         else:
-            permissions = permissions_in(self._copy(new, source, _Watch(_increments(progress))))
+            script = read_schema(self._copy(new, source, _Watch(_increments(progress))))
+        if script.encoding == "SQL_ASCII":
+            self._run(new, ["load_script"], [_CHECK_TEXT], _Watch())
         self._require_space()
-        return permissions
+        return script
 
     def _version_of(self, source: Origin) -> int:
         if isinstance(source, Client):
@@ -92,12 +101,12 @@ class Loader:
             )
         return dump.server_version
 
-    def _load_file(self, new: str, dump: DumpFile, progress: Progress) -> list[bytes]:
+    def _load_file(self, new: str, dump: DumpFile, progress: Progress) -> Script:
         blocks = dump.blocks(_increments(progress))
         if dump.is_compressed:
-            return permissions_in(self._run(new, ["load_archive"], blocks, _Watch()))
+            return read_schema(self._run(new, ["load_archive"], blocks, _Watch()))
         if dump.is_archive:
-            return permissions_in(self._run(new, ["unzipped", "load_archive"], _zipped(blocks), _Watch()))
+            return read_schema(self._run(new, ["unzipped", "load_archive"], _zipped(blocks), _Watch()))
         script = Script()
         statements = chain([_BEFORE_SCRIPT], script.filtered(blocks), [_AFTER_SCRIPT])
         try:
@@ -105,7 +114,7 @@ class Loader:
         except BadScript as error:
             raise Failed(f"{dump.path} {error}. {REDUMP}") from error
         self.client.sql("DROP SCHEMA quorate_loaded", new)
-        return script.permissions
+        return script
 
     def _run(self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch) -> bytes:
         argv = self._guarded(new, *command)

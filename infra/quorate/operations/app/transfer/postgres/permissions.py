@@ -9,13 +9,21 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 
-from quorate.operations.app.transfer.postgres.client import Client, first_error
-from quorate.operations.app.transfer.postgres.script import OWNER, permissions_in
+from quorate.operations.app.transfer.postgres.client import Client, first_error, with_values
+from quorate.operations.app.transfer.postgres.script import OWNER, Script, read_schema
 
 _ERROR = re.compile(r": +(?P<state>[0-9A-Z]{5}): (?P<message>.*)")
 _ABSENT = {"3F000", "42703", "42704", "42809", "42883", "42P01"}
 """The SQLSTATEs of a missing schema, column, role, function or table, and of an object of another type."""
 _OF_SCHEMA = re.compile(rb"ALTER SCHEMA |(GRANT|REVOKE) [A-Z, ]+ ON SCHEMA ")
+_DUMP_SCHEMA = ("pg_dump", "-w", "--schema-only", "--no-subscriptions", "--encoding=UTF8")
+# The live database's dump would not grant this again, because it is the default.
+_CLOSES_PUBLIC = re.compile(rb'REVOKE (ALL|USAGE) ON SCHEMA "?public"? FROM PUBLIC;')
+# An archive's schema does not have their owners.
+_GIVE_LARGE_OBJECTS = r"""
+SELECT format('ALTER LARGE OBJECT %s OWNER TO %s', oid, :'owner')
+FROM pg_largeobject_metadata WHERE :'owner' NOT IN ('', lomowner::regrole::text) \gexec
+"""
 _USUAL_OWNER = """
 SELECT CASE count(DISTINCT relowner)
     WHEN 1 THEN min(relowner) ELSE (SELECT datdba FROM pg_database WHERE datname = current_database())
@@ -56,24 +64,42 @@ class Permissions:
     def before_load(self) -> None:
         """Read the live database, and let its default privileges apply to the objects that will be loaded."""
         client = self._client
-        options = ("--schema-only", "--no-subscriptions", "--encoding=UTF8", "--lock-wait-timeout=60000")
-        schema = client.run("pg_dump", "-w", *options)
+        schema = client.run(*_DUMP_SCHEMA, "--lock-wait-timeout=60000")
         if schema.status:
             self._say(f"warning: the present owners and grants are not carried over: {first_error(schema)}")
             return
-        self._live = permissions_in(schema.output)
+        self._live = read_schema(schema.output).permissions
         self._usual_owner = client.sql(_USUAL_OWNER, client.live).encode()
         if defaults := [entry for entry in self._live if entry.startswith(b"ALTER DEFAULT")]:
             self._undo_defaults = client.sql(_UNDO_DEFAULTS, client.live).encode()
             self._attempt(defaults)
 
-    def after_load(self, dumped: Sequence[bytes]) -> None:
+    def after_load(self, script: Script) -> None:
+        dumped = [entry for entry in self._in_utf8(script) if not _CLOSES_PUBLIC.match(entry)]
+        if not any(map(OWNER.fullmatch, dumped)):  # It was dumped with --no-owner.
+            dumped += self._loaded_owners()
         statements = [*self._with_local_owners(dumped), *self._live]
         schemas = [entry for entry in statements if _OF_SCHEMA.match(entry)]
         others = [entry for entry in statements if not _OF_SCHEMA.match(entry)]
         owners = [entry for entry in others if OWNER.fullmatch(entry)]
         grants = [entry for entry in others if not OWNER.fullmatch(entry)]
-        self._attempt([self._undo_defaults, *schemas, _LEND_SCHEMA, *owners, _RETURN_SCHEMA, *grants])
+        large_objects = with_values(_GIVE_LARGE_OBJECTS, owner=self._usual_owner.decode()).encode()
+        self._attempt(
+            [large_objects, self._undo_defaults, *schemas, _LEND_SCHEMA, *owners, _RETURN_SCHEMA, *grants]
+        )
+
+    def _in_utf8(self, script: Script) -> list[bytes]:
+        if script.encoding == "UTF8":
+            return script.permissions
+        queries = (
+            f"SELECT encode(convert('\\x{entry.hex()}', :'source', 'UTF8'), 'hex');"
+            for entry in script.permissions
+        )
+        return list(map(bytes.fromhex, self._client.sql("\n".join(queries), source=script.encoding).split()))
+
+    def _loaded_owners(self) -> list[bytes]:
+        schema = self._client.require(self._client.run("using", self._new, *_DUMP_SCHEMA))
+        return list(filter(OWNER.fullmatch, read_schema(schema.output).permissions))
 
     def _with_local_owners(self, dumped: Sequence[bytes]) -> Iterator[bytes]:
         """Replace each owner from another server with the owner of the live tables."""

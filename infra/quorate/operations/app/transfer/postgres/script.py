@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from quorate.errors import Failed
+
 _TOKEN = re.compile(
     rb"""[;"'\\]|--|/\*"""
     rb"|\$(?<![\w$\x80-\xff]\$)(?:[A-Za-z_\x80-\xff][\w\x80-\xff]*)?\$"  # such as $body$, but not in a name
@@ -33,6 +35,8 @@ _LEFT_OUT = re.compile(
 _CLEANING = re.compile(rb"DROP |ALTER |CREATE OR REPLACE VIEW |SELECT pg_catalog\.lo_unlink")
 OWNER = re.compile(rb'(?P<change>ALTER .* OWNER TO )(?P<role>\w+|("[^"]*")+);', re.DOTALL)
 _GRANTS = (b"GRANT ", b"REVOKE ", b"ALTER DEFAULT PRIVILEGES ")
+_SETTING = re.compile(rb'ALTER DATABASE (?:\w+|(?:"[^"]*")+) SET "?([\w.]+)')
+_ENCODING = re.compile(rb"SET client_encoding = '(\w+)'")
 HEADER = b"-- PostgreSQL database dump\n"
 _TRAILER = b"-- PostgreSQL database dump complete"
 
@@ -46,6 +50,9 @@ class Script:
 
     def __init__(self) -> None:
         self.permissions: list[bytes] = []
+        self.settings: set[str] = set()
+        """The names of the database's settings, which are left out."""
+        self.encoding = "UTF8"
         self._statement: list[bytes] = []
         self._output: list[bytes] = []
         self._closing = b""
@@ -157,6 +164,10 @@ class Script:
     def _finish_statement(self) -> None:
         statement = b"".join(self._statement)
         self._statement.clear()
+        if setting := _SETTING.match(statement):
+            self.settings.add(setting[1].decode().lower())
+        elif encoding := _ENCODING.match(statement):
+            self.encoding = encoding[1].decode()
         if _LEFT_OUT.match(statement) or (not self._has_objects and _CLEANING.match(statement)):
             return
         if statement.startswith(_GRANTS) or OWNER.fullmatch(statement):
@@ -168,11 +179,14 @@ class Script:
         self._output += (statement, b"\n")
 
 
-def permissions_in(schema: bytes) -> list[bytes]:
-    """Return the statements that set owners and privileges."""
+def read_schema(schema: bytes) -> Script:
+    """Read the SQL that pg_dump or pg_restore has printed in a task."""
     script = Script()
-    list(script.filtered([schema]))
-    return script.permissions
+    try:
+        list(script.filtered([schema + b"\n"]))
+    except BadScript as error:
+        raise Failed(f"the schema from the database's task {error}. Repeat the command") from error
+    return script
 
 
 def _line_end(block: bytes, position: int) -> int:

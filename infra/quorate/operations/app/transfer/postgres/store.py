@@ -21,6 +21,11 @@ _STEM_BYTES = 24
 """PostgreSQL cuts a name after 63 bytes."""
 _PARTIAL = "quorate_loading_"
 _NOT_THE_USERS = {MAINTENANCE, "template0", "template1", "template_postgis", "rdsadmin", "quorate_setup"}
+_HAS_ROWS = "SELECT EXISTS (SELECT FROM pg_stat_user_tables WHERE pg_relation_size(relid) > 0)"
+_SETTINGS = """
+SELECT lower(split_part(unnest(setconfig), '=', 1))
+FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase WHERE datname = :'live'
+"""
 _SWAP = """
 BEGIN;
 SET LOCAL synchronous_commit = on;
@@ -51,7 +56,7 @@ class PostgresStore:
             progress(len(chunk))
 
         self.report_other_databases()
-        self.client.require(self.client.shell.run(self.client.argv("pg_dump", "-w", "-Fc"), stdout=receive))
+        self.client.require(self.client.shell.download(self.client.argv("pg_dump", "-w", "-Fc"), receive))
 
     def report_other_databases(self) -> None:
         for name in self.client.databases():
@@ -121,12 +126,19 @@ class PostgresStore:
         permissions.before_load()
         dumped = self._loader.load(new, _origin(source), progress)
         # Without statistics, the first queries after the switch can take minutes.
-        tables = self.client.sql(
-            "SET client_min_messages = error; ANALYZE; SELECT count(*) FROM pg_stat_user_tables", new
-        )
-        if tables == "0":
-            self.say("warning: the source has no tables")
+        if self.client.sql(f"SET client_min_messages = error; ANALYZE; {_HAS_ROWS}", new) == "f":
+            self.say("warning: the source has no rows")
         permissions.after_load(dumped)
+        if dumped.settings:
+            self._report_settings(dumped.settings)
+
+    def _report_settings(self, dumped: set[str]) -> None:
+        """Their values may be secret."""
+        if missing := dumped.difference(self.client.sql(_SETTINGS, live=self.client.live).split()):
+            self.say(
+                f"warning: the source database's settings are left out: {', '.join(sorted(missing))}. "
+                "Set those that the application needs with ALTER DATABASE"
+            )
 
     def _drop_partial_loads(self) -> None:
         for name in self.client.databases():

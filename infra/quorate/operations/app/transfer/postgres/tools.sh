@@ -45,7 +45,7 @@ unzipped() { gzip -dc | "$@"; }
 
 load_script() { sql >/dev/null; }
 
-load_archive() { # Prints the archive's schema, which has the owners and grants that were left out.
+load_archive() { # Prints the archive's schema, which has the owners, grants and settings that were left out.
     work=$(mktemp -d 2>/dev/null || mktemp -d -p /dev/shm)
     trap 'rm -rf "$work"' EXIT
     # Only the archive's start is stored, until it includes the table of contents.
@@ -68,7 +68,7 @@ load_archive() { # Prints the archive's schema, which has the owners and grants 
             --use-list="$work/list" --dbname=application_name=quorate
         cat >/dev/null
     }
-    pg_restore --schema-only --no-subscriptions --file=- "$work/start"
+    pg_restore --schema-only --create --no-subscriptions --file=- "$work/start"
 }
 
 load_server() { elsewhere pg_dump -w -Fc -Z0 --no-subscriptions | load_archive; }

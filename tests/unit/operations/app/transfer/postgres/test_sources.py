@@ -6,7 +6,7 @@ import pytest
 
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
-from quorate.operations.app.transfer.postgres.script import HEADER, BadScript, Script
+from quorate.operations.app.transfer.postgres.script import HEADER, BadScript, Script, read_schema
 from quorate.operations.app.transfer.postgres.url import login_of
 
 TRAILER = b"-- PostgreSQL database dump complete\n"
@@ -106,3 +106,8 @@ def test_an_invalid_url_is_not_quoted(url):
         login_of(url)
 
     assert "secret" not in str(error.value)
+
+
+def test_a_dump_that_is_cut_between_two_statements_is_refused():
+    with pytest.raises(Failed, match="truncated"):
+        read_schema(HEADER + b"CREATE TABLE t ();\n-- Na")

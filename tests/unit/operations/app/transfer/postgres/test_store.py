@@ -131,7 +131,7 @@ def from_elsewhere(dump):
 
 SOURCES = {
     "create": lambda pg: gzip.compress(from_elsewhere(pg.dump("--clean", "--create"))),
-    "clean-inserts-crlf": lambda pg: pg.dump("--clean", "--inserts").replace(b"\n", b"\r\n"),
+    "clean-inserts-crlf": lambda pg: pg.dump("--clean", "--inserts", "-ESQL_ASCII").replace(b"\n", b"\r\n"),
     "custom": lambda pg: gzip.compress(pg.dump("-Fc", "-Z0", "--clean", "--create")),
     "server": lambda pg: Server(pg.url),
 }
@@ -154,6 +154,8 @@ def test_a_source_is_loaded_beside_the_live_database(postgres, live, load, kind)
 BAD_SOURCES = {
     "truncated: it does not end": lambda pg: pg.dump().partition(b"\n50\n")[0],
     "The dump is truncated": lambda pg: pg.dump("-Fc")[:-3],
+    "find block.*truncated": lambda pg: pg.dump("-Fc", "-Z0").partition(b"1\n\0")[0][:-11],
+    "with --encoding": lambda pg: pg.dump("--encoding=SQL_ASCII").replace(b"\\\\connect", b"Zo\xeb"),
     "without --data-only": lambda pg: pg.dump("--data-only"),
     "PostgreSQL 9.., which is too new": lambda pg: pg.dump().replace(b"base version ", b"base version 9"),
     "password authentication failed": lambda pg: Server(pg.url.replace("p%40", "x")),
@@ -244,3 +246,70 @@ def test_a_dropped_database_can_be_replaced(postgres, load):
     store.switch("new", "kept")
 
     assert postgres.sql("dropped", "SELECT count(*) FROM notes") == "2"
+
+
+def test_an_export_whose_end_docker_has_dropped_is_not_whole(live):
+    shell = live.client.shell
+    lossy = replace(
+        shell, command=lambda argv: ["sh", "-c", '"$@" </dev/null | head -c 900', "sh", *shell.command(argv)]
+    )
+    store = replace(live, connect=lambda: replace(live.client, shell=lossy))
+
+    with pytest.raises(Failed, match="has not arrived"):
+        store.export(lambda _: None, lambda _: None)
+
+
+@pytest.fixture(scope="module")
+def hosted(postgres):
+    """A source with an old encoding, its own settings and a private schema; a target that `web` owns."""
+    postgres.sql("postgres", "CREATE DATABASE hosted TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'")
+    source = """SET client_encoding = UTF8;
+        ALTER DATABASE hosted SET search_path = public, heroku_ext;
+        ALTER DATABASE hosted SET timezone = 'Asia/Tokyo';
+        REVOKE ALL ON SCHEMA public FROM PUBLIC;
+        CREATE TABLE orders AS SELECT lo_from_bytea(7, 'a');
+        CREATE TABLE años AS SELECT 'Zoë'"""
+    postgres.sql("hosted", source)
+    postgres.sql("postgres", "CREATE DATABASE site OWNER web; ALTER DATABASE site SET timezone = 'UTC'")
+    postgres.sql("site", "CREATE TABLE orders (); GRANT SELECT ON orders TO reader", "web")
+    return postgres.store("site")
+
+
+@pytest.mark.parametrize("option", ["-Fc", "--no-owner"])
+def test_the_applications_roles_can_use_a_foreign_dump(postgres, hosted, load, option):
+    postgres.said.clear()
+
+    load(hosted, postgres.run("pg_dump", "-U", "shop", "--create", option, "hosted"), option)
+
+    copy = f"site_quorate_{option}"
+    assert postgres.sql(copy, "TABLE años", "web") == "Zoë"
+    assert postgres.sql(copy, "SELECT lo_get(7)", "web") == "\\x61"
+    assert postgres.sql(copy, "TABLE orders", "reader") == "7"
+    (warning,) = postgres.said
+    assert "search_path" in warning and "heroku_ext" not in warning
+
+
+def test_a_dump_without_rows_gets_a_warning(postgres, live, load):
+    postgres.said.clear()
+
+    load(live, postgres.dump("--schema-only"), "empty")
+
+    assert any("no rows" in line for line in postgres.said)
+
+
+def test_an_export_fails_if_pg_dump_does(postgres):
+    with pytest.raises(Failed, match="permission denied"):
+        postgres.store("old", "reader").export(lambda _: None, lambda _: None)
+
+
+def test_a_pipeline_fails_if_its_first_command_does(live):
+    assert live.client.run("unzipped", "cat", stdin=gzip.compress(b"rows")[:-4]).status
+
+
+def test_a_switch_whose_second_rename_fails_leaves_the_live_database(postgres, live):
+    postgres.sql("postgres", "CREATE DATABASE live_quorate_foreign", "rdsadmin")
+
+    with pytest.raises(Failed, match="must be owner"):
+        live.switch("foreign", "kept")
+
+    assert postgres.sql("live", "TABLE orders") == "42"
