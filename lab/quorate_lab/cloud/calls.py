@@ -19,6 +19,7 @@ from xml.sax.saxutils import escape
 from quorate_lab.cloud.s3_requests import parse_s3
 
 _REST_ACTIONS = {"GET /2015-02-01/file-systems": "DescribeFileSystems"}
+_RECOVERY_POINTS = re.compile(r"GET /resources/.+/recovery-points/")
 _SCOPE = re.compile(
     r"AWS4-HMAC-SHA256\s+Credential=(?P<key>[^/,\s]+)/\d{8}/(?P<region>[^/]+)/(?P<service>[^/]+)/aws4_request"
 )
@@ -78,6 +79,9 @@ def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
         # S3 is a REST API, but its errors resemble those of the query protocol.
         action, parameters = parse_s3(environ)
         protocol = "query"
+    elif service == "backup" and _RECOVERY_POINTS.fullmatch(_route(environ)):
+        action = "ListRecoveryPointsByResource"
+        protocol = "json"
     elif target:
         action = target.rsplit(".", 1)[-1]
         protocol = "json"
@@ -86,7 +90,7 @@ def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
         text = body.decode("utf-8", "replace") or environ.get("QUERY_STRING", "")
         if environ.get("CONTENT_TYPE", "").startswith("application/x-www-form-urlencoded") or not body:
             parameters = dict(parse_qsl(text, keep_blank_values=True))
-        action = str(parameters.get("Action", f"{environ['REQUEST_METHOD']} {environ.get('PATH_INFO', '/')}"))
+        action = str(parameters.get("Action", _route(environ)))
         action = _REST_ACTIONS.get(action, action)
         protocol = "ec2" if service == "ec2" else "query"
     return Call(
@@ -121,6 +125,10 @@ def ambiguous(call: Call, environ: Mapping[str, Any]) -> bool:
         return bool(query) or form or elsewhere or "Action" in in_body
     names = [name for name, _ in parse_qsl(call.body.decode("utf-8", "replace"), keep_blank_values=True)]
     return bool(query) or not form or elsewhere or len(names) != len(set(names))
+
+
+def _route(environ: Mapping[str, Any]) -> str:
+    return f"{environ['REQUEST_METHOD']} {environ.get('PATH_INFO', '/')}"
 
 
 def _json_object(body: bytes) -> dict[str, Any]:

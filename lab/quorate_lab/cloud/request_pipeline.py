@@ -174,6 +174,8 @@ class RequestPipeline:
     def _answer_without_moto(self, environ: dict[str, Any], call: Call) -> Answer | None:
         if call.service == "dlm":
             return self._lifecycle_policies.answer(call, environ.get("QUERY_STRING", ""))
+        if call.name == "backup:ListRecoveryPointsByResource":  # The lab takes no backups.
+            return Answer(200, b'{"RecoveryPoints": []}', "application/json")
         if call.name == "ecr:GetDownloadUrlForLayer":
             return self._ecr.layer_url(call, environ["HTTP_HOST"])
         if call.name == "ecr:GetAuthorizationToken":

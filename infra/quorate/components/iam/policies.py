@@ -181,7 +181,7 @@ def operator_policy(
 ) -> str:
     """Return the policy for `quorate cluster`, the application commands and the Ansible inventory.
 
-    `roll` also reads the image parameters, if there are any. `deploys` adds image pushes and variables.
+    `roll` also reads the image parameters, if there are any. `deploys` adds the application commands.
     """
     matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
     parameters = sorted({arns.parameter(match[1]) for match in matches if match})
@@ -212,12 +212,18 @@ def operator_policy(
         *operator_monitoring(arns, settings),
         *operator_volumes(arns, settings),
         *(operator_deployments(arns, settings) if deploys else []),
+        *(_efs_backups(settings) if deploys else []),
         *image,
         *operator_sessions(arns, settings),
         # These actions do not support resource-level permissions.
         allow("Look", OPERATOR_DESCRIBES, "*"),
     ]
     return policy_document(compact(merge_items(statements, arns.table)))
+
+
+def _efs_backups(settings: Settings) -> list[PolicyStatement]:
+    """Allow `quorate data` to list backups. The action does not support resource-level permissions."""
+    return [allow("SeeEfsBackups", ["backup:ListRecoveryPointsByResource"], "*")] if settings.efs else []
 
 
 def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:

@@ -13,6 +13,7 @@ from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.instances import StackInstances
 from quorate.operations.cluster.databases import database_state
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+from quorate.operations.data.efs_backups import latest_efs_backup
 from quorate.swarm.data.record import Data, State, Storage
 from quorate.timestamps import format_timestamp
 
@@ -59,8 +60,7 @@ def _row(stack: StackInstances, entry: Data) -> DataRow:
         case Storage.PINNED:
             return replace(row, location="a node's disk", survives="restarts", latest_backup=_NONE)
         case Storage.SHARED:
-            note = "with efsBackups, AWS Backup has daily backups of EFS. Quorate does not read their times"
-            return replace(row, location="EFS", survives=_ZONE_LOSS, note=note)
+            return _on_efs(stack, row)
         case _:
             assert_never(entry.storage)
 
@@ -115,6 +115,19 @@ def _on_ebs(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
     if volume := registry.active(entry.name) if registry else None:
         return replace(row, location=f"EBS in {volume.zone}")
     return replace(row, location="no EBS volume", survives=_UNKNOWN)
+
+
+def _on_efs(stack: StackInstances, row: DataRow) -> DataRow:
+    row = replace(row, location="EFS", survives=_ZONE_LOSS)
+    try:
+        latest = latest_efs_backup(stack.table)
+    except Unknown as error:
+        note = f"cannot list the backups of EFS: {error}"
+        if "AccessDenied" in note:
+            note += ". Run `quorate up`, and attach the current stack output operatorPolicy"
+        return replace(row, note=note)
+    note = "" if latest else "EFS has no backup. With efsBackups, AWS Backup takes one every day"
+    return replace(row, latest_backup=_time(latest), note=note)
 
 
 def _time(at: float | None) -> str:

@@ -15,6 +15,7 @@ from quorate_lab.cloud.judge.account_state import AccountState
 from quorate_lab.cloud.judge.needs import (
     acm,
     autoscaling,
+    backup,
     cloudwatch,
     dlm,
     dynamodb,
@@ -39,6 +40,7 @@ FREE = frozenset({"sts:GetCallerIdentity"})
 _ACCESS_REQUESTS = {
     "acm": acm.access_requests,
     "autoscaling": autoscaling.access_requests,
+    "backup": backup.access_requests,
     "cloudwatch": cloudwatch.access_requests,
     "dlm": dlm.access_requests,
     "dynamodb": dynamodb.access_requests,
