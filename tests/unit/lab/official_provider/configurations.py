@@ -23,6 +23,12 @@ WEB = {"name": "web", "port": 80}
 TWO_ZONES = ["use1-az1", "use1-az2"]
 FAST_DISK = {"gib": 100, "iops": 6000, "throughput": 500}
 DATABASE = {"to": "10.40.0.0/24", "port": 5432}
+WITH_RDS = {
+    "cluster": "databases",
+    "zones": TWO_ZONES,
+    "protect": True,
+    "databases": {"shop": {"version": 17}},
+}
 SESSION_LOG = "arn:aws:logs:us-east-1:123456789012:log-group:sessions"
 READ_UPLOADS = {"Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::uploads/*"}
 SERVICE_ROLES = {"uploads": {"policies": [existing.policy], "statements": [READ_UPLOADS]}, "empty": {}}
@@ -114,8 +120,9 @@ IMMUTABLE = {"cluster", "vpcCidr", "overlayCidr", "network.vpcId"}
 CHANGES = {
     "databases": Change(
         {"databases": {"shop": {"version": 17, "maxSize": 300, "parameters": {"work_mem": 8192}}}},
-        given={"cluster": "databases", "zones": TWO_ZONES, "databases": {"shop": {"version": 17}}},
+        given=WITH_RDS,
     ),
+    "databases-protect": Change({"databases": {"shop": {"version": 17, "protect": False}}}, given=WITH_RDS),
     "efs-retain": Change({"efsRetain": True, "efsBackups": True}, given={"efs": True}),
     "guards": Change({"preflight": "warn", "acceptExposure": True, **pool(desired=2)}, inert=True),
     "managers": Change({"managers": 3, "survive": "node"}, {"acceptExposure": True}),
