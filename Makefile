@@ -79,7 +79,7 @@ reference: venv  ## regenerate the configuration, IAM and CLI references
 	@$(python) -m quorate.components.iam_reference
 	@$(python) -m quorate.cli.reference
 
-transcripts: venv  ## record the manual's transcripts and picture in a lab (ONLY="local outage" selects scenarios)
+transcripts: venv  ## record the manual's transcripts and picture in a lab (ONLY="data outage" selects scenarios)
 	@scripts/setup tests && PYTHONPATH=scripts $(python) -m quorate_transcripts $(ONLY)
 
 docs: venv       ## build the manual into site/

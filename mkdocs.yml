@@ -76,6 +76,7 @@ nav:
       - apps/releases.md
       - apps/compose.md
       - apps/databases.md
+      - apps/import.md
       - apps/builds.md
       - apps/domains.md
       - apps/dns.md
@@ -91,6 +92,7 @@ nav:
       - reference/configuration.md
       - reference/deploy.md
       - reference/release-rules.md
+      - reference/data-commands.md
       - reference/preflight.md
       - reference/nodes.md
       - reference/iam.md

@@ -21,7 +21,7 @@ quorate docs
 quorate docs variables
 quorate docs troubleshooting quorum-is-lost
 cp -r "$(quorate docs --path)/examples/app" shop"""
-_ALIASES = {"volumes": "storage", "rollback": "releases"}
+_ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
 
 
 def parser() -> Parser:

@@ -1,10 +1,9 @@
-"""examples/app in three zones: the AWS tutorial, the README's picture and the database's procedures."""
+"""examples/app in three zones: the AWS tutorial, the README's picture and a password change."""
 
 from quorate_transcripts.scenarios.common import USE_LAB_AWS, unless
 from quorate_transcripts.scenarios.example import (
     COPY_EXAMPLE,
     CURL,
-    PROGRESS,
     PUSH_BASE_IMAGES,
     UP_DETAILS,
     URL,
@@ -17,7 +16,7 @@ _SUBSCRIPTION = (
 )
 _ZONES = unless("^shop-lab", "^The swarm", "^Databases")
 _LAB_STEPS = r"^\$ |^  destroy|^The lab"
-_RESULT = unless("^shop: ", "^https", "database-change")
+_RESULT = unless("^shop: ", "^https")
 
 OUTAGE: Scenario = (
     COPY_EXAMPLE,
@@ -43,16 +42,6 @@ OUTAGE: Scenario = (
     Show("picture", "quorate status", code=1, omit=_ZONES),
     Run("quorate lab zone up use1-az1"),
     Wait("quorate status"),
-    Show("move-dump", "quorate scale web=0", omit=PROGRESS),
-    Show("move-dump", "quorate exec db -- pg_dump -U shop --clean --if-exists shop >shop.sql"),
-    Run("sed -i '/database: db/d' compose.quorate.yaml"),
-    Show("move-load", "quorate deploy --allow database-change", omit=_RESULT),
-    Show(
-        "move-load",
-        "quorate exec db -- psql -U shop -1 -v ON_ERROR_STOP=1 -f - shop <shop.sql",
-        omit=unless("^COPY"),
-    ),
-    Show("move-load", "quorate scale web=2", omit=PROGRESS),
     Show("efs-list", "quorate run efs-directories --no-entrypoint -- ls /efs"),
     Show("site-request", f"curl -sSi --max-time 90 {URL}/"),
     Show("small-down", "quorate down --yes", omit=_LAB_STEPS),

@@ -34,7 +34,7 @@ _DOWN_DETAILS = r"^\$ |^deleted|^  (variable|destroy)|^key |shop-staging"
 
 _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
-    Show("local-init", "quorate init . --lab"),
+    Run("quorate init . --lab"),
     PUSH_BASE_IMAGES,
     Show("local-up", "quorate up", omit=UP_DETAILS),
     Show("local-request", f"{CURL} {URL}/"),
@@ -73,8 +73,6 @@ _COMMANDS: Scenario = (
     Show("requests", "quorate logs --requests --tail 3"),
     Show("exec", "quorate exec web -- ls -l uploads"),
     Show("exec", "quorate run web -- python --version"),
-    Show("staging-copy", "quorate exec db -- pg_dump -U shop --clean --if-exists shop >shop.sql"),
-    Show("staging-copy", "quorate exec db --env staging -- psql -U shop <shop.sql", omit=unless("^COPY")),
     Show("remove", "quorate remove --env staging --yes"),
     Show("repair", "quorate scale db=0", omit=PROGRESS),
     Show("repair", "quorate run db -- rm /var/lib/postgresql/data/postgresql.auto.conf"),
@@ -83,6 +81,7 @@ _COMMANDS: Scenario = (
     Show("scale", "quorate scale web=3", omit=PROGRESS),
 )
 
+INIT: Scenario = (COPY_EXAMPLE, Show("local-init", "quorate init . --lab"))
 RELEASE: Scenario = (
     *_TUTORIAL,
     *_RELEASES,

@@ -1,4 +1,4 @@
-"""The procedures of docs/apps/databases.md keep the example's data."""
+"""Manual restores, dumps and loads keep the example's data."""
 
 import shutil
 import time

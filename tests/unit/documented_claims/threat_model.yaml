@@ -120,6 +120,14 @@ Credentials stay in memory and on the:
   - test_role_credentials.py::test_credentials_of_tasks_reach_no_disk_log_or_table
 Tasks' requests are parsed without privileges or:
   - test_role_endpoint.py::test_the_process_that_reads_requests_of_tasks_has_no_privileges_or_network
+Only its owner can read an export:
+  - test_commands.py::test_an_export_is_private_and_unusable_until_it_is_whole
+The URL of `--from-server` is not printed:
+  - test_commands.py::test_a_server_import_hides_its_url_and_loads_again_after_a_manual_start
+  - test_sources.py::test_an_invalid_url_is_not_quoted
+An archive cannot write outside its volume:
+  - test_store.py::test_a_bad_archive_is_refused_with_its_cause_and_leaves_nothing
+  - test_store.py::test_an_absolute_name_stays_inside_the_volume
 Packages are verified by hash or signature:
   - test_contents.py::test_the_agents_installed_packages_match_its_lock_file
 Packages never update automatically:

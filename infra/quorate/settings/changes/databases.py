@@ -118,7 +118,7 @@ def _creation_problems(
 
 def _mismatches(name: str, keys: DatabaseKeys, stored: StoredDatabase) -> Iterator[Problem]:
     if keys.version != stored.version:
-        reason = f"{stored.identifier} has that version; to upgrade, see `quorate docs databases move-data`"
+        reason = f"{stored.identifier} has that version; to upgrade, see `quorate docs import change-storage`"
         yield Problem(f"databases.{name}.version", keys.version, f"must be {stored.version}", reason)
     if stored.gib < keys.size < next_size(stored.gib):
         limit = f"must be {stored.gib}, or at least {next_size(stored.gib)}"

@@ -16,7 +16,7 @@ CONTAINER = ""
 """The identity of a server that keeps its own data."""
 SETUP_SUFFIX = login.SETUP_SUFFIX
 MASTER_SECRET = "quorate-master-password"  # noqa: S105 - a file name
-MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs databases move-data`"
+MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs import change-storage`"
 
 Identities = Mapping[str, str]
 """The identity of each database service, by its name in the swarm."""

@@ -102,7 +102,7 @@ def _problems(
     ]
     if users:
         cause = f"{name} names database {database}, which {users[0]} uses"
-        remedy = "Give each its own database. For a copy, see `quorate docs databases restore`"
+        remedy = "Give each its own database. For a copy, see `quorate docs import`"
         yield sources.finding("database-in-use", path, cause, remedy)
 
 

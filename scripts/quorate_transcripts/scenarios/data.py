@@ -1,0 +1,16 @@
+"""examples/app on one node: an export, its import, and the list of data."""
+
+from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CURL, PROGRESS, PUSH_BASE_IMAGES, URL
+from quorate_transcripts.steps import Run, Scenario, Show
+
+DATA: Scenario = (
+    COPY_EXAMPLE,
+    Run("quorate init . --lab"),
+    PUSH_BASE_IMAGES,
+    Run("quorate up"),
+    Run(f"{CURL} --fail --data-binary @README.md {URL}/files"),
+    Show("data-export", "quorate data export ../shop-export", omit=PROGRESS),
+    Run("cp ../shop-export/db.dump ../shop.dump"),
+    Show("data-import", "quorate data import ../shop.dump --yes", omit=PROGRESS),
+    Show("data-list", "quorate data"),
+)
