@@ -46,6 +46,7 @@ _DATA_PATH = re.compile(
     r"^/(var/lib|data|bitnami)/"  # below one of these directories
     r"|[/_](data|logs?|media|storage|uploads)$"  # or ending in one of these words
 )
+_INSTALLATION = re.compile(r"\b(install|p?npm c?i|uv sync)\b")
 _BUILD_OUTPUT = re.compile(r"/(node_modules|\.?venv|vendor|target|bundle|\.next|__pycache__)$")
 
 
@@ -287,7 +288,7 @@ def _plan_public(
         _replicate(service, decided)
         decided.sticky = LABEL_STICKY not in service["deploy"]["labels"]
     # `deploy` itself removes the host name of a routed service that writes no data.
-    hostname = service.get("hostname", "")
+    hostname: str = service.get("hostname", "")
     if written and hostname and "{{" not in hostname:
         decided.hostname_aliases = dict.fromkeys(service.get("networks", ()), hostname)
         decided.stable_hostname = bool(kinds - {"efs"})
@@ -371,10 +372,19 @@ def _drop_package_volumes(model: Model, decided: Mapping[str, ServiceDecisions])
     services = model["services"]
     for volume in list(managed_volumes(model)):
         has_packages = all(PACKAGES.search(path) for _, path in volume.mounts)
-        if has_packages and all(_runs_own_image(user, services) for _, user in volume.users):
+        if not has_packages or _passes_packages(volume):
+            continue
+        if all(_runs_own_image(user, services) for _, user in volume.users):
             for name, path in volume.mounts:
                 _remove_mount(services[name], decided[name], path)
                 decided[name].drop_mounts.append(path)
+
+
+def _passes_packages(volume: Volume) -> bool:
+    """An installer fills the volume for the other services, and a proxy serves another image's files."""
+    users = dict(volume.users).values()
+    commands = [" ".join(user.get(key) or ()) for user in users for key in ("entrypoint", "command")]
+    return len(users) > 1 and (any(map(_INSTALLATION.search, commands)) or any(map(site.is_proxy, users)))
 
 
 def _runs_own_image(service: Model, services: Mapping[str, Model]) -> bool:

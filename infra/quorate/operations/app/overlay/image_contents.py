@@ -70,6 +70,11 @@ def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
     return [place / source.relative_to(origin) for origin, place in copies if source.is_relative_to(origin)]
 
 
+def copied_paths(build: Model) -> list[tuple[Path, str]]:
+    """Return each path of the repository that the Dockerfile copies, with its place in the image."""
+    return [(source, str(place)) for source, place in _final_stage(build).copies]
+
+
 def declarations(build: Model) -> tuple[list[int], list[str]]:
     """Return the TCP ports of EXPOSE, and the paths of VOLUME."""
     stage = _final_stage(build)

@@ -11,12 +11,14 @@ from pathlib import Path
 
 from quorate.errors import UsageError
 from quorate.operations.app.compose_cli import Model
-from quorate.operations.app.overlay.image_contents import dockerfile_of, dockerfile_text
+from quorate.operations.app.overlay.image_contents import copied_paths, dockerfile_of, dockerfile_text
 from quorate.operations.app.translate.mounted_files import MAX_FILES
 from quorate.operations.app.translate.sources import unescaped
 from quorate.yaml_limits import read_limited
 
 _SERVER_CONFIGURATION = re.compile(r"Caddyfile.*|.*\.(conf|cfg|ini|template|tpl|vcl)")
+_SERVER_DIRECTORY = re.compile(r"/etc/(apache2|caddy|haproxy|nginx)\b")
+"""Here, a file of any name can be configuration."""
 _COMMENT = re.compile(r"^[ \t]*[#;].*", re.MULTILINE)
 _BASE_IMAGE = re.compile(r"^[ \t]*FROM[ \t]+(?:--\S+[ \t]+)*(\S+)", re.IGNORECASE | re.MULTILINE)
 
@@ -62,11 +64,15 @@ def settings_text(service: Model) -> str:
 
 def _configuration_files(service: Model) -> Iterator[Path]:
     binds = (mount for mount in service.get("volumes", ()) if mount["type"] == "bind")
-    places = [Path(unescaped(mount["source"])) for mount in binds]
+    places = [(Path(unescaped(mount["source"])), mount["target"]) for mount in binds]
     if "build" in service:
-        places.append(dockerfile_of(service["build"]).parent)
-    for place in places:
+        places.append((dockerfile_of(service["build"]).parent, ""))
+        places += copied_paths(service["build"])
+    for place, target in places:
         with suppress(OSError):
             for path in (place, *sorted(place.glob("*")), *sorted(place.glob("conf*/*"))):
-                if _SERVER_CONFIGURATION.fullmatch(path.name) and os.path.isfile(path):  # noqa: PTH113
+                is_configuration = _SERVER_DIRECTORY.search(target) or _SERVER_CONFIGURATION.fullmatch(
+                    path.name
+                )
+                if is_configuration and os.path.isfile(path):  # noqa: PTH113
                     yield path

@@ -42,6 +42,7 @@ def _describe_service(name: str, decisions: Decisions, target: Target) -> Iterat
         yield f"{name} is public, and gets its requests on port {service.port}"
     if service.left_out:
         yield f"{name} is not deployed: the load balancer terminates TLS, and nothing else calls {name}"
+        yield f"if {name} also serves files or restricts access, make {name} public instead, with plain HTTP"
     if service.behind:
         yield f"{name} serves the site behind {service.behind}"
     if service.hostname_aliases:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.overlay import zones
 from quorate.operations.app.overlay.settings import build_of, settings_text, variables_text
+from quorate.operations.app.overlay.site import is_proxy
 from quorate.operations.app.storage import Volume
 
 PACKAGES = re.compile(
@@ -18,6 +19,8 @@ PACKAGES = re.compile(
 """Directories that only a package manager fills."""
 _LIKELY_PACKAGES = re.compile(r"/(vendor|bundle|gems)$")
 _SOCKET_NAME = re.compile(r"^(/var)?/run(/|$)|(?<![a-z])sock(et)?s?(?![a-z])")
+_RUNTIME_DIRECTORY = re.compile(r"/(tmp|run)/?$")
+"""A proxy has no other use for an application's directory of this name than to reach its socket."""
 _INDEX_NAME = re.compile(r"(?<![a-z])(index(es)?|indices|search|lucene|whoosh|bleve|xapian)(?![a-z])")
 _FILES_NAME = re.compile(r"(?<![a-z])(storage|files|documents|content|public)(?![a-z])")
 """Without a database server, such a directory often has a SQLite file too."""
@@ -96,16 +99,37 @@ def has_database_server(service: Model, services: Mapping[str, Model]) -> bool:
 
 def _holds_files(volume: Volume, services: Mapping[str, Model]) -> bool:
     """Beside a database server, an application keeps its records there rather than in its volumes."""
-    users = dict(volume.users).values()
+    own = _without_archivers(volume)
+    users = dict(own.users).values()
     is_built = any(build_of(user, services) is not None for user in users)
     if any(has_database_server(user, services) for user in users):
-        is_named = zones.is_named_for_files(volume) or any(map(_FILES_NAME.search, zones.names_of(volume)))
+        is_named = zones.is_named_for_files(own) or any(map(_FILES_NAME.search, zones.names_of(own)))
         return is_built or is_named or len(users) > 1
     # A volume such as photos-config can be named after its ready-made application.
-    return zones.is_named_for_files(volume) if is_built else zones.has_directories_for_files(volume)
+    return zones.is_named_for_files(own) if is_built else zones.has_directories_for_files(own)
+
+
+def _without_archivers(volume: Volume) -> Volume:
+    """Another image can copy any files, even a database's, so its mount says nothing about them."""
+    users = dict(volume.users).values()
+    writers = [user for user in users if not _only_copies(user, volume.key)]
+    images = [_image(user) for user in writers or users]
+    kept = [(name, user) for name, user in volume.users if is_proxy(user) or _image(user) in images]
+    return replace(volume, users=kept)
+
+
+def _image(service: Model) -> object:
+    return service.get("image") or service.get("build")
+
+
+def _only_copies(service: Model, key: str) -> bool:
+    mounts = (mount for mount in service["volumes"] if mount.get("source") == key)
+    return all(mount.get("read_only") or "backup" in mount["target"] for mount in mounts)
 
 
 def _names_socket(service: Model, target: str) -> bool:
+    if is_proxy(service) and _RUNTIME_DIRECTORY.search(target):
+        return True
     directory = re.escape(target.rstrip("/"))
     # As in unix:/tmp/app/web or /tmp/app/web.sock.
     socket = rf"unix:/*{directory}/|(?<![\w.-]){directory}/[\w./-]*\.sock"

@@ -34,6 +34,7 @@ _DATA_SERVER = re.compile(
 _DATA_DIRECTORY = re.compile(r"data|^/(var/lib|bitnami)/")
 _DATABASE_PATH = re.compile(
     r"sqlite"  # anywhere
+    r"|/var/(lib|opt)/(mongo|mssql|mysql|pgsql|postgres)"  # a server's directory, in any image
     r"|(?<![a-z])(db|databases?|leveldb|rocksdb|duckdb)(?![a-z])",  # or one of these as a whole word
     re.IGNORECASE,
 )
@@ -73,7 +74,8 @@ def is_data_server(service: Model) -> bool:
 
 def is_data_directory(service: Model, target: str) -> bool:
     """Return whether a server keeps its own files at a mount's target."""
-    return is_data_server(service) and bool(_DATA_DIRECTORY.search(target))
+    is_argument = target in (service.get("command") or ())
+    return is_data_server(service) and (is_argument or bool(_DATA_DIRECTORY.search(target)))
 
 
 def names_of(volume: Volume) -> list[str]:

@@ -159,6 +159,7 @@ def test_a_bypassed_tls_proxy_is_left_out_unless_it_is_called(tmp_path, url, is_
     decisions = decided(tmp_path, {"web": READY | {"environment": {"URL": url}}, "tls": at(proxy, "/data")})
     assert decisions.services["tls"].left_out is is_left_out
     assert ("v" in decisions.storage) is not is_left_out
+    assert ("make tls public instead" in said(decisions)) is is_left_out
 
 
 @pytest.mark.parametrize("keys", [{"ports": [{"target": 5678}]}, {"expose": ["5679"]}])
@@ -171,3 +172,66 @@ def test_a_route_beside_a_possible_gateway_names_the_alternative(tmp_path):
     decisions = decided(tmp_path, {"web": BUILT | {"ports": [{"target": 80}]}, "flower": flower}, route=None)
     assert decisions.public == ("web",)
     assert "`--public flower:5555`" in said(decisions)
+
+
+DASHBOARD = at(READY, "/var/lib/dashboard")
+NOT_PLAIN = {
+    "read by an archiver": (DASHBOARD, at({"image": "archiver"}, "/source", read_only=True)),
+    "read by a built archiver": (DASHBOARD, at(BUILT, "/source", read_only=True)),
+    "restored by an archiver": (DASHBOARD, at({"image": "archiver"}, "/backup/files")),
+    "an unknown image's MySQL": (at(READY, "/var/lib/mysql"), at(BUILT, "/a")),
+    "SQL Server": (at(READY, "/var/opt/mssql"), at(BUILT, "/a")),
+    "a server's argument": (at({"image": "minio", "command": ["server", "/export"]}, "/export"), BUILT),
+    "a proxy's view of tmp": (at(NGINX, "/app/tmp"), at(BUILT, "/app/tmp")),
+    "a proxy's view of run": (at(NGINX, "/app/run"), at(BUILT, "/app/run")),
+}
+
+
+@pytest.mark.parametrize(("web", "app"), NOT_PLAIN.values(), ids=NOT_PLAIN)
+def test_a_database_server_nearby_does_not_make_every_volume_plain(tmp_path, web, app):
+    assert decided(tmp_path, {"web": web, "app": app, "db": DB}).storage["v"] != "efs"
+
+
+@pytest.mark.parametrize("reader", [NGINX, READY])
+def test_a_proxy_or_the_same_image_shares_files_by_reading_them(tmp_path, reader):
+    services = {"web": at(reader, "/html", read_only=True), "app": at(READY, "/html"), "db": DB}
+    assert decided(tmp_path, services).storage["v"] == "efs"
+
+
+@pytest.mark.parametrize("is_built", [True, False])
+@pytest.mark.parametrize("source", ["deploy/sites", "deploy/sites/default"])
+def test_a_socket_is_found_in_a_proxys_configuration_of_any_name(tmp_path, source, is_built):
+    dockerfile = f"FROM nginx\nCOPY --chmod=644 {source} /etc/nginx/sites\n"
+    write(tmp_path, {"deploy/sites/default": "proxy_pass http://unix:/shared/app;", "Dockerfile": dockerfile})
+    web = at(NGINX, "/shared")
+    if is_built:
+        web["build"] = {"context": str(tmp_path)}
+    else:
+        web["volumes"].append(
+            {"type": "bind", "source": str(tmp_path / source), "target": "/etc/nginx/sites"}
+        )
+    assert decided(tmp_path, {"web": web, "app": at(BUILT, "/shared"), "db": DB}).storage["v"] == "pinned"
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        BUILT | {"command": ["npm", "ci"]},
+        {"build": {"context": "/absent", "dockerfile_inline": "FROM nginx"}},
+    ],
+)
+def test_packages_that_one_service_provides_for_another_keep_their_volume(tmp_path, other):
+    services = {"web": at(BUILT, "/app/node_modules"), "other": at(other, "/app/node_modules")}
+    assert decided(tmp_path, services).storage == {"v": "pinned"}
+
+
+@pytest.mark.parametrize(("path", "storage"), [("/data", "efs"), ("/sqlite", "pinned"), ("/index", "pinned")])
+def test_the_users_own_replicas_put_no_database_on_efs(tmp_path, path, storage):
+    assert decided(tmp_path, {"web": at(READY, path) | {"scale": 2}}).storage == {"v": storage}
+
+
+def test_an_image_that_needs_its_source_mounted_keeps_its_packages(tmp_path):
+    write(tmp_path, {"Dockerfile": "FROM ruby"})
+    web = at({"build": {"context": str(tmp_path)}}, "/usr/local/bundle")
+    web["volumes"].append({"type": "bind", "source": str(tmp_path), "target": "/app"})
+    assert decided(tmp_path, {"web": web}).storage == {"v": "durable"}
