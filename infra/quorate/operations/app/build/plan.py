@@ -118,9 +118,8 @@ def _expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
             cause = (
                 f"the Dockerfile of {name} seems to copy .env to {path}. A release checks the image itself"
             )
-            yield Finding(
-                "image-has-dotenv", draft.application.service(name), cause, "Add it to .dockerignore"
-            )
+            remedy = "Add it to .dockerignore, and pass its variables with `env_file` or `environment`"
+            yield Finding("image-has-dotenv", draft.application.service(name), cause, remedy)
 
 
 def _image_names(draft: Draft, name: str) -> list[str]:

@@ -75,7 +75,10 @@ class Overlay:
         lines = list(describe(self.decisions, self.target)) if self.decisions else []
         if self.decisions and self.decisions.with_dotenv:
             names = ", ".join(self.decisions.with_dotenv)
-            lines.append(f"warning: the image of {names} would contain your .env. Add .env to .dockerignore")
+            lines.append(
+                f"warning: the image of {names} would contain your .env. Add .env to .dockerignore, and "
+                "pass its variables with `env_file`"
+            )
         if self.selection and self.selection.profiles:
             lines.insert(0, f"profiles: {', '.join(self.selection.profiles)}")
         if self.selection and list(self.selection.names) != ["compose.yaml"]:

@@ -52,7 +52,10 @@ def _gaps(application: Application, structure: Structure) -> Iterator[str]:
         yield f"deploy needs env files that do not exist. Create {', '.join(sorted(files))}"
     # Any other name may be the part of a password after a $.
     if names := structure.unset & referenced_names(application):
-        yield f"deploy needs these variables in .env, even if they are empty: {', '.join(sorted(names))}"
+        yield (
+            f"deploy needs these variables in .env, even if they are empty: {', '.join(sorted(names))}. "
+            "Once you store any variable, store these too"
+        )
 
 
 def _refused(application: Application, structure: Structure, folder: Path) -> Iterator[str]:

@@ -15,10 +15,12 @@ from quorate.contract.databases import LABEL_DATABASE
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.compose_cli import Model
-from quorate.operations.app.database.step import SHORTEST_PASSWORD
+from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import Selection
+from quorate.operations.app.overlay.settings import variables_text
 from quorate.operations.app.overlay.structure import read_structure
+from quorate.operations.app.overlay.zones import is_data_server, is_database_server
 from quorate.operations.app.routes import draft_routes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import local_values
@@ -34,6 +36,11 @@ _ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
 _SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
 _DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG|POSTGRES|MONGO", re.IGNORECASE)
 _SERVER_PREFIXES = ("MARIADB_", "MONGO_INITDB_", "MYSQL_", "POSTGRES_")
+_OTHER_SERVER = re.compile(r"CLICKHOUSE|ELASTIC|MEILI|MINIO|RABBITMQ|REDIS|TYPESENSE|VALKEY")
+_CLIENT_PASSWORDS = ("MARIADB_PASSWORD", "MYSQL_PASSWORD", "POSTGRES_PASSWORD")
+_REQUIRED_PASSWORDS = ("MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD", "POSTGRES_PASSWORD")
+_OTHER_LOGIN = re.compile(r"AUTH_METHOD=trust|(ALLOW_EMPTY|RANDOM_ROOT|(ROOT|POSTGRES)_PASSWORD)\w*=.")
+"""With one of these, a database's image starts although a required password is empty."""
 _AFTER_RELEASE = (
     "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
     "password. See `quorate docs variables values-from-your-laptop`"
@@ -121,7 +128,7 @@ class _Review:
             _Setting(service, name, unescaped(value))
             for service, definition in model["services"].items()
             for name, value in (definition.get("environment") or {}).items()
-            if value
+            if value is not None
         ]
 
     def addresses(self, sites: Sequence[_Site]) -> Iterator[Finding]:
@@ -152,14 +159,37 @@ class _Review:
     def _secret_groups(self) -> dict[str, list[_Setting]]:
         """Group the settings that must keep the same value, by the variable that would replace them."""
         secrets = [setting for setting in self._settings if holds_secret(setting.name, setting.value)]
-        servers = {setting.value: setting for setting in secrets if setting.name.startswith(_SERVER_PREFIXES)}
-        groups: dict[str, list[_Setting]] = {}
+        secrets += self._empty_passwords()
+        groups: dict[tuple[str, str], list[_Setting]] = {}
         for setting in secrets:
-            origin = servers.get(setting.value, setting) if _DATABASE_NAME.search(setting.name) else setting
-            groups.setdefault(self._variable(origin) or origin.name, []).append(setting)
-        return groups
+            servers = [other for other in reversed(secrets) if _logs_in_with(setting, other)]
+            origin = max(servers, key=self._is_of_server, default=setting)
+            groups.setdefault((self._variable(origin) or origin.name, setting.value), []).append(setting)
+        supplied = {self._variable(setting): setting.value for setting in secrets}
+        named = {}
+        for (name, value), settings in groups.items():
+            # Two servers can have different passwords under one name.
+            is_taken = supplied.setdefault(name, value) != value
+            prefix = re.sub(r"\W", "_", settings[0].service).upper()
+            named[f"{prefix}_{name}" if is_taken else name] = settings
+        return named
+
+    def _is_of_server(self, setting: _Setting) -> bool:
+        return is_data_server(self._model["services"][setting.service])
+
+    def _empty_passwords(self) -> list[_Setting]:
+        """A sample often leaves these for the user to fill in. Any other empty secret turns a feature off."""
+        empty = [own for own in self._settings if own.name in _REQUIRED_PASSWORDS and not own.value]
+        required = set()
+        for setting in empty:
+            service = self._model["services"][setting.service]
+            if is_database_server(service) and not _OTHER_LOGIN.search(variables_text(service)):
+                required.add(setting.name)
+        return [setting for setting in empty if setting.name in required]
 
     def _weakness(self, setting: _Setting) -> str:
+        if not setting.value:
+            return "is empty, so its database cannot be created"
         if is_placeholder(setting.value):
             return "is a placeholder, which anyone can guess"
         with suppress(InvalidValue):
@@ -184,6 +214,8 @@ class _Review:
         urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]
         if copies := [url for url in urls if name not in (self._written[url.service].get(url.name) or "")]:
             steps.append(f"update it in {_places(copies)}")
+        if not urls and len(settings) == 1 and settings[0].name in _CLIENT_PASSWORDS:
+            steps.append("pass the password to each client, whose image may have the old one")
         return f"Before the first release, {', then '.join(steps)}"
 
     def _variable(self, setting: _Setting) -> str:
@@ -229,6 +261,15 @@ class _Review:
         files = [file for file in neighbors if _SAMPLE_FILE.search(file.name)]
         files += filter(_is_tracked, filter(os.path.isfile, used))
         return {os.path.relpath(file, root): local_values([file]) for file in sorted(files)}
+
+
+def _logs_in_with(client: _Setting, server: _Setting) -> bool:
+    """Equal values are not always enough, because a sample can use one word for unrelated secrets."""
+    if client.value != server.value:
+        return False
+    if product := _OTHER_SERVER.match(server.name):
+        return product[0] in client.name.upper() or not is_placeholder(client.value)
+    return server.name.startswith(_SERVER_PREFIXES) and bool(_DATABASE_NAME.search(client.name))
 
 
 def _right_address(setting: _Setting, sites: Sequence[_Site]) -> str | None:

@@ -38,7 +38,9 @@ def test_init_warns_before_a_release_would_push_the_dotenv(tmp_path, real_compos
 
     init.run([str(tmp_path / "shop"), "--lab"])
 
-    assert ("would contain your .env" in capsys.readouterr().out) is warns
+    output = capsys.readouterr().out
+    assert ("would contain your .env" in output) is warns
+    assert ("pass its variables with `env_file`" in output) is warns
 
 
 @pytest.mark.parametrize(("path", "replicates"), [("/app/data", True), ("/app/db", False)])

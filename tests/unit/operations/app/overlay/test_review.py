@@ -49,7 +49,7 @@ def test_init_names_everything_to_change_and_no_secret(tmp_path, capsys):
         "site.env",
         "https://shop.example.com",
         "SECRET_KEY",
-        "SMTP",
+        "SMTP. Once you store any variable",
         "absent.yml",
         "--allow local-bind",
     ):

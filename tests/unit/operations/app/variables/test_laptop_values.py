@@ -1,5 +1,6 @@
 """A local address and a sample secret get a warning with a remedy that works. Sound values get none."""
 
+import json
 import re
 import shlex
 import subprocess
@@ -98,6 +99,45 @@ services:
     assert messages.keys() == {"POSTGRES_PASSWORD", "COPIED_SECRET", "UNSET_SECRET", "TRACKED_SECRET"}
     assert re.search("DB_PASS of web to .*import .env.*DB_URL of web", messages["POSTGRES_PASSWORD"])
     assert not re.search(f"shop1|{RANDOM}", str(messages))
+
+
+def test_the_remedies_keep_each_client_with_its_servers_password(tmp_path, real_compose):
+    compose = """\
+services:
+  cache: {image: redis, environment: [REDIS_PASSWORD=otter]}
+  queue: {image: redis, environment: [REDIS_PASSWORD=violin]}
+  search: {image: meilisearch, environment: [MEILI_MASTER_KEY=changeme]}
+  web:
+    image: web
+    environment: [CACHE_PASS=otter, REDIS_PASSWORD=violin, MEILI_API_KEY=changeme, SECRET_KEY=changeme]
+"""
+    write(tmp_path, {"compose.yaml": compose})
+
+    findings = init_findings(tmp_path, [tmp_path / "compose.yaml"], "shop", URL)
+
+    assert dict(re.search(r"set (.*) to \$\{(\w+)", found.remedy).groups() for found in findings) == {
+        "REDIS_PASSWORD of cache and CACHE_PASS of web": "REDIS_PASSWORD",
+        "REDIS_PASSWORD of queue, web": "QUEUE_REDIS_PASSWORD",
+        "MEILI_MASTER_KEY of search and MEILI_API_KEY of web": "MEILI_MASTER_KEY",
+        "SECRET_KEY of web": "SECRET_KEY",
+    }
+
+
+@pytest.mark.parametrize(
+    ("server", "client", "ending"),
+    [
+        ({"POSTGRES_PASSWORD": ""}, {"POSTGRES_PASSWORD": ""}, "is empty.* of db, web to .*`"),
+        ({"POSTGRES_PASSWORD": "", "POSTGRES_HOST_AUTH_METHOD": "trust"}, {"SMTP_PASSWORD": ""}, "^"),
+        ({"POSTGRES_PASSWORD": "postgres"}, {}, "each client, whose image may have the old one"),
+    ],
+)
+def test_an_empty_or_implied_database_password_is_explained(tmp_path, real_compose, server, client, ending):
+    services = {"db": {"image": "postgres:17", "environment": server}, "web": service(environment=client)}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": services})})
+
+    findings = init_findings(tmp_path, [tmp_path / "compose.yaml"], "shop", URL)
+
+    assert re.search(f"{ending}$", "".join(finding.message for finding in findings))
 
 
 def remedies(result, code):
