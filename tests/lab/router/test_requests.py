@@ -227,6 +227,20 @@ def test_a_visitor_moves_once_when_the_task_stops_and_its_successor_gets_a_cooki
     assert visited_tasks(pair, cookies[successor]) == {successor}
 
 
+def test_during_a_release_a_pages_assets_come_from_the_task_that_served_it(pair):
+    old_cookie, old = first_visit(pair)
+    pair.add_task("cart")
+    new = pair.tasks["cart"][-1]
+    eventually(lambda: new in visited_tasks(pair, ""), 30)
+
+    pages = {old_cookie: old} | dict(first_visit(pair) for _ in range(12))
+
+    assert {old, new} <= set(pages.values())
+    for cookie, task in pages.items():
+        assets = [pair.request("sticky.example.com/style.css", {"Cookie": cookie}) for _ in range(4)]
+        assert {asset.seen["task"] for asset in assets} == {task}
+
+
 def logged(pair, path, headers=None):
     """Send a request, and return its only log line."""
     pair.request(f"example.com{path}?token=secret", headers)

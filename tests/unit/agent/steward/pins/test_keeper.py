@@ -51,6 +51,12 @@ def test_a_service_is_not_pinned_to_data_that_its_pool_marks_as_disposable():
     assert swarm.pinned_to() is None
 
 
+def test_status_keeps_warning_about_a_pinned_volume():
+    swarm = pinned_swarm()
+    for _ in range(3):
+        assert "exists on one disk only" in swarm.run_pass(after=10)["local-data"]
+
+
 def test_with_pinning_disabled_no_homes_are_read_and_a_warning_recommends_pinning():
     swarm = PinnedSwarm(pin_volumes=False)
     swarm.deploy(spec_of(), on="w1")
