@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -69,6 +70,21 @@ class Developer:
         print(f"$ quorate {' '.join(arguments)}\n{result.stderr}{result.stdout}", flush=True)
         assert result.returncode == code, result.stderr
         return result
+
+    def kill_at(self, pattern, *arguments):
+        """Run a command until it prints a line that matches, and then kill it."""
+        options = {"cwd": self.root, "env": self.environment, "stderr": subprocess.STDOUT, "text": True}
+        command = [REPOSITORY / ".venv/bin/quorate", *arguments]
+        print(f"$ quorate {' '.join(arguments)}")
+        with subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, **options
+        ) as process:
+            for line in process.stdout:
+                print(line, end="", flush=True)
+                if re.search(pattern, line):
+                    process.kill()
+                    return
+        pytest.fail(f"the command has ended without printing {pattern!r}")
 
     def init(self, *options):
         return self.quorate("init", ".", "--cluster", CLUSTER, "--region", REGION, *options)

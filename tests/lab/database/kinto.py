@@ -14,6 +14,7 @@ FROM python:3.11-slim
 COPY packages /packages
 COPY kinto.ini /
 ENV PYTHONPATH=/packages KINTO_INI=/kinto.ini
+RUN --network=none mkdir /attachments && chown 10001 /attachments
 USER 10001
 ENTRYPOINT ["python", "/packages/bin/kinto"]
 """

@@ -1,4 +1,4 @@
-"""The example application, from `init` to a failover of its database."""
+"""The example application, from `init` to a failover of its database, an export and an import."""
 
 import pytest
 
@@ -7,7 +7,7 @@ from .conftest import ONE_NODE
 
 
 @pytest.mark.timeout(900)
-def test_the_example_keeps_its_rows_and_uploads_through_a_failover(shop):
+def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(shop):
     shop.create(**ONE_NODE)
     result = shop.quorate("up", "--timeout=5m")
     assert "variables set DB_PASSWORD" in result.stdout + result.stderr
@@ -24,3 +24,11 @@ def test_the_example_keeps_its_rows_and_uploads_through_a_failover(shop):
     assert "received promote request" in shop.quorate("logs", "db").stdout
     assert "RDS db (PostgreSQL 15" in shop.quorate("ps").stdout
     assert "standby in" in shop.quorate("cluster", "status").stdout
+
+    exported = shop.upload("exported")
+    shop.quorate("data", "export", "../export")
+    later = shop.upload("later")
+    shop.quorate("data", "import", "../export", "--yes")
+    assert shop.download(exported) == "exported"
+    assert shop.upload("imported") == later  # The sequence was imported too.
+    assert shop.download(later) == "imported"
