@@ -59,8 +59,6 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
                 update.require_nothing_else(deletes=True)
                 return result
             confirm(arguments, f"Delete database {name}?")
-            if exists:
-                update.unprotect()
             deadline = Deadline(arguments.timeout)
             job = StackDeploy(
                 leader, application.stack, UNSTORED, prune=False, deadline=deadline, say=print_event
@@ -68,6 +66,8 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
             with job.locked():
                 _require_unused(read(), name)
                 with _renewing(leader):
+                    if exists:
+                        update.unprotect()
                     update.delete()
     if _exists(table, name):
         raise Unknown(f"RDS still lists database {name} after the update. Run `pulumi up --refresh`")

@@ -11,7 +11,7 @@ from typing import Any
 
 from quorate.cli.app import common
 from quorate.cli.command import Parser, on_interrupt
-from quorate.errors import EXIT_SUCCESS, UsageError
+from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
 
 def add_options(parser: Parser) -> None:
@@ -44,15 +44,21 @@ def delete_instance(arguments: argparse.Namespace) -> int | None:
 def _report(
     arguments: argparse.Namespace, work: Callable[[argparse.Namespace], dict[str, Any] | None]
 ) -> int | None:
-    with (
-        on_interrupt("Completed steps are kept. Run the same command again to continue"),
-        redirect_stdout(sys.stderr if arguments.json else sys.stdout),
-    ):
-        result = work(arguments)
+    head = {"schema": 1, "check": arguments.check, "error": None}
+    try:
+        with (
+            on_interrupt("Completed steps are kept. Run the same command again to continue"),
+            redirect_stdout(sys.stderr if arguments.json else sys.stdout),
+        ):
+            result = work(arguments)
+    except QuorateError as error:
+        if arguments.json:
+            print(json.dumps(head | {"error": str(error)}))
+        raise
     if result is None:
         return None
     if arguments.json:
-        print(json.dumps({"schema": 1, "check": arguments.check, **result}))
+        print(json.dumps(head | result))
     elif arguments.check:
         print("Nothing was changed.")
     return EXIT_SUCCESS
