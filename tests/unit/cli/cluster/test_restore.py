@@ -9,7 +9,7 @@ from quorate.contract.restore import UNREADABLE, RecordedData, RestoreFailed
 from quorate.errors import Unknown
 from quorate.operations.cluster.restore import client, run
 from quorate.operations.data.store import NotPermitted, Unreadable
-from quorate.swarm.data.record import DataRecord, database
+from quorate.swarm.data.record import Copy, DataRecord, database
 
 from ...operations.cluster.restore.outage_region import HEALTHY, OutageRegion
 
@@ -95,3 +95,11 @@ def test_the_request_has_the_clusters_own_record_or_else_the_sources(records):
 def test_a_record_that_cannot_be_used_warns_and_does_not_block_a_restore(capsys, result, data, warning):
     assert submitted_data({"old": result}) == data
     assert warning in capsys.readouterr().err
+
+
+def test_kept_copies_do_not_displace_a_record_from_the_request():
+    copies = (Copy("20270102-041500", 0, "before the copy from shop", RECORD.data * 4),) * 365
+
+    data = submitted_data({"old": DataRecord(RECORD.data, copies=copies)})
+
+    assert data == RecordedData({"shop": RECORD.to_json()})

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.contract.backups import Manifest
 from quorate.contract.restore import UNREADABLE, RecordedData
 from quorate.errors import Unknown
@@ -28,7 +30,7 @@ def read_records(client: RestoreClient, manifest: Manifest) -> tuple[RecordedDat
                     continue
                 try:
                     if record := store.read(stack):
-                        records[stack] = record.to_json()
+                        records[stack] = replace(record, copies=()).to_json()  # They would only take space.
                 except Unreadable as error:
                     records[stack] = UNREADABLE
                     warnings.append(f"{error}. The services of {stack} that have data will be held. {_SKIP}")
