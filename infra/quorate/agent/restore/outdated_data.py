@@ -77,6 +77,9 @@ class _Stack:
             cause = f"the data of {self.name} may have changed, because its record could not be read"
             yield from (_Cause(data, cause) for data in self.data if data.is_written)
             return
+        if record.open_switch:
+            cause = f"`quorate data` may have replaced only part of the data of {self.name}"
+            yield from (_Cause(data, cause) for data in self.data if data.is_written)
         # `deploy` asks again after an unfinished switch, and does not read another cluster's record.
         asks_again = is_foreign or bool(record.pending)
         for departure in (*needs_consent(record, (), self.data), *returns(record, (), self.data)):

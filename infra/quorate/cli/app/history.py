@@ -39,7 +39,7 @@ def run(argv: Sequence[str]) -> int:
         log = leader.ask(lambda engine: read_log(engine, stack))
     current = max((revision.number for revision in revisions if is_running(revision, state)), default=None)
     if arguments.json:
-        listed = [revision_document(revision) for revision in revisions]
+        listed = [revision_document(revision) | {"unverified": revision.unverified} for revision in revisions]
         print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))
     elif not revisions:
         print(f"{stack} has no releases. Run `{common.suggest(arguments, 'deploy')}`")
@@ -64,5 +64,7 @@ def _result(revision: Revision, log: Sequence[LogEntry]) -> str:
     """The log covers only the last few deployments, and has no end for one that was killed."""
     own = [entry for entry in log if entry.revision == revision.number]
     result = "good" if revision.converged else own[-1].stage.replace("-", " ") if own else "not completed"
+    if revision.converged and revision.unverified:
+        result = "not verified"
     restores = own[0].restores if own else 0
     return result if restores in {0, revision.number} else f"{result} (rollback to {restores})"

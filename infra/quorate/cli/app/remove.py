@@ -47,13 +47,14 @@ def run(argv: Sequence[str]) -> int:
         data = StackData(table, leader.ask, stack, RefusalPolicy(), job.say)
 
         def record_data(specs: Specs) -> None:
-            # The next release would start the application on half-switched data.
+            data.refresh()
             data.require_no_switch(specs, application.env)
             data.save(specs)
 
         try:
             with application_errors(application):
                 state, findings = job.check_removal(application)
+                data.require_no_switch(state.specs, application.env)
                 services, volumes = list(state.specs), named_volumes(state)
                 stack_change.report_findings(application, findings, RefusalPolicy())
                 names = ", ".join(map(application.short_name, services))

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import creators
@@ -74,6 +73,7 @@ def from_files(
     rules = ReleaseRules(
         add_defaults=defaults.add,
         removed_last=needed_services(state.specs)
+        | _paused_services(state)
         | finished_services(state)
         | known_migrations(state, history.revisions),
         verified=history.verified(state),
@@ -84,7 +84,7 @@ def from_files(
         may_repeat=new - first_runs,
         image_independent=creators(draft),
     )
-    return Candidate(files, _keeping_stopped(rules, state), draft_routes(draft))
+    return Candidate(files, rules, draft_routes(draft))
 
 
 def from_revision(target: Revision, state: StackState, history: StackHistory) -> Candidate:
@@ -93,22 +93,15 @@ def from_revision(target: Revision, state: StackState, history: StackHistory) ->
         untouched=untouched,
         started_first=_arriving_databases(target, state),
         watch_seconds={} if target.converged else dict.fromkeys(target.specs, WATCH_SECONDS),
-        removed_last=needed_services(state.specs),
+        removed_last=needed_services(state.specs) | _paused_services(state),
         verified=history.verified(state),
     )
-    return Candidate(target, _keeping_stopped(rules, state), routes_of(target.specs))
+    return Candidate(target, rules, routes_of(target.specs))
 
 
-def _keeping_stopped(rules: ReleaseRules, state: StackState) -> ReleaseRules:
-    paused = {service.name for service in state.services if is_paused(service.spec)}
-    if not paused:
-        return rules
-    return replace(
-        rules,
-        stays_stopped=lambda spec: not is_database(spec),
-        # Only these services record the stop, so they must outlast the creation of their successors.
-        removed_last={*rules.removed_last, *paused},
-    )
+def _paused_services(state: StackState) -> set[str]:
+    """Only these services record a stop, so they must outlast the creation of their successors."""
+    return {service.name for service in state.services if is_paused(service.spec)}
 
 
 def _arriving_databases(target: Revision, state: StackState) -> set[str]:

@@ -124,13 +124,23 @@ class StackData:
 
     def require_no_switch(self, running: Specs, env: str = "") -> None:
         """Raise Failed if an interrupted `quorate data` may have replaced only part of the data."""
-        switch = self._load(running).switch if data_of(running) else None
-        if switch and not switch.is_renamed:
-            option = f" --env {env}" if env else ""
-            raise Failed(
-                f"the switch of {self._stack} to copy {switch.incoming} is unfinished, so its data may be "
-                f"inconsistent. Finish it with `quorate data restore {switch.incoming}{option}`"
-            )
+        if data_of(running) and (switch := self._load(running).open_switch):
+            raise Failed(self._describe_unfinished(switch, env))
+
+    def check_release(self, running: Specs, wanted: Specs, env: str) -> str:
+        """Raise Failed if `quorate data` must first finish a switch.
+
+        It cannot while the data's services are missing or held. Then return why the release starts nothing.
+        """
+        if not data_of(running) and not data_of(wanted):
+            return ""
+        record = self._load(running)
+        if record.open_switch is None:
+            return ""
+        reason = self._describe_unfinished(record.open_switch, env)
+        if {entry.key for entry in record.in_use} <= {entry.key for entry in _present(running)}:
+            raise Failed(reason)
+        return reason
 
     def forget_start(self, running: Specs) -> None:
         """End a switch that lacks only its start, because the user has stopped or started the application."""
@@ -148,6 +158,14 @@ class StackData:
                 f"cannot record the copies of {self._stack}. Run `quorate up` to update the role's "
                 "permissions, and repeat the command"
             )
+
+    def _describe_unfinished(self, switch: Switch, env: str) -> str:
+        option = f" --env {env}" if env else ""
+        return (
+            f"the switch of {self._stack} to copy {switch.incoming} is unfinished, so its data may be "
+            f"inconsistent. Finish it with `quorate data restore {switch.incoming}{option}`, or undo it with "
+            f"`quorate data restore {switch.kept.name}{option}`"
+        )
 
     @cached_property
     def _store(self) -> RecordStore:

@@ -51,7 +51,7 @@ from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
 from quorate.operations.deploy.findings import Finding, InvalidFiles
 from quorate.operations.deploy.read.specs import fingerprints_of
-from quorate.operations.deploy.revisions import Revision
+from quorate.operations.deploy.revisions import Revision, mark_unverified, mark_verified
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.deployments import Stage
@@ -73,6 +73,7 @@ class _CheckedRelease:
     before: StackState
     digest: str
     has_first_runs: bool
+    follows_unverified: bool
 
     @property
     def specs(self) -> Mapping[str, Raw]:
@@ -188,7 +189,8 @@ class ReleaseCommand(ReleaseSession):
             verdict = self._observe_routes(client, candidate, before, history)
 
             # Only the tasks show what is serving: an earlier release may have stopped halfway.
-            observed = find_serving(before, history, time.time(), responds=not verdict.failing)
+            responds = not verdict.failing and not verdict.is_stopped
+            observed = find_serving(before, history, time.time(), responds=responds)
 
             # A refused release must leave the stack as it was.
             release = self._check_release(candidate, before, history, verdict, rerun)
@@ -240,8 +242,16 @@ class ReleaseCommand(ReleaseSession):
         request, transition = self._check(
             replace(candidate, rules=rules), before, history, rerun, may_ask=True
         )
+        verdict.is_stopped = self.state.is_stopped
         digest = content_digest(transition.prepared.specs.services, fingerprints_of(candidate.source))
-        return _CheckedRelease(request, transition, before, digest, has_first_runs=bool(rules.first_runs))
+        return _CheckedRelease(
+            request,
+            transition,
+            before,
+            digest,
+            has_first_runs=bool(rules.first_runs),
+            follows_unverified=any(revision.unverified for revision in history.revisions),
+        )
 
     def _adopt_fallback(self, fallback: _Fallback, verdict: RouteVerdict) -> Revision | None:
         """Store the fallback's revision unless an earlier attempt has, and return the stored one."""
@@ -270,6 +280,10 @@ class ReleaseCommand(ReleaseSession):
             self._follow(deployment, release, verdict, routes_change)
             self._verify_logins(deployment, release.transition)
             self._verify_and_retire(deployment, verdict, release.specs, routes_change)
+            if deployment.has_converged and self.state.is_stopped:
+                self.leader.ask(partial(mark_unverified, stack=self.stack))
+            elif deployment.has_converged and release.follows_unverified:
+                self.leader.ask(partial(mark_verified, stack=self.stack))
             deployment.finish()
         self._record_responses(deployment, verdict)
         self.conclude(self.state.deployment)
@@ -334,10 +348,14 @@ class ReleaseCommand(ReleaseSession):
         may_ask: bool = False,
     ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
-        self.data.require_no_switch(before.specs, self.application.env)
         self.state.is_stopped = any_paused(before.services)
         request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
         prepared = self.prepare(request, before)
+        if reason := self.data.check_release(before.specs, prepared.specs.services, self.application.env):
+            self.output.event(self.stack, f"warning: {reason}")
+            self.state.is_stopped = True
+            request = replace(request, rules=self.job(candidate).rules)
+            prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]
         findings += interruptions(prepared, before, candidate.rules.removed_last)
         revision = candidate.source if isinstance(candidate.source, Revision) else None

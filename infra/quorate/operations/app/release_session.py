@@ -14,6 +14,7 @@ from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.candidate import Candidate
+from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.data import StackData
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.database.login import password_risks
@@ -120,10 +121,13 @@ class ReleaseSession:
         return self._plain_job().wait_until_idle()
 
     def job(self, candidate: Candidate) -> StackDeploy:
+        rules = candidate.rules
+        if self.state.is_stopped:
+            rules = replace(rules, stays_stopped=lambda spec: not is_database(spec))
         return replace(
             self._plain_job(),
             source=candidate.source,
-            rules=candidate.rules,
+            rules=rules,
             readers=self.readers,
             delete_volumes=self.delete_volumes,
             origin=self.origin,

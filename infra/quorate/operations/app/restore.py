@@ -18,7 +18,7 @@ from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.update_order import needed_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.follow.convergence import is_ready
-from quorate.operations.deploy.revisions import Revision
+from quorate.operations.deploy.revisions import Revision, mark_unverified
 from quorate.operations.deploy.written_data import written_data
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.stacks import StackState
@@ -199,5 +199,7 @@ def _write(
             session.set_routes(routes_of(serving.specs))
             deployment.remove_retained()
             session.verify(deployment, partial(verdict.failures, serving.specs, is_restore=True))
+            if session.state.is_stopped:
+                session.leader.ask(partial(mark_unverified, stack=session.stack))
         deployment.finish()
     session.conclude(request.outcome)

@@ -105,7 +105,7 @@ def previous_release(
     revisions: Sequence[Revision], log: Sequence[LogEntry], state: StackState
 ) -> Revision | None:
     """Return the good release before the running one, and never one that a rollback has left."""
-    good = [revision for revision in revisions if revision.converged]
+    good = [revision for revision in revisions if revision.converged and not revision.unverified]
     # A repeated command completes an unfinished rollback.
     if log and log[-1].restores and log[-1].stage != Stage.CONVERGED:
         return next((revision for revision in revisions if revision.number == log[-1].restores), None)

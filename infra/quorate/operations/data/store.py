@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 
 _STANDARD_BYTES = 4096
 """The limit of a standard parameter, which is free."""
+_NEARLY_FULL_BYTES = 6144
+"""The rest of an advanced parameter's 8 KiB is for an unfinished switch or release."""
 _MORE_RETRIES = Config(retries={"mode": "standard", "total_max_attempts": 10})
 
 
@@ -86,6 +88,10 @@ def encode(record: DataRecord) -> str:
     if len(text) <= _STANDARD_BYTES:
         return text
     return json.dumps({"schema": SCHEMA, "zlib": base64.b64encode(zlib.compress(text.encode())).decode()})
+
+
+def is_nearly_full(record: DataRecord) -> bool:
+    return len(encode(record)) > _NEARLY_FULL_BYTES
 
 
 def decode(text: str, name: str, remedy: str = "") -> DataRecord:

@@ -26,6 +26,7 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
 _LABEL_FINISHED = "quorate.finished"
+_LABEL_UNVERIFIED = "quorate.unverified"
 _TIMESTAMP_LENGTH = len("YYYY-MM-DDThh:mm:ss")
 MAX_REVISIONS = 10
 UNSTORED = 0
@@ -46,7 +47,8 @@ class Revision:
 
     `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
     services that this command deployed from a file. `migrations` names those that a rollback must not run.
-    `finished` names the other services that were seen to run to completion.
+    `finished` names the other services that were seen to run to completion. `unverified` means that it was
+    released to a stopped application, and has not started successfully since.
     """
 
     number: int
@@ -57,6 +59,7 @@ class Revision:
     migrations: frozenset[str] = frozenset()
     origin: Origin = Origin()
     finished: frozenset[str] = frozenset()
+    unverified: bool = False
 
     def has(self, specs: Mapping[str, Raw], ignoring: Collection[str] = ()) -> bool:
         """Return whether these specs are this release, apart from the services named in `ignoring`.
@@ -124,10 +127,11 @@ def record_revision(
     labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
     # Keep the last good revision, however many deployments fail.
-    last_good = next((revision for revision, _ in reversed(stored) if revision.converged), None)
+    good = [revision for revision, _ in stored if revision.converged]
+    verified = [revision for revision in good if not revision.unverified]
     kept = MAX_REVISIONS - 1  # The new revision counts too.
     for revision, config in stored[:-kept]:
-        if revision != last_good:
+        if revision not in (*good[-1:], *verified[-1:]):
             engine.remove_config(config)
     return new
 
@@ -137,6 +141,22 @@ def mark_finished(engine: StackEngine, stack: str, number: int, names: Collectio
     for revision, config in _stored(engine, stack):
         if revision.number == number:
             engine.label_config(config, {_LABEL_FINISHED: " ".join(sorted(names))})
+
+
+def mark_unverified(engine: StackEngine, stack: str) -> None:
+    """Record that the latest revision has not run, unless it repeats a release that has."""
+    stored = _stored(engine, stack)
+    latest, config = stored[-1]
+    verified = (revision for revision, _ in stored if revision.converged and not revision.unverified)
+    if not any(revision.has(latest.specs, ignoring=latest.migrations) for revision in verified):
+        engine.label_config(config, {_LABEL_UNVERIFIED: "true"})
+
+
+def mark_verified(engine: StackEngine, stack: str) -> None:
+    """Record that the stack's present release has started successfully."""
+    for revision, config in _stored(engine, stack):
+        if revision.unverified and revision.has(engine.stack(stack).specs, ignoring=revision.migrations):
+            engine.label_config(config, {_LABEL_UNVERIFIED: "false"})
 
 
 def former_revision(revisions: Sequence[Revision], specs: Mapping[str, Raw]) -> Revision | None:
@@ -174,6 +194,9 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
         converged = LABEL_CONVERGED in config.labels
         created = f"{config.created[:_TIMESTAMP_LENGTH]}Z"
         finished = frozenset(config.labels.get(_LABEL_FINISHED, "").split())
-        revision = Revision(number, specs, fingerprints, converged, created, migrations, origin, finished)
+        unverified = config.labels.get(_LABEL_UNVERIFIED) == "true"
+        revision = Revision(
+            number, specs, fingerprints, converged, created, migrations, origin, finished, unverified
+        )
         stored.append((revision, config))
     return sorted(stored, key=lambda pair: pair[0].number)

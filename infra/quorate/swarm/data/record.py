@@ -119,6 +119,8 @@ class Copy:
     stores: tuple[Data, ...]
     is_whole: bool = True
     """False while it is being loaded or deleted."""
+    starts: bool = True
+    """False if the command that loaded it was to leave the application stopped."""
 
 
 @dataclass(frozen=True)
@@ -144,6 +146,11 @@ class DataRecord(Record):
     """The data that an unfinished command has consent to switch to."""
     copies: tuple[Copy, ...] = ()
     switch: Switch | None = None
+
+    @property
+    def open_switch(self) -> Switch | None:
+        """The unfinished switch, for as long as the data may be inconsistent."""
+        return self.switch if self.switch and not self.switch.is_renamed else None
 
     @property
     def in_use(self) -> tuple[Data, ...]:

@@ -87,6 +87,8 @@ def _plan_lines(session: DataSession, plan: Plan) -> Iterator[str]:
 def _result_lines(session: DataSession, plan: Plan, outcome: Outcome) -> Iterator[str]:
     kept = str(outcome.kept)
     yield f"Replaced {', '.join(describe(entry.store) for entry in plan.replacements)} of {session.stack}."
+    if plan.resumed and plan.request:
+        yield f"Later changes of the source are missing: it was read for copy {plan.resumed.incoming}."
     yield f"The earlier data is kept as copy {kept}."
     yield f"  To return to it: {session.suggest('data', 'restore', kept)}"
     yield f"  To free its space: {session.suggest('data', 'delete', kept)}"

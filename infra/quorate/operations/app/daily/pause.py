@@ -27,7 +27,7 @@ from quorate.operations.deploy.follow.convergence import ServiceProgress, progre
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.read.cluster import cluster_readers
-from quorate.operations.deploy.revisions import UNSTORED, read_revisions
+from quorate.operations.deploy.revisions import UNSTORED, mark_verified, read_revisions
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import HELD_REASON, is_held
@@ -115,6 +115,7 @@ class Pause:
             verdict = RouteVerdict(client, self.stack, RefusalPolicy(), self.report)
             for failure in verdict.failures(before.specs):
                 raise self._failed_start(failure.service, failure.detail)
+        self.leader.ask(partial(mark_verified, stack=self.stack))
         return verify_routes(self.leader, self.stack, self.report, self.table)
 
     def _stop_obstacle(self, engine: StackEngine, migrations: Collection[str]) -> str:
@@ -176,7 +177,11 @@ class Pause:
                 raise self._failed_start(name, f"{name} {result}: {progress_text(progress)}")
 
     def _failed_start(self, service: str, cause: str) -> Failed:
-        return Failed(f"{self.stack} was started, but {cause}. See `quorate logs {service}`")
+        message = f"{self.stack} was started, but {cause}. See `quorate logs {service}`"
+        revisions = self.leader.ask(partial(read_revisions, stack=self.stack))
+        if revisions and revisions[-1].unverified:
+            message += ". This release has not run before. If it is at fault, run `quorate rollback`"
+        return Failed(message)
 
     def _wait(self, find_obstacle: Callable[[StackEngine], str], consequence: str) -> None:
         reported = ""

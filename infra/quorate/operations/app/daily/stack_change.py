@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+from quorate.contract.labels import LABEL_PORT
 from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.adjustments import volume_findings
@@ -172,7 +173,10 @@ class StackChange(StackDeploy):
         for name in names:
             convergence.watch(name, WATCH_SECONDS if name in first_runs else STABLE_SECONDS)
         explain = HealthStops(self._request).review
-        single_runs = SingleRuns(self._ask, ReleaseRules(first_runs=first_runs), explain)
+        may_repeat = {name for name, spec in before.specs.items() if _may_repeat(spec)} - first_runs.keys()
+        single_runs = SingleRuns(
+            self._ask, ReleaseRules(first_runs=first_runs, may_repeat=may_repeat), explain
+        )
         mask = released_mask(before.specs)
         shown: dict[str, str] = {}
 
@@ -282,6 +286,13 @@ def named_volumes(state: StackState) -> list[str]:
     """Return the volumes that outlive a stack's services."""
     mounts = (mount for spec in state.specs.values() for mount in mounts_of(spec))
     return sorted({mount["Source"] for mount in mounts if mount.get("Source") and volume_place(mount)})
+
+
+def _may_repeat(spec: Raw) -> bool:
+    """A release can have accepted that such a service exits with 0 and restarts."""
+    service = SwarmService(id="", version=0, spec=spec)
+    is_server = LABEL_PORT in service.labels or (spec.get("EndpointSpec") or {}).get("Ports")
+    return service.replicas == 1 and service.restart_condition == "any" and not is_server
 
 
 def _is_unfinished_migration(service: SwarmService, state: StackState) -> bool:

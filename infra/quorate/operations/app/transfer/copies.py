@@ -15,6 +15,7 @@ from quorate.errors import Failed, QuorateError
 from quorate.operations.app.transfer.plans import Plan, Replacement
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import describe
+from quorate.operations.data.store import is_nearly_full
 from quorate.swarm.data.record import Copy, Data, User
 
 
@@ -46,7 +47,12 @@ def load_copy(session: DataSession, plan: Plan) -> Copy:
         if not leftover.is_whole:
             session.say(session.stack, f"deleting the incomplete copy {leftover.name}")
             delete_copy(session, leftover)
-    copy = new_copy(session, plan, "a load that was not switched to")
+    if is_nearly_full(session.record):
+        raise Failed(
+            f"{session.stack} has {len(session.record.copies)} copies, and its record has no space for more. "
+            f"Remove some with {session.suggest('data', 'delete', 'COPY')}"
+        )
+    copy = replace(new_copy(session, plan, "a load that was not switched to"), starts=plan.starts)
     session.write_record([*session.record.copies, replace(copy, is_whole=False)])
     try:
         for replacement in plan.replacements:
@@ -69,7 +75,7 @@ def delete_copy(session: DataSession, copy: Copy) -> list[Data]:
         store = session.store_of(data)
         if store:
             store.delete(copy.name)
-        if store is None or store.data.key != data.key:
+        if store is None or _place(store.data) != _place(data):
             left.append(data)
     session.write_record(others)
     return left
@@ -87,6 +93,11 @@ def _load(session: DataSession, copy: Copy, replacement: Replacement) -> None:
     session.say(store.name, "loading beside the live data")
     with session.measuring(store, "loaded", total) as progress:
         store.load(copy.name, source, progress)
+
+
+def _place(data: Data) -> str:
+    """An instance that `up` has recreated from its snapshot has another resource ID, but the same copies."""
+    return data.name.replace(f"/{data.resource_id}/", "/")
 
 
 def _reference(data: Data) -> Data:

@@ -103,7 +103,7 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
         return repeat
     selected = selection.stores(session)
     source = session.read_source(stack)
-    if (switch := source.record.switch) and not switch.is_renamed:
+    if source.record.open_switch:
         raise Failed(f"{stack} is in the middle of a switch. Finish that first: see its `quorate data`")
     offered = [role_of(store, source.application) for store in source.stores]
     replacements = []
@@ -143,7 +143,7 @@ def plan_restore(session: DataSession, name: str) -> Plan:
             )
         replacements.append(Replacement(store, f"copy {name} ({copy.cause})"))
     starts = switch.starts if switch else not session.is_stopped
-    return Plan(replacements, f"before the restore of {name}", starts, restored=copy)
+    return Plan(replacements, f"before the restore of {name}", starts and copy.starts, restored=copy)
 
 
 def find_copy(session: DataSession, name: str) -> Copy:

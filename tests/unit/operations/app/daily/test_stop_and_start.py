@@ -108,6 +108,7 @@ def test_releases_stay_stopped_and_start_verifies_them(shop, site):
 
 @pytest.mark.slow
 def test_a_release_runs_its_migration_and_leaves_other_new_work_to_start(shop):
+    shop.rules = 2
     earlier = {"old": service(script="exit 0", restart="no"), "done": service(script="exit 0")}
     shop.given({**earlier, "web": service()})
     shop.succeed("stop")
@@ -200,3 +201,30 @@ def test_start_does_not_end_the_hold_of_a_swarm_restore(shop):
 
     assert_fails(shop.run("start"), "a swarm restore has held it")
     assert shop.engine.service("shop_worker").replicas == 0
+
+
+@pytest.mark.slow
+def test_a_rollback_skips_the_releases_that_no_start_has_verified(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    shop.succeed("start")
+    shop.succeed("stop")
+    for version in "34":
+        shop.given({"web": routed(version, "serve 500")})
+    failed = shop.run("start", "--timeout=30s")
+    history = shop.succeed("history").stdout
+
+    shop.succeed("rollback", "--timeout=60s")
+
+    assert site.responses() == {(200, "2")}
+    assert_fails(failed, "`quorate rollback`")
+    assert history.count("not verified") == 2
+
+
+@pytest.mark.slow
+def test_start_accepts_a_service_that_its_release_has_left_repeating(shop):
+    shop.given({"poll": service(script="exit 0")})
+    shop.succeed("stop")
+
+    assert "shop is running" in shop.succeed("start").output

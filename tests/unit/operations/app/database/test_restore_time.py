@@ -4,12 +4,15 @@ from dataclasses import replace
 from itertools import count
 
 import pytest
+import yaml
 
+from quorate.cli.app.data import instance_deletion
 from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Copy, DataRecord, database
 from quorate.timestamps import format_timestamp
 
 from .....memory_swarm.cluster import service
+from ..transfer.stacks import LIVE, Stacks
 from .managed_databases import _databases, assert_refused, hosts, services
 from .stack_project import STACK_FILE, StackProject
 
@@ -77,7 +80,7 @@ def test_a_refused_or_checked_restore_changes_nothing(shop, project):
     for offset, reason in ((60, "restorable until"), (-3600, "no existing"), (-700_000, "7 days")):
         assert_refused(restore(shop, format_timestamp(shop.swarm.now + offset)), reason)
     project.pending = ["databases-main"]
-    assert_refused(restore(shop, time), "would also apply")
+    assert "would also apply" in restore(shop, time, "--json").document["error"]
 
     assert project.file.read_text() == STACK_FILE
     assert list(project.created) == ["main"] and hosts(shop) == {"main.test"}
@@ -175,3 +178,67 @@ def test_a_switch_that_is_interrupted_at_any_write_is_finished_or_undone(shop, p
         (kept,) = copies(shop)
         shop.succeed("data", "delete", kept, "--yes")
     assert limit > 5 and shop.runs("shop_migrate") == ["1 complete"]
+
+
+@pytest.mark.slow
+def test_an_environment_is_restored_without_the_pulumi_project(shop, monkeypatch):
+    project = StackProject(shop, monkeypatch)
+    (shop.folder / "Pulumi.yaml").unlink()
+    overlay = shop.folder / "compose.quorate.staging.yaml"
+    overlay.write_text("services: {db: {x-quorate: {database: main}}}")
+    shop.given(services(database=""), "--env=staging")
+    time = moment(shop)
+    entry = restore(shop, time, "--env=staging").stderr.split("`")[1]
+    project.file.write_text(f"{STACK_FILE}    {entry}")
+    project.pulumi.apply("up")
+
+    result = restore(shop, time, "--env=staging")
+
+    (name,) = yaml.safe_load(entry)
+    assert hosts(shop, "shop-staging_db") == {f"{name}.test"}, result.output
+    assert name in overlay.read_text()
+    assert name not in (shop.folder / "compose.quorate.yaml").read_text()
+    shop.succeed(*result.stdout.partition("old data: quorate")[2].splitlines()[0].split(), "--yes")
+    assert hosts(shop, "shop-staging_db") == {"main.test"}
+
+
+@pytest.mark.slow
+def test_a_copy_is_deleted_from_an_instance_that_up_has_recreated(shop, monkeypatch):
+    stacks = Stacks(shop, monkeypatch)
+    shop.given(services())
+    record = stacks.record()
+    former = database("shop_db", record.identities["shop_db"].replace("db-main", "db-former"))
+    record = replace(record, copies=(Copy("1", 0, "an import", (former,)),))
+    RecordStore(shop.table.session, "memory").write("shop", record)
+    stacks.contents["shop_db"] = {LIVE: "new", "1": "old"}
+
+    result = shop.succeed("data", "delete", "1", "--yes")
+
+    assert stacks.contents["shop_db"] == {LIVE: "new"}
+    assert "Deleted copy 1" in result.stdout
+
+
+@pytest.mark.slow
+def test_the_old_instance_is_not_deleted_while_its_switch_is_unfinished(shop, project):
+    def interrupt(_method, _path):
+        if hosts(shop) - {"main.test"}:
+            raise KeyboardInterrupt
+
+    time = moment(shop)
+    shop.before_call.append(interrupt)
+    assert restore(shop, time).code == 130
+    shop.before_call.remove(interrupt)
+
+    assert_refused(shop.run("data", "delete", "main", "--yes"), "was not deleted")
+
+
+@pytest.mark.slow
+def test_an_instance_that_returns_to_use_during_the_prompt_is_not_deleted(shop, project, monkeypatch):
+    restored(shop, moment(shop))
+    switch_back = ("data", "restore", "main", "--yes")
+    monkeypatch.setattr(instance_deletion, "confirm", lambda *_: shop.succeed(*switch_back))
+
+    assert_refused(shop.run("data", "delete", "main"), "shop uses it")
+
+    assert "main" in project.created
+    assert "protect" not in project.databases["main"]

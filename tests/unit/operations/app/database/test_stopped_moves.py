@@ -45,3 +45,14 @@ def test_a_volume_moves_to_efs(shop):
     shop.succeed("start")
     assert "fs-1.test" in str(shop.engine.service("shop_web").spec)
     assert "web 1" in shop.running()
+
+
+def test_a_password_change_starts_no_client(shop):
+    shop.given(services())
+    shop.succeed("stop")
+    count = len(shop.swarm.history)
+
+    shop.given(services(POSTGRES_PASSWORD="another-long-enough-password"), "--allow=database-password")
+
+    assert "shop_web" not in started_since(shop, count)
+    shop.succeed("start")

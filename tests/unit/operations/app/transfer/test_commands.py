@@ -3,12 +3,18 @@
 import io
 import stat
 import sys
+import time
+from dataclasses import replace
 from itertools import count
 
 import pytest
 
+from quorate.agent.restore.outdated_data import find_outdated
 from quorate.cli.app.data import replacing
+from quorate.contract.restore import RecordedData
+from quorate.operations.data.store import RecordStore, encode
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
+from quorate.swarm.state.held_services import held_spec
 
 from .....memory_swarm.cluster import service
 from .stacks import EFS, LIVE, SERVICES, VOLUMES, Stacks
@@ -113,12 +119,16 @@ def test_an_unfinished_switch_blocks_other_commands_and_can_be_undone(shop, site
     for command in (
         "start",
         "deploy",
+        "rollback 1",
+        "remove --check",
         "remove --yes",
         "data export ../second",
         "data import ../export --database=db --yes",
         f"data delete {switch.incoming} --yes",
     ):
-        assert f"`quorate data restore {switch.incoming}`" in refusal(shop, *command.split())
+        error = refusal(shop, *command.split())
+        assert f"`quorate data restore {switch.incoming}`" in error
+        assert f"`quorate data restore {switch.kept.name}`" in error
     undo = ("data", "restore", switch.kept.name, "--yes")
     assert stacks.kill_after(1, *undo, step="rename")
     shop.succeed(*undo)
@@ -251,3 +261,75 @@ def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, st
     assert shop.running() == ["db None"]
     shop.succeed(*IMPORT, "--volume=uploads")
     assert stacks.read() == NEW
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fate", ["held", "removed"])
+def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate):
+    assert stacks.kill_after(2, *IMPORT, step="rename")
+    for live in shop.engine.stack("shop").services:
+        if fate == "held":
+            shop.engine.update_service(live, held_spec(live))
+        else:
+            shop.engine.remove_service(live.id)
+    shop.sleep(15)
+
+    released = shop.succeed("deploy")
+
+    assert shop.running() == ["db None"]
+    assert "is unfinished" in released.output
+    assert "is unfinished" in refusal(shop, "start")
+    assert "Later changes of the source" in shop.succeed(*IMPORT).stdout
+    assert (stacks.read(), site.responses()) == (NEW, SERVING)
+
+
+@pytest.mark.slow
+def test_neither_a_swarm_restore_nor_a_copy_uses_half_switched_data(shop, stacks):
+    backup = shop.engine.services()
+    shop.succeed("deploy", "--env=staging")
+    assert stacks.kill_after(2, *IMPORT, step="rename")
+
+    recorded = RecordedData({"shop": stacks.record().to_json()})
+
+    assert "middle of a switch" in refusal(shop, *COPY)
+    assert "shop_web" in find_outdated(backup, recorded, is_foreign=False).services
+
+
+@pytest.mark.slow
+def test_a_copy_that_a_restore_finishes_stays_stopped(shop, stacks):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", STAGING)
+    assert stacks.kill_after(2, *COPY, step="record")
+    (loaded,) = stacks.record(STAGING).copies
+
+    shop.succeed("data", "restore", loaded.name, "--env=staging", "--yes")
+
+    assert stacks.read(stack=STAGING) == OLD
+    assert shop.running(STAGING) == ["db None"]
+
+
+@pytest.mark.slow
+def test_copies_leave_space_in_the_record_for_a_switch_or_a_release(shop, stacks):
+    shop.succeed(*IMPORT)
+    record = stacks.record()
+    (kept,) = record.copies
+    nights = (kept.time - night * 86_400 + night**3 % 887 for night in count(1))
+    while len(encode(record)) < 7900:  # Parameter Store's limit is 8192.
+        times = [next(nights) for _ in range(10)]
+        older = [replace(kept, name=time.strftime("%Y%m%d-%H%M%S", time.gmtime(at)), time=at) for at in times]
+        record = replace(record, copies=(*record.copies, *older))
+    RecordStore(shop.table.session, "memory").write("shop", record)
+
+    assert "`quorate data delete COPY`" in refusal(shop, *IMPORT)
+
+    shop.succeed("data", "delete", kept.name, "--yes")
+
+
+@pytest.mark.slow
+def test_a_copy_that_one_store_lacks_is_refused_while_the_site_serves(shop, site, stacks):
+    kept = shop.succeed(*IMPORT, "--json").document["kept"]
+    del stacks.contents["shop_uploads"][kept]
+
+    assert "volume uploads has no copy" in refusal(shop, "data", "restore", kept, "--yes")
+
+    assert (stacks.read(), site.responses()) == (NEW, SERVING)
