@@ -189,6 +189,8 @@ class _Volume:
         try:
             self._unpack(stream, partial)
             root = self._without_wrapper(partial, Path(wrapper))
+            if not any(stat.S_ISREG(status.st_mode) for _, status in _walk(root)):
+                _note("warning: the source has no files. Symbolic links are not followed")
             self._give_to_application(root, user)
             subprocess.run(["sync", "--file-system", root], check=True)
             root.rename(self._copies / copy)
@@ -239,7 +241,8 @@ class _Volume:
             return root
         directory = root
         for name in wrapper.parts:
-            if list(directory.iterdir()) != [directory / name] or (directory / name).is_symlink():
+            names = {path.name for path in directory.iterdir()} - {f"._{name}"}
+            if names != {name} or (directory / name).is_symlink():
                 return root
             directory /= name
         _note(f"the archive has only the directory {wrapper}, whose contents become the volume")

@@ -65,10 +65,10 @@ class VolumeStore:
         self._run("delete", {"copy": copy})
 
     def _wrapper(self, source: Path) -> str:
-        """Return the archive's first directory, if that is named after the volume or its mount point."""
-        directory = first_directory(source)
+        """Return the archive's first directory or a parent, if it is named like the volume or mount point."""
+        directory = Path(first_directory(source))
         names = {self.name, "_data", *(posixpath.basename(user.path) for user in self.data.users)}
-        return directory if posixpath.basename(directory) in names else ""
+        return next((str(path) for path in (directory, *directory.parents) if path.name in names), "")
 
     def _copy(self, copy: str, source: VolumeStore, progress: Progress) -> None:
         """The receiver runs while the sender waits for it. A sender's failure looks like a truncation."""

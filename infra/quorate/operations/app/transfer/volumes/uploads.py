@@ -19,16 +19,19 @@ from quorate.operations.app.transfer.volumes.node_program import CHUNK_BYTES, Vo
 
 
 def first_directory(source: Path) -> str:
-    """Return the directory that an archive starts with, if any. Raises Failed for an unusable source."""
+    """Return the directory that an archive starts in, if any. Raises Failed for an unusable source."""
     with _reading(source):
         if source.is_dir():
             os.scandir(source).close()
             return ""
         with tarfile.open(source) as archive:
-            first = next(iter(archive), None)
+            # macOS puts the attributes of NAME before it, as `._NAME`.
+            members = (member for member in archive if not Path(member.name).name.startswith("._"))
+            first = next(members, None)
     if first is None:
         raise Failed(f"{source} has no files. To empty a volume, import an empty directory")
-    return posixpath.normpath(first.name).lstrip("/") if first.isdir() else ""
+    name = posixpath.normpath(first.name).lstrip("/")
+    return name if first.isdir() else posixpath.dirname(name)
 
 
 def upload(source: Path, progress: Progress, note: Callable[[str], None]) -> Iterator[bytes]:

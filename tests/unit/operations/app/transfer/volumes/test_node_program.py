@@ -115,3 +115,9 @@ def test_an_export_releases_the_volume_when_its_task_ends(find, monkeypatch):
 
         with pytest.raises(Failed, match="has ended"):
             store.export(lambda _: task.kill(), lambda _: task.wait())
+
+
+@pytest.mark.parametrize("option", ["file/unreadable", "--checkpoint-action=exec=kill -KILL $PPID"])
+def test_an_archive_is_not_whole_if_tar_fails_or_is_killed(option):
+    with pytest.raises(VolumeError, match="tar"):
+        list(pack(LIVE, print, "--checkpoint=1", option))

@@ -173,3 +173,23 @@ def test_a_copy_is_identical_or_fails_with_the_cause_on_either_side(find, store,
 
     with pytest.raises(Failed, match="already has a copy"):
         store.load("new", source, ignore)
+
+
+WRAPPED = {
+    "macOS": archive(("._uploads", b"\0\5\26\7"), ("uploads", tarfile.DIRTYPE, ""), ("uploads/2026/a", b"a")),
+    "uploads/*": archive(("www/uploads/2026", tarfile.DIRTYPE, ""), ("www/uploads/2026/a", b"a")),
+    "only files": archive(("./uploads/2026/a", b"a")),
+}
+
+
+@pytest.mark.parametrize("case", WRAPPED)
+def test_the_directory_itself_need_not_be_the_first_member(load, copies, case):
+    load(WRAPPED[case])
+
+    assert (copies / "new/2026/a").exists()
+
+
+def test_an_archive_of_a_link_to_the_directory_gets_a_warning(load, notes):
+    load(archive(("uploads", tarfile.SYMTYPE, "/srv/shared/uploads")))
+
+    assert ["no files" in note for note in notes] == [True]
