@@ -75,6 +75,12 @@ class _LocalVolume:
             raise Unknown(f"cannot measure {self.name} on {self.login.node}: {output.strip():.200}")
         return int(kibibytes) * 1024
 
+    def kept_copies(self) -> list[str]:
+        """Return the copies that `quorate data` has kept. Docker deletes them with the volume."""
+        copies = f"{self.directory()}/../.quorate-copies/_data"
+        command = _as_root(["sh", "-c", 'if [ -d "$0" ]; then ls "$0"; fi', copies])
+        return self.login.run(command, b"").decode(errors="replace").split()
+
     def containers(self) -> list[_Container]:
         listed = self._docker("ps", "--all", f"--filter=volume={self.name}", f"--format={_CONTAINER}")
         return [_Container(*line.split()[:3]) for line in listed.splitlines()]
@@ -112,6 +118,11 @@ def measure(client: VolumeClient, request: VolumeRequest) -> int:
         other = next((container.name for container in volume.containers() if not container.task), "")
         if other:
             raise Failed(f"container {other} on {login.node} has {request.name} mounted. Remove that first")
+        if copies := volume.kept_copies():
+            raise Failed(
+                f"the import would delete the kept copies of {request.name}: {', '.join(copies)}. "
+                "First run `quorate data delete COPY` for each"
+            )
     if request.is_streamed:
         with _login(client, request.target) as target:  # A denied login must not cost the service a stop.
             target.run(_as_root(["true"]), b"")

@@ -273,9 +273,10 @@ class _Volume:
     def _likely_owner(self, root: Path) -> tuple[int, int] | None:
         """Find the user that a service drops its root privileges to. None keeps the archive's owners."""
         owner = self.live.stat()
-        if not owner.st_uid:
-            entries = (path.lstat() for path in self.live.iterdir())
-            owner = next((status for status in entries if status.st_uid), owner)
+        with os.scandir(self.live) as entries:
+            while not owner.st_uid and (entry := next(entries, None)):
+                with suppress(FileNotFoundError):  # The application is running.
+                    owner = entry.stat(follow_symlinks=False)
         if not owner.st_uid or any(status.st_uid == owner.st_uid for _, status in _walk(root)):
             return None
         return owner.st_uid, owner.st_gid

@@ -6,10 +6,12 @@ import os
 import subprocess
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from quorate.errors import Failed
+from quorate.operations.app.transfer.volumes import node_program
 from quorate.operations.app.transfer.volumes.node_program import VolumeError, _Volume, compressed, pack
 from quorate.operations.app.transfer.volumes.places import Locator, Place
 
@@ -105,6 +107,16 @@ def test_foreign_files_become_writable_for_the_services_user(monkeypatch):
     assert owners["file"] == owners["folder"] == (4321, 33)
     assert (COPIES / "new/file").stat().st_mode & 0o7777 == 0o644
     assert (COPIES / "new/folder").stat().st_mode & 0o777 == 0o777
+
+
+@pytest.mark.parametrize("is_foreign", [False, True])
+def test_a_service_that_starts_as_root_gets_the_owner_of_its_files(monkeypatch, is_foreign):
+    owner = (os.getuid() or 33, os.getgid())
+    os.chown(LIVE / "file", *owner)
+    archived = [(None, SimpleNamespace(st_uid=user)) for user in (0, 54321 if is_foreign else owner[0])]
+    monkeypatch.setattr(node_program, "_walk", lambda _: archived)
+
+    assert _Volume(LIVE, False, 0)._likely_owner(COPIES / "new") == (owner if is_foreign else None)
 
 
 def test_an_export_releases_the_volume_when_its_task_ends(find, monkeypatch):

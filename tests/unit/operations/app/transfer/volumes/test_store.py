@@ -4,12 +4,16 @@ import gzip
 import io
 import os
 import random
+import shlex
 import subprocess
 import tarfile
+from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
 
 from quorate.errors import Failed
+from quorate.operations.cluster.volumes import local_volume
 from quorate.swarm.volume_copy import tree_digest
 
 from .conftest import service
@@ -193,3 +197,20 @@ def test_an_archive_of_a_link_to_the_directory_gets_a_warning(load, notes):
     load(archive(("uploads", tarfile.SYMTYPE, "/srv/shared/uploads")))
 
     assert ["no files" in note for note in notes] == [True]
+
+
+def test_a_pinned_volume_with_kept_copies_is_not_made_durable(find, tmp_path, monkeypatch):
+    directory = tmp_path / "_data"
+    directory.mkdir()
+    login = SimpleNamespace(run=lambda command, _: subprocess.check_output(["sh", "-c", command]))
+    monkeypatch.setattr(local_volume, "_login", lambda *_: nullcontext(login))
+    monkeypatch.setattr(local_volume, "_as_root", shlex.join)
+    monkeypatch.setattr(local_volume._LocalVolume, "directory", lambda _: str(directory))
+    monkeypatch.setattr(local_volume._LocalVolume, "containers", lambda _: [])
+    request = SimpleNamespace(name="shop_uploads", node="i-1", is_streamed=False)
+    local_volume.measure(None, request)
+
+    find(service(volume="_data")).stores[0].load("kept", directory, ignore)
+
+    with pytest.raises(Failed, match="would delete the kept copies of shop_uploads: kept"):
+        local_volume.measure(None, request)
