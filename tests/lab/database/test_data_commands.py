@@ -42,8 +42,11 @@ def deploy_in_one_zone(owner):
     owner.create("--database=container", databases={"db": {"version": 15}}, **ONE_NODE)
     with owner.editing("compose.quorate.yaml") as overlay:
         overlay["services"]["web"]["deploy"]["replicas"] = 1
-        overlay["volumes"]["attachments"] = {"name": "shop_zonal", "x-quorate": {"storage": "durable"}}
+        del overlay["volumes"]["attachments"]
+        overlay["volumes"]["zonal"] = {"x-quorate": {"storage": "durable"}}
     with owner.editing("compose.yaml") as compose:
+        compose["volumes"] = {"zonal": {}}
+        compose["services"]["web"] |= {"volumes": ["zonal:/attachments"], "stop_grace_period": "2s"}
         helper = {"image": "python:3.11-slim", "stop_signal": "SIGKILL"}
         job = {"mode": "replicated-job", "labels": {"quorate.job.schedule": "* * * * *"}}
         compose["services"]["report"] = {**helper, "command": "true", "deploy": job}
@@ -77,6 +80,7 @@ def move_to_rds_and_efs(owner, operator):
 
         owner.use_database("db")
         with owner.editing("compose.quorate.yaml") as overlay:
+            overlay["services"]["web"]["volumes"] = ["attachments:/attachments"]
             overlay["volumes"]["attachments"] = {"x-quorate": {"storage": "efs"}}
         owner.quorate("deploy", "--allow=database-change", "--allow=volume-replaced")
         operator.quorate("data", "import", "../moved", "--yes")
