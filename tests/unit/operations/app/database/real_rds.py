@@ -80,7 +80,12 @@ class Rds:
         self.rotate(name)
         names = {"name": name, "identifier": name, "resource_id": f"db-{name}", "host": f"{name}.test"}
         self._instances.append(ManagedDatabase(version=17, secret=f"rds!{name}", restored=restored, **names))
-        self._shop.table.write(DATABASES_ITEM, document=ManagedDatabases(tuple(self._instances)).to_json())
+        self._publish()
+
+    def delete(self, name):
+        self.servers.pop(name).kill()
+        self._instances = [instance for instance in self._instances if instance.name != name]
+        self._publish()
 
     def rotate(self, name="main"):
         """Change the master password, as RDS does every seven days."""
@@ -127,6 +132,9 @@ class Rds:
                 stored = self._shop.swarm.objects[kind.lower()][entry[f"{kind}ID"]]
                 files[str(Path(folder, entry["File"]["Name"]))] = base64.b64decode(stored["Spec"]["Data"])
         return files
+
+    def _publish(self):
+        self._shop.table.write(DATABASES_ITEM, document=ManagedDatabases(tuple(self._instances)).to_json())
 
     def _client(self, address, instance):
         parts = urlsplit(address)

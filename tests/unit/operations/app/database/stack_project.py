@@ -57,6 +57,9 @@ class StackProject:
         assert self.created.keys() - self.databases.keys() <= self._unprotected
         self._unprotected = {name for name, keys in self.databases.items() if keys.get("protect") is False}
         self.created = {name: self.created.get(name, self._shop.swarm.now) for name in self.databases}
+        self._provide()
+
+    def _provide(self):
         provide(self._shop, *map(_instance, self.created))
 
     def _describe(self, **call):

@@ -1,4 +1,4 @@
-"""Interrupt a command at any of its calls to Docker or AWS."""
+"""Interrupt a command at any of its calls to Docker, AWS or a task."""
 
 import threading
 from copy import deepcopy
@@ -7,6 +7,10 @@ from dataclasses import dataclass
 import requests
 from botocore.exceptions import EndpointConnectionError
 
+from quorate.errors import Unknown
+from quorate.operations.app.transfer.postgres.store import PostgresStore
+from quorate.operations.app.transfer.shell import Shell
+from quorate.operations.app.transfer.volumes.store import VolumeStore
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster import request_table
 
@@ -15,12 +19,14 @@ from ......memory_swarm.interruptions import run_until
 
 @dataclass
 class Interruption:
-    """Ends a command after some writes to services or AWS, and further calls. `call` names the last one."""
+    """Ends a command after some writes to services, AWS or data, and further calls. `call` is the last."""
 
     ending: str
     writes: int
     further_calls: int
     call: str = ""
+    suffix: str = ""
+    """Only the writes whose path ends with this count."""
 
     def run(self, shop, arguments):
         """Return the command's result, or None if it was killed."""
@@ -33,9 +39,10 @@ class Interruption:
                 return
             if not self.writes:
                 self.further_calls -= 1
-            elif method != "GET" and (path.startswith("aws:") or specs != _specs(shop)):
+            elif method != "GET" and (path.startswith(("aws:", "data:")) or specs != _specs(shop)):
                 specs = _specs(shop)
-                self.writes -= 1
+                if path.endswith(self.suffix):
+                    self.writes -= 1
             if not self.writes and self.further_calls <= 0:
                 self.call = f"{method} {path}"
 
@@ -81,3 +88,31 @@ def report_aws_calls(shop, patch):
         wrap(items, operation)
         # The table in memory replaces the class that translates boto3's errors.
         patch.setattr(items, operation, translate_aws_errors(operation)(getattr(items, operation)))
+
+
+def report_task_calls(shop, patch):
+    """Run those hooks for each command in a task too. A store's whole step counts as one write."""
+
+    def notify(hooks, method, path):
+        try:
+            for hook in list(hooks):
+                hook(method, path)
+        except requests.ConnectionError:
+            raise Unknown("the connection to the node was lost") from None
+
+    def wrap(owner, name, method):
+        original = getattr(owner, name)
+        path = f"data:{owner.__name__}.{name}"
+
+        def call(*arguments, **options):
+            notify(shop.before_call, method, path)
+            result = original(*arguments, **options)
+            notify(shop.after_call, method, path)
+            return result
+
+        patch.setattr(owner, name, call)
+
+    wrap(Shell, "run", "GET")
+    for store in (PostgresStore, VolumeStore):
+        for step in ("export", "load", "switch", "delete"):
+            wrap(store, step, "POST")

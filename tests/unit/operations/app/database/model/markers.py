@@ -10,11 +10,13 @@ class Markers:
     """Each database and volume gets its own name as its marker, when the application first uses it.
 
     By kind of marker, `allowed` has the places that the application may use now, and `known` the marked ones.
+    While `accepts_imports`, a place may have another's marker, and then gets its own again.
     """
 
     def __init__(self, shop, rds, file_system):
         self.allowed = {"row": set(), "file": set()}
         self.known = {"row": set(), "file": set()}
+        self.accepts_imports = False
         self._swarm = shop.swarm
         self._rds = rds
         self._file_system = file_system
@@ -51,7 +53,7 @@ class Markers:
     def _check(self, kind, service, place, content):
         """Return whether the place is new, and so needs its marker."""
         assert place in self.allowed[kind], f"{service} has left {self.allowed[kind]} for {place}"
-        is_new = place not in self.known[kind]
+        is_new = place not in self.known[kind] or (self.accepts_imports and content != place)
         assert is_new or content == place, f"{service} reads {content!r} from the marker {kind} of {place}"
         self.known[kind].add(place)
         return is_new

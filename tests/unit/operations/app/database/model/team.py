@@ -7,7 +7,18 @@ from ......memory_swarm.interruptions import ENDINGS
 from .calls import Interruption
 from .terminal import CONSENTS, allow, requested_consents
 
-_MOST_WRITES = {"deploy": 7, "rollback": 4, "remove": 7}
+_MOST_WRITES = {
+    "deploy": 7,
+    "rollback": 4,
+    "remove": 7,
+    "stop": 2,
+    "start": 2,
+    "export": 2,
+    "import": 13,
+    "copy": 12,
+    "restore": 9,
+    "delete": 4,
+}
 _SETUP_SUFFIXES = ("-setup", "_efs-directories")
 
 
@@ -191,11 +202,13 @@ class Team:
         return self._terminal.run(*arguments)
 
     def _interrupt(self, *arguments):
+        return self._terminal.interrupt(self._interruption(arguments[0]), *arguments)
+
+    def _interruption(self, command):
         # Most calls are polls and checks, so a uniform draw would rarely end a command between two writes.
-        writes = self._random.randint(0, _MOST_WRITES[arguments[0]])
+        writes = self._random.randint(0, _MOST_WRITES[command])
         further_calls = self._random.choice([0, int(self._random.expovariate(1 / 20))])
-        interruption = Interruption(self._random.choice(ENDINGS), writes, further_calls)
-        return self._terminal.interrupt(interruption, *arguments)
+        return Interruption(self._random.choice(ENDINGS), writes, further_calls)
 
     def _clean_up(self):
         while not self._terminal.is_clean:

@@ -18,11 +18,13 @@ _SETTLING_SECONDS = 120
 
 
 class Terminal:
-    """`is_clean` means that the last command was a successful release of `files`."""
+    """`is_clean` means that the last release or rollback was a successful release of `files`."""
 
     def __init__(self, shop, markers, random):
         self.files = Checkout()
         self.is_clean = False
+        self.was_interrupted = False
+        self._used = {}
         self._shop = shop
         self._markers = markers
         self._random = random
@@ -48,7 +50,7 @@ class Terminal:
             return self._follow([*arguments, *allow(codes)])
         for remedy in remedies:
             self._follow(remedy)
-        self._check_logins()
+        self.check_logins()
         return result
 
     def interrupt(self, interruption, *arguments):
@@ -60,46 +62,51 @@ class Terminal:
                 self._follow(remedy)
         elif not result or result.code:
             return True
-        self._check_logins()
+        self.check_logins()
         return False
 
-    def _follow(self, arguments):
-        self.note("follow the printed remedy")
-        result = self._execute(arguments)
-        must_fail = arguments[0] == "deploy" and self.files.broken
-        assert result.code == 0 or must_fail, "the printed command has failed"
-        self._check_logins()
-        return result
-
-    def _check_logins(self):
-        assert not self._locked_out, f"locked out: {self._locked_out}"
-
-    def _execute(self, arguments, interruption=None):
-        self.files.write(self._shop)
-        self._note_consent(arguments)
+    def attempt(self, arguments, interruption=None):
+        """Run a command once, with the files as they are on disk. Return None if it was killed."""
         line = f"$ quorate {' '.join(arguments)}"
         self._story.append((line, ""))
         result = interruption.run(self._shop, arguments) if interruption else self._shop.run(*arguments)
-        is_interrupted = bool(interruption and interruption.call)
-        if is_interrupted:
+        self.was_interrupted = bool(interruption and interruption.call)
+        if self.was_interrupted:
             line += f"  [{interruption.ending} after {interruption.call}]"
         output = result.output if result else ""
         self._story[-1] = (f"{line}  -> {result.code if result else 'killed'}", output)
         parameters = self._shop.ssm.get_parameters_by_path(Path="/quorate", Recursive=True)
         assert _PASSWORD_ENDING not in f"{output} {parameters}", "a password is printed or recorded"
 
-        has_succeeded = bool(result) and result.code == 0
-        if not has_succeeded:
+        if not result or result.code:
             self._shop.sleep(_SETTLING_SECONDS)
-        used, self._locked_out = self._markers.read()
+        self._used, self._locked_out = self._markers.read()
+        return result
+
+    def check_logins(self):
+        assert not self._locked_out, f"locked out: {self._locked_out}"
+
+    def _follow(self, arguments):
+        self.note("follow the printed remedy")
+        result = self._execute(arguments)
+        must_fail = arguments[0] == "deploy" and self.files.broken
+        assert result.code == 0 or must_fail, "the printed command has failed"
+        self.check_logins()
+        return result
+
+    def _execute(self, arguments, interruption=None):
+        self.files.write(self._shop)
+        self._note_consent(arguments)
+        result = self.attempt(arguments, interruption)
+        has_succeeded = bool(result) and result.code == 0
         if has_succeeded and arguments[0] != "remove":
-            assert used["file"], "no server is running"
+            assert self._used["file"], "no server is running"
         self.is_clean = has_succeeded and arguments[0] == "deploy"
-        for kind, places in used.items():
+        for kind, places in self._used.items():
             assert not has_succeeded or len(places) <= 1, f"the services are divided between {places}"
             assert self._locked_out or not self.is_clean or places == {self.files.places[kind]}, places
             # The consent of an interrupted command lasts until another has ended.
-            if places and (has_succeeded or not is_interrupted):
+            if places and (has_succeeded or not self.was_interrupted):
                 self._markers.allowed[kind] = places
         return result
 
