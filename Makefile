@@ -72,7 +72,7 @@ format: venv
 	@$(python) -m ruff format -q infra lab tests benchmarks ansible scripts
 
 bench: venv system  ## run the benchmarks (ONLY="planner drains" selects some)
-	@PYTHONPATH=infra:lab $(python) benchmarks/run.py $(ONLY)
+	@PYTHONPATH=infra:lab:. $(python) benchmarks/run.py $(ONLY)
 
 reference: venv  ## regenerate the configuration, IAM and CLI references
 	@$(python) -m quorate.settings.reference

@@ -73,7 +73,7 @@ def figures() -> Iterator[Figure]:
 
 
 class Application:
-    """A deployed repository. Quorate also creates the script's stack, for its registry and its route."""
+    """A repository after `quorate init`."""
 
     def __init__(self, lab: Lab, root: Path) -> None:
         self.lab, self.root, self.stack, self._versions = lab, root, root.name, count(1)
@@ -85,7 +85,6 @@ class Application:
         (root / "index.html").write_text("0")
         self.define(WEB)
         self.run(FREE, COMMAND, "init", ".", "--cluster", CLUSTER, "--region", REGION)
-        self.run(FREE, COMMAND, "deploy")
 
     def define(self, services: Mapping[str, object]) -> None:
         self.services = services
@@ -96,6 +95,13 @@ class Application:
         result = subprocess.run(argv, cwd=self.root, env=environment, capture_output=True, check=False)
         assert result.returncode == 0, (result.stdout + result.stderr).decode()
         return time.perf_counter() - start
+
+    def steady_load(self) -> SteadyLoad:
+        acm = self.lab.aws.client("acm")
+        arn = acm.list_certificates()["CertificateSummaryList"][0]["CertificateArn"]
+        certificate = acm.get_certificate(CertificateArn=arn)["Certificate"]
+        client, url = OutsideClient(self.lab.names), f"https://{self.stack}.example.com/"
+        return SteadyLoad(client, url, 10, certificates=certificate)
 
     def release(self, link: Link) -> tuple[float, float]:
         return self._timed(partial(self.run, link, COMMAND, "deploy"))
@@ -151,11 +157,7 @@ class Application:
     def _timed(self, release: Callable[[], object]) -> tuple[float, float]:
         """Change the page. Return the seconds until the release has ended, and until the page was served."""
         (self.root / "index.html").write_text(page := str(next(self._versions)))
-        acm = self.lab.aws.client("acm")
-        arn = acm.list_certificates()["CertificateSummaryList"][0]["CertificateArn"]
-        certificate = acm.get_certificate(CertificateArn=arn)["Certificate"]
-        client, url = OutsideClient(self.lab.names), f"https://{self.stack}.example.com/"
-        with SteadyLoad(client, url, 10, certificates=certificate) as load, ThreadPoolExecutor() as pool:
+        with self.steady_load() as load, ThreadPoolExecutor() as pool:
             start, running = time.perf_counter(), pool.submit(release)
             until(lambda: page in load.tally().answers or running.done())
             served = time.perf_counter() - start
@@ -167,6 +169,8 @@ class Application:
 
 def measure(lab: Lab, home: Path, runs: int) -> Iterator[Figure]:
     ours, plain = Application(lab, home / "ours"), Application(lab, home / "plain")
+    ours.run(FREE, COMMAND, "deploy")
+    plain.run(FREE, COMMAND, "deploy")  # The script's stack needs a registry and a route.
     links = {"free link": FREE, "slow link": SLOW}
 
     def releases(link: Link) -> list[tuple[float, ...]]:

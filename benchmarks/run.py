@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
+import data_transfer
 import deploy
 import drains
 import following_pools
@@ -102,6 +103,7 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "deploy": deploy.figures,
     "release": release.figures,
     "slow-link": slow_link.figures,
+    "data": data_transfer.figures,
     "drains": drains.figures,
     "pools": pools.figures,
     "load-step": load_step.figures,
