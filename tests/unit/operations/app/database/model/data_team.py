@@ -93,7 +93,6 @@ class DataTeam(Team):
         with self._maintenance():
             former = self._files
             rows = only("row", self._live())
-            self._project.declare_servers()
             self._shop.sleep(4)
             time = format_timestamp(self._shop.swarm.now - 2)
             name = restored_name(former.instance, time)
@@ -114,6 +113,7 @@ class DataTeam(Team):
         """Sometimes stop the application first. Afterwards, the same release must serve."""
         self._clean_up()
         self._files.write(self._shop)
+        self._project.declare_servers()
         self._add_order()
         tasks = self._shop.running()
         if self._chance(stop_rate):
@@ -230,7 +230,8 @@ class DataTeam(Team):
         self._shop.write(services, volumes={volume: {"x-quorate": {"storage": "efs"}}})
         overlay = self._shop.folder / "compose.quorate.yaml"
         overlay.write_text(overlay.read_text().replace("shop", stack))
-        self._shop.succeed("deploy")
+        # A first release needs this consent while any restored instance is unused.
+        self._shop.succeed("deploy", "--allow=database-change")
         self._rds.psql(url(), "CREATE TABLE marker (content text)", stack).check_returncode()
         places = {"row": f"{stack}/shop", "file": f"{stack}_{volume}"}
         self._orders.add(url(), places)
