@@ -107,7 +107,8 @@ class _Report:
             self._print([f"note: {LAB_IS_OFFLINE}"])
         if preview and not any(map(self.policy.refuses, findings)):
             if self.state.is_stopped:
-                self._print(["note: the application is stopped, so only databases and migrations will run"])
+                running = "databases" if self.state.target else "databases and migrations"
+                self._print([f"note: the application is stopped, so only {running} will run"])
             else:
                 self._print(schedule_lines(preview))
             if self.steps and not self.arguments.check and not self._is_approved:

@@ -25,6 +25,7 @@ from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, datab
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
 from quorate.operations.app.database.rebase import rebased, retargeted
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD
+from quorate.operations.app.database.switch_pause import stopped_for_switch
 from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
@@ -155,7 +156,8 @@ class ReleaseCommand(ReleaseSession):
             _, _, database = present.rpartition("/")
             identity = f"{instance.name}/{instance.resource_id}/{database}"
             target = replace(serving, specs=retargeted(serving.specs, relay, identity, instance.host))
-            self._return_to(target, before, history)
+            with nullcontext() if self.check else stopped_for_switch(self, instance.name):
+                self._return_to(target, self.look(), history)
 
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number

@@ -119,7 +119,7 @@ class _Switch:
         print(f"{self.relay} switches to database {self.name} under the running release. No migration runs.")
         if self._former:
             print(f"Writes until the switch stay only in database {self._former}, which is kept and billed.")
-        print("Files in volumes are not restored.")
+        print("The application stops for the switch. Files in volumes are not restored.")
         for client in self.stack.direct_clients(self._former):
             say(f"warning: {client} has the address of database {self._former}, and keeps using it")
         if not self.arguments.check:
@@ -167,7 +167,9 @@ class _Switch:
                 release.output = _AgreedOutput(release.output)
                 release.switch(self.relay, instance)
         except (QuorateError, KeyboardInterrupt):
-            say(f"To finish the switch: {self._suggest('restore', self.name)}")
+            say(
+                f"The application may be stopped. To finish the switch: {self._suggest('restore', self.name)}"
+            )
             if self._former:
                 say(f"To return to the old data: {self._suggest('restore', self._former)}")
             raise

@@ -174,6 +174,7 @@ def test_a_switch_that_is_interrupted_at_any_write_is_finished_or_undone(shop, p
             again = restore(shop, time)
             assert again.code == 0 or "already restored" in again.stderr, again.output
         assert hosts(shop) == {f"{name}.test"}
+        assert "web 1" in shop.running()
         assert not shop.succeed("data", "--json").document["warnings"]
         (kept,) = copies(shop)
         shop.succeed("data", "delete", kept, "--yes")
@@ -242,3 +243,15 @@ def test_an_instance_that_returns_to_use_during_the_prompt_is_not_deleted(shop, 
 
     assert "main" in project.created
     assert "protect" not in project.databases["main"]
+
+
+@pytest.mark.slow
+def test_a_service_that_is_no_known_client_restarts_on_the_restored_instance(shop, monkeypatch):
+    StackProject(shop, monkeypatch)
+    shop.given(services() | {"worker": service()})
+
+    restored(shop, moment(shop))
+
+    assert len(shop.runs("shop_worker")) == 2
+    assert "worker 1" in shop.running()
+    assert "not verified" not in shop.succeed("history").stdout
