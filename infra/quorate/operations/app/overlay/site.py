@@ -59,6 +59,16 @@ def callers(name: str, services: Mapping[str, Model]) -> dict[str, int]:
     return {other: port for other, port in ports.items() if name in services[other].get("depends_on", ())}
 
 
+def clients_of(servers: Collection[str], services: Mapping[str, Model]) -> list[str]:
+    """Return the services that depend on one of these servers, or have its address."""
+    return [
+        name
+        for name, service in services.items()
+        if any(server in service.get("depends_on", ()) for server in servers)
+        or _addressed_by(name, servers, services)
+    ]
+
+
 def is_proxy(service: Model) -> bool:
     """An application that bundles its own web server has a longer name, such as nginx-php-fpm."""
     name = image_names(service)[-1]

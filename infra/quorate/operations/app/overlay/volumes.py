@@ -10,7 +10,7 @@ from enum import StrEnum
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.overlay import zones
 from quorate.operations.app.overlay.settings import build_of, settings_text, variables_text
-from quorate.operations.app.overlay.site import is_proxy
+from quorate.operations.app.overlay.site import clients_of, is_proxy
 from quorate.operations.app.storage import Volume
 
 PACKAGES = re.compile(
@@ -21,6 +21,7 @@ _LIKELY_PACKAGES = re.compile(r"/(vendor|bundle|gems)$")
 _SOCKET_NAME = re.compile(r"^(/var)?/run(/|$)|(?<![a-z])sock(et)?s?(?![a-z])")
 _RUNTIME_DIRECTORY = re.compile(r"/(tmp|run)/?$")
 """A proxy has no other use for an application's directory of this name than to reach its socket."""
+_DOCUMENT_ROOT = re.compile(r"/(html|htdocs|www)/?$")
 _INDEX_NAME = re.compile(r"(?<![a-z])(index(es)?|indices|search|lucene|whoosh|bleve|xapian)(?![a-z])")
 _FILES_NAME = re.compile(r"(?<![a-z])(storage|files|documents|content|public)(?![a-z])")
 """Without a database server, such a directory often has a SQLite file too."""
@@ -98,15 +99,36 @@ def has_database_server(service: Model, services: Mapping[str, Model]) -> bool:
 
 
 def _holds_files(volume: Volume, services: Mapping[str, Model]) -> bool:
-    """Beside a database server, an application keeps its records there rather than in its volumes."""
+    """Require evidence, because no list has every place of a database file or a socket."""
     own = _without_archivers(volume)
-    users = dict(own.users).values()
-    is_built = any(build_of(user, services) is not None for user in users)
-    if any(has_database_server(user, services) for user in users):
-        is_named = zones.is_named_for_files(own) or any(map(_FILES_NAME.search, zones.names_of(own)))
-        return is_built or is_named or len(users) > 1
-    # A volume such as photos-config can be named after its ready-made application.
-    return zones.is_named_for_files(own) if is_built else zones.has_directories_for_files(own)
+    if zones.has_directories_for_files(own):
+        return True
+    users = dict(own.users)
+    programs = [user for user in users.values() if not is_proxy(user)] or list(users.values())
+    built = [build_of(user, services) is not None for user in programs]
+    if not any(_uses_database_server(user, services) for user in programs):
+        # A volume such as photos-config can be named after its ready-made application.
+        return any(built) and zones.is_named_for_files(own)
+    if zones.is_named_for_files(own) or any(map(_FILES_NAME.search, zones.names_of(own))):
+        return True
+    # Another program may share the volume to reach a socket or a database file.
+    is_one_image = all(_image(user) == _image(programs[0]) for user in programs)
+    is_served = all(_serves(services[name], target) for name, target in own.mounts if is_proxy(users[name]))
+    return is_served and (all(built) or (is_one_image and len(users) > 1))
+
+
+def _uses_database_server(service: Model, services: Mapping[str, Model]) -> bool:
+    """Such an application keeps its records there. A server that only other images name is theirs."""
+    if _REMOTE_DATABASE.search(variables_text(service)):
+        return True
+    servers = [name for name, other in services.items() if zones.is_database_server(other)]
+    clients = [_image(services[name]) for name in clients_of(servers, services)]
+    return _image(service) in clients if clients else bool(servers)
+
+
+def _serves(proxy: Model, target: str) -> bool:
+    directive = rf"(?i:root|alias)[\s*\"']+{re.escape(target.rstrip('/'))}(?![\w.-])"
+    return bool(_DOCUMENT_ROOT.search(target) or re.search(directive, settings_text(proxy)))
 
 
 def _without_archivers(volume: Volume) -> Volume:

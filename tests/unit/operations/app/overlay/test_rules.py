@@ -55,6 +55,7 @@ STORAGE = {
         "pinned",
         "TCP",
     ),
+    "socket in tmp": ({"web": at(NGINX, "/app/tmp"), "app": at(BUILT, "/app/tmp")}, "pinned", "TCP"),
     "socket by setting": (
         {"web": at(NGINX, "/a"), "app": at(BUILT, "/a") | {"command": ["-b", "/a/b.sock"]}, "db": DB},
         "pinned",
@@ -179,6 +180,11 @@ NOT_PLAIN = {
     "read by an archiver": (DASHBOARD, at({"image": "archiver"}, "/source", read_only=True)),
     "read by a built archiver": (DASHBOARD, at(BUILT, "/source", read_only=True)),
     "restored by an archiver": (DASHBOARD, at({"image": "archiver"}, "/backup/files")),
+    "written by a replicator": (DASHBOARD, at({"image": "litestream"}, "/data")),
+    "written by a built archiver": (DASHBOARD, at(BUILT, "/source")),
+    "a proxy's unexplained mount": (at(NGINX, "/shared"), at(BUILT, "/shared")),
+    "built, beside another's server": (at(BUILT, "/pb_data"), READY | {"depends_on": {"db": {}}}),
+    "storage, beside another's server": (at(READY, "/storage"), BUILT | {"environment": {"DB_HOST": "db"}}),
     "an unknown image's MySQL": (at(READY, "/var/lib/mysql"), at(BUILT, "/a")),
     "SQL Server": (at(READY, "/var/opt/mssql"), at(BUILT, "/a")),
     "a server's argument": (at({"image": "minio", "command": ["server", "/export"]}, "/export"), BUILT),
@@ -210,7 +216,7 @@ def test_a_socket_is_found_in_a_proxys_configuration_of_any_name(tmp_path, sourc
         web["volumes"].append(
             {"type": "bind", "source": str(tmp_path / source), "target": "/etc/nginx/sites"}
         )
-    assert decided(tmp_path, {"web": web, "app": at(BUILT, "/shared"), "db": DB}).storage["v"] == "pinned"
+    assert decided(tmp_path, {"web": web, "app": at(BUILT, "/shared"), "db": DB}).contents["v"] == "a socket"
 
 
 @pytest.mark.parametrize(
@@ -235,3 +241,11 @@ def test_an_image_that_needs_its_source_mounted_keeps_its_packages(tmp_path):
     web = at({"build": {"context": str(tmp_path)}}, "/usr/local/bundle")
     web["volumes"].append({"type": "bind", "source": str(tmp_path), "target": "/app"})
     assert decided(tmp_path, {"web": web}).storage == {"v": "durable"}
+
+
+@pytest.mark.parametrize("directive", ["root /srv/shop/web;", "alias /srv/shop;", "root * /srv/shop"])
+def test_a_directory_that_a_proxy_serves_has_plain_files(tmp_path, directive):
+    write(tmp_path, {"Dockerfile": "FROM nginx", "site.conf": directive})
+    web = at({"build": {"context": str(tmp_path)}}, "/srv/shop")
+    app = at(READY, "/srv/shop") | {"depends_on": {"db": {}}}
+    assert decided(tmp_path, {"web": web, "app": app, "db": DB}).storage["v"] == "efs"
