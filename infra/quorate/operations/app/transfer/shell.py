@@ -24,12 +24,16 @@ BUSYBOX = PROBE_TARGET
 _PORTS = range(20_000, 32_000)
 _CONNECT_SECONDS = 30
 _EXIT_SECONDS = 5.0
+# `nc` listens on all of a task's networks, so the sender starts with a token, which both sides read first.
 # `nc -e` gives its program the socket as both input and output. Descriptor 3 keeps the original output.
-_RECEIVE = """
-port=$1; shift
-exec "$0" nc -l -p "$port" -e "$0" sh -c 'exec "$@" >&3 3>&-' sh "$@" 3>&1
+_NETCAT = 'read -r QUORATE_TOKEN && export QUORATE_TOKEN && exec "$0" nc "$@" 3>&1'
+_OTHER_CLIENT = "another client connected to the transfer's port"
+_RECEIVE = f"""
+read -r -t {_CONNECT_SECONDS} -n 100 token && [ "$token" = "$QUORATE_TOKEN" ] && exec "$@" >&3 3>&-
+echo "{_OTHER_CLIENT}" >&2
+exit 1
 """
-_SEND = 'exec "$@" </dev/null'
+_SEND = 'echo "$QUORATE_TOKEN"; exec "$@" </dev/null 3>&-'
 _DOWNLOAD = '"$@" </dev/null; status=$?; printf %s "$0"; read -r _; exit "$status"'
 _AWAIT_RECEIVER = f"""
 for _ in $("$0" seq {_CONNECT_SECONDS * 10}); do
@@ -116,16 +120,18 @@ def pipe(
     both commands, and prefers its own applets to programs of the same name.
     """
     port = str(secrets.choice(_PORTS))
-    receive = [BUSYBOX, "sh", "-c", _RECEIVE, BUSYBOX, port, *target_argv]
-    send = [BUSYBOX, "nc", target.address(), port, "-e", BUSYBOX, "sh", "-c", _SEND, "sh", *source_argv]
+    token = f"{secrets.token_hex()}\n".encode()
+    netcat = [BUSYBOX, "sh", "-c", _NETCAT, BUSYBOX]
+    receive = [*netcat, "-l", "-p", port, "-e", BUSYBOX, "sh", "-c", _RECEIVE, "sh", *target_argv]
+    send = [*netcat, target.address(), port, "-e", BUSYBOX, "sh", "-c", _SEND, "sh", *source_argv]
     with closing(Processes(target.keep_lock, source.require_connection, meanwhile)) as processes:
-        receiver = processes.start(target.command(receive), on_error_line=on_error_line)
+        receiver = processes.start(target.command(receive), [token], on_error_line=on_error_line)
         probe = processes.start(target.command([BUSYBOX, "sh", "-c", _AWAIT_RECEIVER, BUSYBOX, port]))
         if processes.wait(probe).status:
             receiver.kill()
             target.require_connection()
             raise Failed(f"the task that receives the copy does not listen: {receiver.result().reason}")
-        sender = processes.start(source.command(send))
+        sender = processes.start(source.command(send), [token])
         while sender.is_running and receiver.is_running:
             processes.poll()
         ended, other = (receiver, sender) if sender.is_running else (sender, receiver)
@@ -141,4 +147,6 @@ def pipe(
     if sent.status or received.status:
         source.require_connection()
         target.require_connection()
+    if _OTHER_CLIENT in received.errors:
+        raise Failed(f"{_OTHER_CLIENT}. Repeat the command")
     return sent, received

@@ -1,6 +1,8 @@
 """Shells, with local processes."""
 
+import socket
 import time
+from contextlib import suppress
 from dataclasses import replace
 from itertools import repeat
 
@@ -84,3 +86,19 @@ def test_a_download_does_not_exit_before_its_output_has_arrived(tmp_path):
     shell.download(["echo", "rows"], write_slowly)
 
     assert output == b"rows\n"
+
+
+def test_a_pipe_takes_nothing_from_another_client(task, tmp_path):
+    def connect_first(argv):
+        port = int(next(filter(str.isdecimal, argv)))
+        with socket.create_connection((task.address(), port)) as other, suppress(OSError):
+            other.sendall(b"other rows\n")
+            other.shutdown(socket.SHUT_WR)
+            other.recv(1)
+        return task.command(argv)
+
+    loaded = tmp_path / "loaded"
+    with pytest.raises(Failed, match="another client"):
+        pipe(replace(task, command=connect_first), ["echo", "rows"], task, ["tee", str(loaded)])
+
+    assert not loaded.exists()
