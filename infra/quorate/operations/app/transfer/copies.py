@@ -23,9 +23,9 @@ def check_sources(plan: Plan) -> None:
     """Raise QuorateError if a store refuses its source, or lacks the copy to restore."""
     for replacement in plan.replacements:
         store = replacement.store
-        if replacement.source is not None:
+        if replacement.source is not None or plan.restored:
             store.check(replacement.source)
-        elif plan.restored and plan.restored.name not in store.copies():
+        if plan.restored and plan.restored.name not in store.copies():
             raise Failed(
                 f"{describe(store)} has no copy {plan.restored.name}. A database or volume that was restored "
                 "from a backup lacks the later copies"

@@ -43,8 +43,8 @@ class Store(Protocol):
     def export(self, write: Write, progress: Progress) -> None:
         """Write a custom-format archive or a tar.gz file. Raises unless it is whole."""
 
-    def check(self, source: Source) -> None:
-        """Refuse a source that cannot be loaded, as far as that is quick to tell. This changes nothing."""
+    def check(self, source: Source | None) -> None:
+        """Refuse what cannot replace the data, if quick to tell, and change nothing. None is a copy."""
 
     def load(self, copy: str, source: Source, progress: Progress) -> None:
         """Create a copy, which gets its name only once it is whole. This removes partial loads."""

@@ -78,8 +78,9 @@ class _LocalVolume:
     def kept_copies(self) -> list[str]:
         """Return the copies that `quorate data` has kept. Docker deletes them with the volume."""
         copies = f"{self.directory()}/../.quorate-copies/_data"
-        command = _as_root(["sh", "-c", 'if [ -d "$0" ]; then ls "$0"; fi', copies])
-        return self.login.run(command, b"").decode(errors="replace").split()
+        command = _as_root(["sh", "-c", 'if [ -d "$0" ]; then ls -A "$0"; fi', copies])
+        names = self.login.run(command, b"").decode(errors="replace").split()
+        return [name for name in names if not name.startswith(".partial-")]
 
     def containers(self) -> list[_Container]:
         listed = self._docker("ps", "--all", f"--filter=volume={self.name}", f"--format={_CONTAINER}")

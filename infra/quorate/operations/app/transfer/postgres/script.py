@@ -35,7 +35,7 @@ _LEFT_OUT = re.compile(
 _CLEANING = re.compile(rb"DROP |ALTER |CREATE OR REPLACE VIEW |SELECT pg_catalog\.lo_unlink")
 OWNER = re.compile(rb'(?P<change>ALTER .* OWNER TO )(?P<role>\w+|("[^"]*")+);', re.DOTALL)
 _GRANTS = (b"GRANT ", b"REVOKE ", b"ALTER DEFAULT PRIVILEGES ")
-_SETTING = re.compile(rb'ALTER DATABASE (?:\w+|(?:"[^"]*")+) SET "?([\w.]+)')
+_SETTING = re.compile(rb'ALTER (?:ROLE .+? IN )?DATABASE (?:\w+|(?:"[^"]*")+) SET "?([\w.]+)')
 _ENCODING = re.compile(rb"SET client_encoding = '(\w+)'")
 HEADER = b"-- PostgreSQL database dump\n"
 _TRAILER = b"-- PostgreSQL database dump complete"

@@ -68,7 +68,9 @@ class PostgresStore:
                     f"Dump it with `quorate exec {self.name} -- pg_dump -U USER -Fc DATABASE >FILE`"
                 )
 
-    def check(self, source: Source) -> None:
+    def check(self, source: Source | None) -> None:
+        if source is None:
+            return
         if isinstance(source, Path):
             read_dump(source)  # A wrong file needs no task.
         elif isinstance(source, PostgresStore):

@@ -189,8 +189,12 @@ class _Volume:
         try:
             self._unpack(stream, partial)
             root = self._without_wrapper(partial, Path(wrapper))
-            if not any(stat.S_ISREG(status.st_mode) for _, status in _walk(root)):
-                _note("warning: the source has no files. Symbolic links are not followed")
+            if wrapper and root == partial:
+                _note(
+                    f"warning: {wrapper} becomes a subdirectory of the volume. If that is wrong, extract the "
+                    "archive, and import the right directory"
+                )
+            _report_missing_files(root)
             self._give_to_application(root, user)
             subprocess.run(["sync", "--file-system", root], check=True)
             root.rename(self._copies / copy)
@@ -305,6 +309,26 @@ def _walk(root: Path) -> Iterator[tuple[Path, os.stat_result]]:
                 yield Path(entry), entry.stat(follow_symlinks=False)
                 if entry.is_dir(follow_symlinks=False):
                     pending.append(Path(entry))
+
+
+def _report_missing_files(root: Path) -> None:
+    """A link's files have arrived only if it leads to something inside the directory."""
+    inside = root.resolve()
+    has_files = False
+    broken = None
+    for path, status in _walk(root):
+        has_files = has_files or stat.S_ISREG(status.st_mode)
+        if stat.S_ISLNK(status.st_mode) and not broken:
+            target = Path(os.path.realpath(path))
+            if not (target.is_relative_to(inside) and target.exists()):
+                broken = path.relative_to(root)
+    if not has_files:
+        _note("warning: the source has no files. Symbolic links are not followed")
+    elif broken:
+        _note(
+            f"warning: the source lacks the targets of symbolic links, such as {str(broken)!r}. "
+            "If the application needs them in the volume, import an archive from `tar -h`"
+        )
 
 
 def _user_of(process: int) -> tuple[int, int] | None:

@@ -36,7 +36,7 @@ class VolumeStore:
 
         self._run("export", {}, stdout=receive)
 
-    def check(self, source: Source) -> None:
+    def check(self, source: Source | None) -> None:
         for service in self._context.services:
             is_user = any(mount.get("Source") == self.data.name for mount in mounts_of(service.spec))
             if is_user and service.labels.get(LABEL_STACK) != self._context.stack:

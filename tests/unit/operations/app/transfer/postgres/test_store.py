@@ -266,6 +266,7 @@ def hosted(postgres):
     source = """SET client_encoding = UTF8;
         ALTER DATABASE hosted SET search_path = public, heroku_ext;
         ALTER DATABASE hosted SET timezone = 'Asia/Tokyo';
+        ALTER ROLE shop IN DATABASE hosted SET work_mem = '8MB';
         REVOKE ALL ON SCHEMA public FROM PUBLIC;
         CREATE TABLE orders AS SELECT lo_from_bytea(7, 'a');
         CREATE TABLE años AS SELECT 'Zoë'"""
@@ -286,7 +287,7 @@ def test_the_applications_roles_can_use_a_foreign_dump(postgres, hosted, load, o
     assert postgres.sql(copy, "SELECT lo_get(7)", "web") == "\\x61"
     assert postgres.sql(copy, "TABLE orders", "reader") == "7"
     (warning,) = postgres.said
-    assert "search_path" in warning and "heroku_ext" not in warning
+    assert "search_path, work_mem" in warning and "heroku_ext" not in warning
 
 
 def test_a_dump_without_rows_gets_a_warning(postgres, live, load):

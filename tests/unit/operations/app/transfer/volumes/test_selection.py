@@ -4,6 +4,9 @@ import pytest
 
 from quorate.contract.labels import LABEL_DISPOSABLE
 from quorate.errors import Failed
+from quorate.operations.app.transfer.copies import check_sources
+from quorate.operations.app.transfer.plans import Plan, Replacement
+from quorate.swarm.data.record import Copy
 
 from .conftest import service
 
@@ -46,3 +49,12 @@ def test_a_volume_that_another_stack_mounts_is_not_replaced(find, tmp_path):
 
     with pytest.raises(Failed, match="blog_web also mounts it"):
         store.check(tmp_path)
+
+
+def test_a_volume_that_another_stack_mounts_is_not_restored(find, tmp_path):
+    (store,) = find(service(), service("blog_web")).stores
+    (tmp_path / ".quorate-copies/shop_uploads/kept").mkdir(parents=True)
+    plan = Plan([Replacement(store, "copy kept")], "", starts=True, restored=Copy("kept", 0, "", ()))
+
+    with pytest.raises(Failed, match="blog_web also mounts it"):
+        check_sources(plan)

@@ -214,3 +214,27 @@ def test_a_pinned_volume_with_kept_copies_is_not_made_durable(find, tmp_path, mo
 
     with pytest.raises(Failed, match="would delete the kept copies of shop_uploads: kept"):
         local_volume.measure(None, request)
+
+    kept = tmp_path / ".quorate-copies/_data/kept"
+    interrupted = kept.rename(kept.with_name(".switch@1@new@kept"))
+    with pytest.raises(Failed, match="would delete"):
+        local_volume.measure(None, request)
+    interrupted.rename(kept.with_name(".partial-1"))
+    local_volume.measure(None, request)
+
+
+@pytest.mark.parametrize(("target", "warnings"), [("/", 1), ("2024", 1), ("2026", 0)])
+def test_a_link_whose_files_have_not_arrived_gets_a_warning(load, notes, target, warnings):
+    load(archive(("2026/a", b"a"), ("2025", tarfile.SYMTYPE, target)))
+
+    assert ["2025" in note for note in notes] == [True] * warnings
+
+
+@pytest.mark.parametrize("first", ["uploads/a", "uploads/uploads/a"])
+def test_a_directory_that_may_be_the_volume_is_not_nested_silently(load, live, copies, notes, first):
+    (live / "uploads").mkdir()
+
+    load(archive((first, b"a"), ("uploads/b", b"b")))
+
+    assert (copies / "new/uploads/b").exists()
+    assert ["subdirectory" in note for note in notes] == [True]
