@@ -14,7 +14,7 @@ from quorate.components.naming import Naming, named_child
 from quorate.contract.backups import BACKUP_CONFIG_ITEM, BackupConfig
 from quorate.contract.databases import DATABASES_ITEM
 from quorate.contract.durable_volumes import DurableVolumesConfig
-from quorate.contract.file_system import FILE_SYSTEM_ITEM, REATTACHED
+from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS, REATTACHED
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
@@ -79,6 +79,8 @@ class TableAndToken(pulumi.ComponentResource):
             self._item(f"{name}-backup", BACKUP_CONFIG_ITEM, backup.apply(BackupConfig.to_json))
         if file_system is not None:
             marks = {REATTACHED: {"S": "true"}} if is_reattached else {}
+            if not settings.efs_backups:
+                marks[NO_BACKUPS] = {"S": "true"}
             self._item(f"{name}-efs", FILE_SYSTEM_ITEM, file_system, **marks)
         if databases is not None:
             self._item(f"{name}-databases", DATABASES_ITEM, databases)

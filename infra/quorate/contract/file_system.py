@@ -9,6 +9,8 @@ It is not in the plan, because an older leader reports every key of the plan tha
 """
 REATTACHED = "reattached"
 """The item has this attribute if an earlier cluster has left the file system."""
+NO_BACKUPS = "no_backups"
+"""The item has this attribute unless `efsBackups` is set, or an older release has written it."""
 TAG_FIRST_GROUP = "quorate:first-security-group"
 """A retained file system's tag. It names a group that lasts as long as the stack that created both."""
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property, partial
 
 from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
-from quorate.contract.file_system import FILE_SYSTEM_ITEM, REATTACHED
+from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS, REATTACHED
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.volume_options import DRIVER
@@ -283,6 +283,10 @@ class _Assignment:
             cause = f"volume {volume.key} is on {mounted[1]}, which is not the cluster's file system"
             remedy = "To start empty, rename the volume. To keep that file system, name it in `driver_opts`"
             yield self.sources.finding("files-on-efs", ("volumes", volume.key), cause, remedy)
+        if NO_BACKUPS in (self.draft.table.get(FILE_SYSTEM_ITEM) or {}):
+            cause = f"volume {volume.key} is on EFS, which the cluster does not back up"
+            remedy = "Set the cluster's `efsBackups: true`, and run `quorate up`"
+            yield self.sources.finding("no-backup", ("volumes", volume.key), cause, remedy)
         efs.mount_on_efs(self.draft, volume.key, [user for user, _ in volume.users], address, existing)
 
 

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from botocore.exceptions import ClientError
 
+from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS
+
 from ....existing_vpc import ForeignVpc
 from ....provisioning.account import ENGINES, Account, new_account
 from ....provisioning.running_cluster import delete_hooks
@@ -18,6 +20,11 @@ from .storage_network import SMALL, TWO_ZONES, file_systems, groups, mount_targe
 def account(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Account]:
     with new_account(tmp_path, request.param) as made:
         yield made
+
+
+def table_item(account):
+    key = {"id": {"S": FILE_SYSTEM_ITEM}}
+    return account.aws("dynamodb").get_item(TableName="quorate-lab", Key=key)["Item"]
 
 
 def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_changes(
@@ -33,6 +40,7 @@ def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_chang
     account.warned("up", **TWO_ZONES, efs=True)
     (files,) = file_systems(account)
     assert (files["Encrypted"], files["ThroughputMode"]) == (True, "elastic")
+    assert NO_BACKUPS in table_item(account)
     targets, own, nodes = (
         mount_targets(account),
         groups(account)["quorate-lab-efs"],
@@ -60,7 +68,8 @@ def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_chang
 
     # when one zone replaces another, then the file system is kept
     moved = {**SMALL, "zones": ["use1-az1", "use1-az4"]}
-    account.warned("up", **moved, efs=True)
+    account.warned("up", **moved, efs=True, efsBackups=True)
+    assert NO_BACKUPS not in table_item(account)
     assert [file_system["FileSystemId"] for file_system in file_systems(account)] == [files["FileSystemId"]]
     assert sorted(mount_targets(account)) == ["use1-az1", "use1-az4"]
     assert mount_targets(account)["use1-az1"] == targets["use1-az1"]

@@ -67,6 +67,7 @@ CHANGED_SINCE_0_3_0 = {
         "identity-manager",
         "monitoring",
         *alarms_of("0.3.0"),
+        "rendezvous-efs",
         "rendezvous-plan",
     ],
 }
@@ -76,7 +77,10 @@ CHANGES = {
     "299a3ec": CHANGED_SINCE_0_1_0,
     "0.2.0": CHANGED_SINCE_0_2_0,
     "0.3.0": CHANGED_SINCE_0_3_0,
-    "0.4.0": {"create": ["monitoring-no-targets-apps", *SITE_ALARMS], "update": ["github-deploy"]},
+    "0.4.0": {
+        "create": ["monitoring-no-targets-apps", *SITE_ALARMS],
+        "update": ["github-deploy", "rendezvous-efs"],
+    },
     "0.5.0": {
         "create": ["databases-db-connections", "databases-staging-connections"],
         # The timeouts in each parameter group, each instance's tags, and the permission to record data.

@@ -45,6 +45,15 @@ def test_other_storage_needs_consent_when_no_service_mounts_the_files(shop, gone
     assert release(shop, "pinned").code == 0
 
 
+def test_a_file_system_without_backups_gets_a_warning(shop):
+    assert "efsBackups" not in release(shop, "efs", "--check").output
+    shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test", no_backups="true")
+
+    result = release(shop, "efs", "--check")
+
+    assert result.code == 0 and "efsBackups" in result.output
+
+
 def test_a_mark_another_file_system_or_a_new_name_needs_consent(shop):
     release(shop, "efs")
     marked = {"web": WEB["web"] | {"deploy": {"labels": {"quorate.volumes.disposable": "*"}}}}

@@ -73,3 +73,12 @@ def test_a_demoted_manager_may_hold_an_idle_services_volume_only_if_it_ran_tasks
         "n1", "10.0.0.1", availability="drain", labels={"quorate.schedulable": str(schedulable).lower()}
     )
     assert may_run_on(service("rows", {}), node) == schedulable
+
+
+def test_status_is_silent_only_about_a_disposable_volume():
+    cluster = PlayedPools(Fleet(desired=2))
+    cluster.swarm.deploy("app", 1, mounts=volume("uploads"))
+    cluster.swarm.deploy("other", 1, mounts=volume("cache"), labels={"quorate.volumes.disposable": "cache"})
+    cluster.run(60)
+    assert "volume uploads" in cluster.warnings
+    assert "cache" not in cluster.warnings
