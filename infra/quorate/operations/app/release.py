@@ -23,7 +23,7 @@ from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
-from quorate.operations.app.database.rebase import rebased, retargeted
+from quorate.operations.app.database.rebase import rebased, retargeted, with_databases
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD
 from quorate.operations.app.database.switch_pause import stopped_for_switch
 from quorate.operations.app.database.transition import Transition
@@ -155,7 +155,7 @@ class ReleaseCommand(ReleaseSession):
             serving = self.on_current_data(serving, before)
             _, _, database = present.rpartition("/")
             identity = f"{instance.name}/{instance.resource_id}/{database}"
-            target = replace(serving, specs=retargeted(serving.specs, relay, identity, instance.host))
+            target = with_databases(serving, retargeted(serving.specs, relay, identity, instance.host))
             with nullcontext() if self.check else stopped_for_switch(self, instance.name):
                 self._return_to(target, self.look(), history)
 

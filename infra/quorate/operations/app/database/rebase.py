@@ -16,6 +16,7 @@ from quorate.operations.app.database.login import (
     setting,
     with_variables,
 )
+from quorate.operations.deploy.read.stack_file import fingerprint
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import container_of, with_container
 from quorate.swarm.state.services import Raw
@@ -36,7 +37,17 @@ def rebased(revision: Revision, current: Specs) -> Revision:
     if specs is revision.specs:
         return revision
     setups = specs.keys() - revision.specs.keys()
-    return replace(revision, specs=specs, migrations=(revision.migrations | setups).intersection(specs))
+    migrations = (revision.migrations | setups).intersection(specs)
+    return replace(with_databases(revision, specs), migrations=migrations)
+
+
+def with_databases(revision: Revision, specs: Specs) -> Revision:
+    """Give a revision retargeted specs, and the fingerprints of files that name the same instances."""
+    fingerprints = dict(revision.fingerprints)
+    for name in (fingerprints.keys() & specs.keys()) - revision.migrations:
+        digests = {path: fingerprint(value) for path, value in _instance_settings(specs[name]).items()}
+        fingerprints[name] = {path: digests.get(path, old) for path, old in fingerprints[name].items()}
+    return replace(revision, specs=specs, fingerprints=fingerprints)
 
 
 def retargeted(specs: Specs, relay: str, identity: str, host: str) -> Specs:
@@ -49,6 +60,15 @@ def retargeted(specs: Specs, relay: str, identity: str, host: str) -> Specs:
     moved = with_variables(specs[relay], {"DATABASE_HOST": host})
     result[relay] = {**moved, "Labels": {**moved["Labels"], LABEL_DATABASE: identity}}
     return result
+
+
+def _instance_settings(spec: Raw) -> dict[str, str]:
+    """Return the values that `retargeted` changes, by their paths in a Compose file."""
+    settings = {f"labels.{key}": value for key, value in _client_labels(spec).items()}
+    if relayed_database(spec):
+        settings[f"deploy.labels.{LABEL_DATABASE}"] = spec["Labels"][LABEL_DATABASE]
+        settings["environment.DATABASE_HOST"] = variables_of(spec)["DATABASE_HOST"]
+    return settings
 
 
 def _successors(earlier: Specs, current: Specs) -> Iterator[tuple[str, str]]:

@@ -26,8 +26,10 @@ from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
 from quorate.operations.app.storage import stored_volumes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.cluster.databases import read_databases
+from quorate.operations.data.store import NotPermitted, RecordStore, Unreadable
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.read.compose_document import read_document
+from quorate.swarm.data.record import State
 from quorate.swarm.state.stacks import LABEL_STACK
 
 # Captures NAME in `POSTGRES_PASSWORD: ${NAME}` or `POSTGRES_PASSWORD=$NAME`, with or without quotes.
@@ -145,10 +147,21 @@ def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) 
         return
     used = {*named.values(), *map(relayed_database, draft.live.values())}
     for instance in _restored(draft):
-        if instance.name not in used:
+        if instance.name not in used and not _is_kept(draft, instance.name):
             cause = f"the cluster has the restored database {instance.name}, which no stack would use"
             remedy = "If it has this application's data, name it in the service's `x-quorate.database`"
             yield Finding(CHANGE, application.stack, cause, remedy)
+
+
+def _is_kept(draft: Draft, instance: str) -> bool:
+    """Return whether an instance is known to be only a copy that another stack has left."""
+    store = RecordStore(draft.table.session, draft.table.cluster)
+    try:
+        records = [record for stack in store.stacks() if (record := store.read(stack))]
+    except (NotPermitted, Unreadable):
+        return False
+    states = {entry.state for record in records for entry in record.data if entry.instance == instance}
+    return states == {State.LEFT}
 
 
 def _restored(draft: Draft) -> list[ManagedDatabase]:

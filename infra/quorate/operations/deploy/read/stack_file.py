@@ -79,7 +79,8 @@ def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
         definitions = [section.get(name) or {} for name in names]
         without_paths = [{**definition, "file": None} for definition in definitions]
         settings[kind] = [references, without_paths]
-    return {
-        path: hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
-        for path, value in by_path(settings).items()
-    }
+    return {path: fingerprint(value) for path, value in by_path(settings).items()}
+
+
+def fingerprint(value: object) -> str:
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]

@@ -74,4 +74,5 @@ class StackProject:
 
 
 def _instance(name):
-    return replace(MAIN, name=name, identifier=name, resource_id=f"db-{name}", host=f"{name}.test")
+    instance = replace(MAIN, name=name, identifier=name, resource_id=f"db-{name}", host=f"{name}.test")
+    return replace(instance, restored=name != MAIN.name)

@@ -230,8 +230,7 @@ class DataTeam(Team):
         self._shop.write(services, volumes={volume: {"x-quorate": {"storage": "efs"}}})
         overlay = self._shop.folder / "compose.quorate.yaml"
         overlay.write_text(overlay.read_text().replace("shop", stack))
-        # A first release needs this consent while any restored instance is unused.
-        self._shop.succeed("deploy", "--allow=database-change")
+        self._shop.succeed("deploy")
         self._rds.psql(url(), "CREATE TABLE marker (content text)", stack).check_returncode()
         places = {"row": f"{stack}/shop", "file": f"{stack}_{volume}"}
         self._orders.add(url(), places)
