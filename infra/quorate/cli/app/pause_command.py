@@ -17,8 +17,9 @@ from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
+from quorate.operations.app.data import StackData
 from quorate.operations.app.routes import RouteCheck
-from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import SwarmService
 
@@ -67,7 +68,8 @@ def pause_command(arguments: argparse.Namespace, interrupted: str) -> Iterator[P
         output.print_event(application.short_name(subject), for_application(application, message))
 
     with common.open_leader(table) as leader:
-        pause = Pause(table, leader, application.stack, report, arguments.timeout)
+        data = StackData(table, leader.ask, application.stack, RefusalPolicy(), report)
+        pause = Pause(table, leader, application.stack, data, report, arguments.timeout)
         command = PauseCommand(application, pause, arguments.json)
         lock = nullcontext() if arguments.check else pause.locked()
         try:

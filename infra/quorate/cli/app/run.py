@@ -54,10 +54,14 @@ def run(argv: Sequence[str]) -> int:
     arguments = execute.parse_command(parser(), argv, "web")
     application, table = common.open_application(arguments)
 
+    from quorate.cli.output import print_event
     from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
     from quorate.operations.app.daily.services import select_services
+    from quorate.operations.app.data import StackData
     from quorate.operations.app.database.identity import relayed_database
+    from quorate.operations.deploy.findings import RefusalPolicy
     from quorate.swarm.state.migrations import is_migration
+    from quorate.swarm.state.paused_services import any_paused
 
     with application_errors(application), common.open_leader(table) as leader:
         services = leader.ask(lambda engine: engine.services())
@@ -80,6 +84,9 @@ def run(argv: Sequence[str]) -> int:
         if not arguments.words and not sys.stdin.isatty():
             # A shell without input would succeed, as if the service's own command had run.
             raise UsageError(f"{arguments.service} is not a job. Name a command after `--`, such as sh")
+        if any_paused(own := select_services(application, services)):
+            data = StackData(table, leader.ask, application.stack, RefusalPolicy(), print_event)
+            data.require_consistent({entry.name: entry.spec for entry in own}, application.env)
         plan = partial(
             read_plan, application=application, name=arguments.service, volumes=not arguments.no_volumes
         )

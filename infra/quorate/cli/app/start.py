@@ -34,8 +34,7 @@ def run(argv: Sequence[str]) -> int:
 
     with pause_command(arguments, "Run `quorate start` again to finish") as command:
         pause = command.pause
-        pause.require_no_switch(command.application.env)
-        pause.check_start()
+        pause.check_start(command.application.env)
         command.announce([service for service in pause.services() if is_paused(service.spec)], "started")
         if not command.services:
             command.print(f"{pause.stack} is not stopped")

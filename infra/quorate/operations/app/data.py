@@ -127,6 +127,19 @@ class StackData:
         if data_of(running) and (switch := self._load(running).open_switch):
             raise Failed(self._describe_unfinished(switch, env))
 
+    def require_consistent(self, running: Specs, env: str = "") -> None:
+        """Raise Failed if the data is half replaced, or if the services are halfway to other data."""
+        self.require_no_switch(running, env)
+        used = {entry.key for entry in data_of(running)}
+        if not used:
+            return
+        agreed = {entry.key for entry in self._load(running).pending}
+        if agreed and agreed != used:
+            raise Failed(
+                f"a release or a restore that moves {self._stack} to other data is unfinished. Repeat its "
+                "command, or roll it back"
+            )
+
     def check_release(self, running: Specs, wanted: Specs, env: str) -> str:
         """Raise Failed if `quorate data` must first finish a switch.
 

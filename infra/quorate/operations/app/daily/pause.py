@@ -51,6 +51,7 @@ class Pause:
     table: RequestTable
     leader: LeaderCalls
     stack: str
+    data: StackData
     report: Callable[[str, str], None]
     timeout: float
     written: bool = field(default=False, init=False)
@@ -88,19 +89,16 @@ class Pause:
             time.sleep(_SCHEDULER_SECONDS)
             wait()
 
-    def require_no_switch(self, env: str) -> None:
-        """Raise Failed if `quorate data` has replaced only some of the data."""
-        self._data().require_no_switch(self._look().specs, env)
-
     def forget_pending_start(self) -> None:
         """The user's own stop or start replaces the last step of an interrupted `quorate data`."""
-        self._data().forget_start(self._look().specs)
+        self.data.forget_start(self._look().specs)
 
-    def check_start(self) -> None:
+    def check_start(self, env: str = "") -> None:
         """Raise Failed if the services would start on the wrong data."""
         for service in self.leader.ask(self._all_services):
             if is_held(service.spec):
                 raise Failed(f"cannot start {service.name}: {HELD_REASON}")
+        self.data.require_consistent(self._look().specs, env)
 
     def start(self) -> Sequence[RouteCheck]:
         """Start the services, and return their public URLs. Raises Failed if a service or a route fails."""
@@ -196,9 +194,6 @@ class Pause:
             f"{self.stack}: timed out after {self.timeout:g} s waiting for {reported}. {consequence}. "
             "Run the command again, or increase --timeout"
         )
-
-    def _data(self) -> StackData:
-        return StackData(self.table, self.leader.ask, self.stack, RefusalPolicy(), self.report)
 
     def _look(self) -> StackState:
         return self.leader.ask(partial(StackEngine.stack, name=self.stack))

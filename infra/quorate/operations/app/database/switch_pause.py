@@ -18,7 +18,9 @@ from quorate.swarm.data.record import Copy, Switch
 @contextmanager
 def stopped_for_switch(session: ReleaseSession, instance: str) -> Iterator[None]:
     """Requires the lock. An application that its user has stopped stays stopped."""
-    pause = Pause(session.table, session.leader, session.stack, session.output.event, session.timeout)
+    pause = Pause(
+        session.table, session.leader, session.stack, session.data, session.output.event, session.timeout
+    )
     specs = session.look().specs
     session.data.require_no_switch(specs, session.application.env)
     if refused := list(filter(session.policy.refuses, pause.hazards(session.delete_volumes))):
@@ -35,7 +37,7 @@ def stopped_for_switch(session: ReleaseSession, instance: str) -> Iterator[None]
     try:
         yield
     except Failed:
-        if starts and not session.state.deployment.written and not record.pending:
+        if starts and not session.data.read(specs).pending:
             _start(session, pause)
         raise
     if starts:

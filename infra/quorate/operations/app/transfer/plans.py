@@ -129,7 +129,7 @@ def plan_restore(session: DataSession, name: str) -> Plan:
         return _resume(session, switch)
     if switch and name == switch.kept.name and not switch.is_renamed:
         return _resume(session, Switch(name, find_copy(session, switch.incoming), "", switch.starts))
-    session.require_no_switch()
+    session.require_consistent()
     copy = find_copy(session, name)
     if not copy.is_whole:
         raise Failed(f"copy {name} is incomplete. Remove it with {session.suggest('data', 'delete', name)}")
@@ -162,11 +162,11 @@ def describe_place(data: Data) -> str:
 def _repeat(session: DataSession, request: str) -> Plan | None:
     """Return the rest of this command's interrupted switch. Raises Failed if another's is unfinished."""
     switch = session.record.switch
-    if switch and switch.is_renamed and not session.is_stopped:
-        return None  # The application has served that data, and the source may have changed since.
-    if switch and switch.request == request:
+    # Once the application has served that data, the source may have changed.
+    has_served = switch and switch.is_renamed and not session.is_stopped
+    if switch and switch.request == request and not has_served:
         return _resume(session, switch)
-    session.require_no_switch()
+    session.require_consistent()
     return None
 
 

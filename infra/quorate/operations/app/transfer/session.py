@@ -50,7 +50,8 @@ class DataSession:
         self.services: Sequence[SwarmService] = ()
         self.stores: Sequence[Store] = ()
         self.left_out: Sequence[LeftOut] = ()
-        self.pause = Pause(table, leader, self.stack, say, timeout)
+        self._data = StackData(table, leader.ask, self.stack, RefusalPolicy(), say)
+        self.pause = Pause(table, leader, self.stack, self._data, say, timeout)
         self.source: DataSession | None = None
         """The stack that a copy reads from."""
         self._leader = leader
@@ -64,7 +65,6 @@ class DataSession:
             say=say,
             readers=cluster_readers(table),
         )
-        self._data = StackData(table, leader.ask, self.stack, RefusalPolicy(), say)
         self._specs: dict[str, Raw] = {}
         self._is_own = True
         self._network = ""
@@ -152,6 +152,9 @@ class DataSession:
 
     def require_no_switch(self) -> None:
         self._data.require_no_switch(self._specs, self.application.env)
+
+    def require_consistent(self) -> None:
+        self._data.require_consistent(self._specs, self.application.env)
 
     @property
     def is_stopped(self) -> bool:

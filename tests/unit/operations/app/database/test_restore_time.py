@@ -7,6 +7,10 @@ import pytest
 import yaml
 
 from quorate.cli.app.data import instance_deletion
+from quorate.errors import Failed
+from quorate.operations.app.daily.pause import Pause
+from quorate.operations.app.database import switch
+from quorate.operations.app.database.setup_runs import SetupRuns
 from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Copy, DataRecord, database
 from quorate.timestamps import format_timestamp
@@ -120,7 +124,10 @@ def test_a_restore_keeps_counts_and_warns_of_a_later_import(shop, project):
     assert "copy 1 (an import) was made later" in restore(shop, time).stderr
 
     assert shop.running().count("web 1") == 3
-    shop.succeed("deploy")
+    preview = shop.succeed("deploy").stdout
+    assert "DATABASE_HOST" not in preview and "deploy.labels" not in preview
+    assert "web is unchanged" in preview
+    assert "migrate will be updated" in preview
     assert hosts(shop) == {f"{list(project.databases)[-1]}.test"}
 
 
@@ -255,3 +262,59 @@ def test_a_service_that_is_no_known_client_restarts_on_the_restored_instance(sho
     assert len(shop.runs("shop_worker")) == 2
     assert "worker 1" in shop.running()
     assert "not verified" not in shop.succeed("history").stdout
+
+
+@pytest.mark.slow
+def test_nothing_starts_the_application_between_two_instances(shop, project, monkeypatch):
+    time = moment(shop)
+    stop = switch._stop
+    with monkeypatch.context() as patch:
+        patch.setattr(switch, "_STOP_SECONDS", 5)
+        patch.setattr(switch, "_stop", lambda *arguments, **options: stop(*arguments, **options) and False)
+        assert_refused(restore(shop, time), "did not stop")
+
+    assert "web 1" not in shop.running()
+    assert_refused(shop.run("start"), "is unfinished")
+
+    restored(shop, time)
+    assert "web 1" in shop.running()
+
+
+@pytest.mark.slow
+def test_a_kept_instance_does_not_concern_a_new_stack(shop, project):
+    restored(shop, moment(shop))
+    shop.succeed("data", "restore", "main", "--yes")
+    shop.write(services(database=""))
+    overlay = shop.folder / "compose.quorate.yaml"
+    overlay.write_text(overlay.read_text().replace("shop", "blog"))
+
+    assert "blog_db will be created" in shop.succeed("deploy", "--check").stdout
+
+
+@pytest.mark.slow
+def test_the_old_instance_serves_again_if_the_new_one_cannot_be_set_up(shop, project, monkeypatch):
+    def fail(*_arguments, **_options):
+        raise Failed("the setup has failed")
+
+    time = moment(shop)
+    with monkeypatch.context() as patch:
+        patch.setattr(SetupRuns, "restore_logins", fail)
+        assert_refused(restore(shop, time), "the setup has failed")
+
+    assert "web 1" in shop.running() and hosts(shop) == {"main.test"}
+    restored(shop, time)
+
+
+@pytest.mark.slow
+def test_a_restore_that_lacks_only_its_start_is_finished(shop, project, monkeypatch):
+    def interrupt(_pause):
+        raise KeyboardInterrupt
+
+    time = moment(shop)
+    with monkeypatch.context() as patch:
+        patch.setattr(Pause, "start", interrupt)
+        assert restore(shop, time).code == 130
+
+    restored(shop, time)
+
+    assert "web 1" in shop.running()

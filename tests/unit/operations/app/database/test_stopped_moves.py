@@ -5,6 +5,7 @@ import pytest
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
 from .....memory_swarm.cluster import service
+from .....memory_swarm.interruptions import run_until
 from .managed_databases import CONSENT, MAIN, _databases, assert_refused, hosts, services
 
 __all__ = ["_databases"]
@@ -56,3 +57,28 @@ def test_a_password_change_starts_no_client(shop):
 
     assert "shop_web" not in started_since(shop, count)
     shop.succeed("start")
+
+
+@pytest.mark.parametrize("remedy", ["deploy", "rollback"])
+def test_a_half_finished_move_is_neither_started_nor_imported_into(shop, remedy):
+    def write(volume):
+        clients = {name: service(volumes=[f"{volume}:/uploads"]) for name in ("web", "worker")}
+        shop.write(clients, volumes={volume: {"x-quorate": {"storage": "efs"}}})
+
+    def has_begun():
+        specs = (live.spec for live in shop.swarm.services.values())
+        return any(spec["Name"] in ("shop_web", "shop_worker") and "shop_new" in str(spec) for spec in specs)
+
+    shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
+    write("old")
+    shop.succeed("deploy")
+    shop.succeed("stop")
+    write("new")
+    run_until(shop, has_begun, "ctrl-c", "deploy", "--allow=volume-replaced")
+
+    for command in ("start", "run web --check -- true", "data import . --volume=old"):
+        assert_refused(shop.run(*command.split()), "is unfinished")
+
+    shop.succeed(remedy, "--allow=volume-replaced")
+    shop.succeed("start")
+    assert shop.running() == ["web 1", "worker 1"]

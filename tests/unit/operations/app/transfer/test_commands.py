@@ -119,6 +119,7 @@ def test_an_unfinished_switch_blocks_other_commands_and_can_be_undone(shop, site
     for command in (
         "start",
         "deploy",
+        "run web --check -- true",
         "rollback 1",
         "remove --check",
         "remove --yes",
