@@ -149,7 +149,9 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
         warnings.append(selection_warning(overlay, check=arguments.check))
-        warnings += overlay.warnings()
+        from quorate.operations.app.overlay_review import overlay_warnings
+
+        warnings += overlay_warnings(overlay)
     for name in [name for name in ignore_files if is_utf_16(root / name)]:
         ignore_files.remove(name)
         warnings.append(f"{name} is UTF-16, which Docker cannot read. Save it as UTF-8, and run init again")

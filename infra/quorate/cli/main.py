@@ -32,7 +32,7 @@ COMMANDS = Group(
             Subcommand("scale", "quorate.cli.app.scale", "Set the replica counts of services"),
             Subcommand("stop", "quorate.cli.app.stop", "Stop everything but the databases"),
             Subcommand("start", "quorate.cli.app.start", "Start a stopped application"),
-            Subcommand("data", "quorate.cli.app.data.main", "Export, import, copy and restore its data"),
+            Subcommand("data", "quorate.cli.data.main", "Export, import, copy and restore its data"),
             Subcommand("remove", "quorate.cli.app.remove", "Remove the application and keep its data"),
         ],
         "operate a cluster": [

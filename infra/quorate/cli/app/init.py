@@ -19,6 +19,7 @@ from quorate.operations.app.overlay.file import Overlay, plan_overlay
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.volumes import Pin
 from quorate.operations.app.overlay.warnings import pin_question
+from quorate.operations.app.overlay_review import overlay_warnings
 from quorate.operations.cluster.find_cluster import find_target
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.init.files import write_files
@@ -39,7 +40,9 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
         selection=selection,
         public=arguments.public,
     )
-    warnings = list(filter(None, [selection_warning(overlay, check=arguments.check), *overlay.warnings()]))
+    warnings = list(
+        filter(None, [selection_warning(overlay, check=arguments.check), *overlay_warnings(overlay)])
+    )
     if not (arguments.check or overlay.exists):
         write_files(root, overlay.new_files)
     for warning in warnings:

@@ -12,8 +12,8 @@ from quorate.errors import Unknown
 from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.instances import StackInstances
 from quorate.operations.cluster.databases import database_state
+from quorate.operations.cluster.efs_backups import latest_efs_backup
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
-from quorate.operations.data.efs_backups import latest_efs_backup
 from quorate.swarm.data.record import Data, State, Storage
 from quorate.timestamps import format_timestamp
 

@@ -25,7 +25,6 @@ from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, datab
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
 from quorate.operations.app.database.rebase import rebased, retargeted, with_databases
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD
-from quorate.operations.app.database.switch_pause import stopped_for_switch
 from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
@@ -45,6 +44,7 @@ from quorate.operations.app.serving import (
     unfinished_attempt,
 )
 from quorate.operations.app.steps import for_user, run_steps, stack_files
+from quorate.operations.app.switch_pause import stopped_for_switch
 from quorate.operations.app.update_order import interruptions
 from quorate.operations.app.variables.resolve import Resolved, resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore

@@ -16,6 +16,7 @@ from quorate.operations.app.build.plan import check_builds, plan_images
 from quorate.operations.app.database.step import use_databases
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import complete_creators
+from quorate.operations.app.laptop_values import check_laptop_values
 from quorate.operations.app.locations import located
 from quorate.operations.app.near_misses import near_misses
 from quorate.operations.app.outbound import check_outbound
@@ -26,7 +27,6 @@ from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.services import hidden_variables
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.update_order import choose_update_order
-from quorate.operations.app.variables.laptop_values import check_laptop_values
 from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.app.variables.usage import track_variables
 from quorate.operations.deploy.findings import Finding, InvalidFiles

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -12,6 +11,7 @@ from quorate.operations.app.build.image_config import has_health_check
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.compose_cli import Model
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.host_mentions import is_addressed
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of, published, referenced
@@ -124,23 +124,6 @@ def _has_check(draft: Draft, name: str) -> bool:
     if check.get("test"):
         return bool(check["test"] != ["NONE"])
     return name in image_sources(draft) and bool(has_health_check(draft, name))
-
-
-def is_addressed(name: str, aliases: Collection[str], texts: Mapping[str, str]) -> bool:
-    """Return whether another service's settings use one of a service's aliases as a host."""
-    any_alias = "|".join(map(re.escape, aliases))
-    host = rf"(?:tasks\.)?(?:{any_alias})"
-    in_url_or_setting = (
-        rf"(?://|@|(?:host|hostname|addr|address|server)=)"  # after //, USER@ or a name such as DB_HOST=
-        rf"{host}"
-        rf"(?![\w.@-]|:[^\s/]*@)"  # but not as part of a longer name, or as a URL's user
-    )
-    # HOST:PORT as a whole word, but not USER:123@.
-    with_port = rf"(?<![\w./-]){host}:\d+(?![\w@])"
-    address = re.compile(f"{in_url_or_setting}|{with_port}", re.IGNORECASE)
-    others = (text for other, text in texts.items() if other != name)
-    mentions = (text for text in others if any(alias in text for alias in aliases))
-    return any(address.search(text) for text in mentions)
 
 
 def _deployed_text(spec: Raw) -> str:

@@ -21,15 +21,11 @@ from quorate.contract.labels import LABEL_PORT
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application, find_application, find_compose_file
 from quorate.operations.app.database.postgres import major_version
-from quorate.operations.app.overlay import site
 from quorate.operations.app.overlay.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
-from quorate.operations.app.overlay.review import review
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.structure import read_structure
 from quorate.operations.app.overlay.summary import describe, survival
-from quorate.operations.app.overlay.warnings import decision_warnings, unrouted
 from quorate.operations.app.translate.mounted_files import repository_of
-from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.read.compose import LONGEST_NAME
@@ -87,30 +83,6 @@ class Overlay:
             f"Application {self.stack} on cluster {self.target.cluster}",
             *(f"  {line}" for line in lines),
         ]
-
-    def warnings(self) -> list[str]:
-        """Return what the user should change before the first release. Call it before writing the file."""
-        if not self.selection:
-            return []
-        if not self.decisions:
-            return self._missing_route(self.selection)
-        domain = self.target.domain.removeprefix("*.")
-        url = f"https://{self.stack}.{domain}" if domain else ""
-        return [
-            *decision_warnings(self.decisions, self.target),
-            *review(self.selection, self.stack, self.text, url, self.decisions.public),
-        ]
-
-    def _missing_route(self, selection: Selection) -> list[str]:
-        if not self.target.routes:
-            return []
-        try:
-            model = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]), self.stack)
-        except UsageError:  # The files are kept, and `deploy` reports their errors.
-            return []
-        services = model.get("services", {})
-        labels = (service.get("deploy", {}).get("labels", {}) for service in services.values())
-        return [] if any(map(ROUTE_LABELS.intersection, labels)) else [unrouted(site.candidates(services))]
 
     def to_json(self) -> dict[str, Any]:
         return {

@@ -6,10 +6,10 @@ import re
 from collections.abc import Collection, Mapping
 
 from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.host_mentions import is_addressed
 from quorate.operations.app.overlay.image_contents import declarations
 from quorate.operations.app.overlay.settings import image_names, instructions, settings_text, variables_text
 from quorate.operations.app.overlay.zones import is_data_server
-from quorate.operations.app.update_order import is_addressed
 from quorate.operations.deploy.read.dependencies import Condition
 
 _HTTP_PORTS = (80, 8080, 8000, 3000, 5000)

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import yaml
 
-from quorate.cli.app.data import instance_deletion
+from quorate.cli.data import instance_deletion
 from quorate.cli.lifecycle import common
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.preview import Change, Preview

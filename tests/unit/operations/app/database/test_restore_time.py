@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 import yaml
 
-from quorate.cli.app.data import instance_deletion
+from quorate.cli.data import instance_deletion
 from quorate.errors import Failed
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.database import switch

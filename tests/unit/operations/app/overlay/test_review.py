@@ -13,6 +13,7 @@ from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.items import PLAN_ITEM
 from quorate.operations.app.database.postgres import obstacles
 from quorate.operations.app.overlay.decisions import Target
+from quorate.operations.app.overlay_review import overlay_warnings
 from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.update_order import choose_update_order
@@ -111,7 +112,7 @@ def test_a_terminal_can_drop_the_mount_that_keeps_a_database_off_rds(tmp_path, m
 def initialize(shop, services):
     write(shop.folder, {"compose.yaml": json.dumps({"services": services, "volumes": {"run": {}}})})
     overlay = prepare_overlay(shop.folder, TARGET, public=("web", 8000))
-    warnings = overlay.warnings()
+    warnings = overlay_warnings(overlay)
     write(shop.folder, overlay.new_files)
     return warnings
 

@@ -10,7 +10,7 @@ from itertools import count
 import pytest
 
 from quorate.agent.restore.outdated_data import find_outdated
-from quorate.cli.app.data import replacing
+from quorate.cli.data import replacing
 from quorate.contract.restore import RecordedData
 from quorate.operations.data.store import RecordStore, encode
 from quorate.swarm.state.deployments import LABEL_LOCK_OF

@@ -1,4 +1,4 @@
-"""Run those of `deploy`'s checks that need no cluster on an overlay that `init` has yet to write."""
+"""Warn about an overlay that `init` has yet to write, also with `deploy`'s checks that need no cluster."""
 
 from __future__ import annotations
 
@@ -12,11 +12,15 @@ from typing import Any, cast
 from quorate.errors import UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.laptop_values import init_findings
+from quorate.operations.app.overlay import site
+from quorate.operations.app.overlay.file import Overlay
 from quorate.operations.app.overlay.selection import Selection
-from quorate.operations.app.overlay.structure import Structure, read_with_gaps
+from quorate.operations.app.overlay.structure import Structure, read_structure, read_with_gaps
+from quorate.operations.app.overlay.warnings import decision_warnings, unrouted
 from quorate.operations.app.steps import check_files
+from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.variables.dotenv import local_values
-from quorate.operations.app.variables.laptop_values import init_findings
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
@@ -25,7 +29,33 @@ _POLICY = RefusalPolicy(strict=True, rules=LATEST_RULES)
 _NO_CLUSTER = cast("Any", None)
 
 
-def review(selection: Selection, stack: str, text: str, url: str, public: Collection[str]) -> list[str]:
+def overlay_warnings(overlay: Overlay) -> list[str]:
+    """Return what the user should change before the first release. Call it before writing the file."""
+    if not overlay.selection:
+        return []
+    if not overlay.decisions:
+        return _missing_route(overlay, overlay.selection)
+    domain = overlay.target.domain.removeprefix("*.")
+    url = f"https://{overlay.stack}.{domain}" if domain else ""
+    return [
+        *decision_warnings(overlay.decisions, overlay.target),
+        *_review(overlay.selection, overlay.stack, overlay.text, url, overlay.decisions.public),
+    ]
+
+
+def _missing_route(overlay: Overlay, selection: Selection) -> list[str]:
+    if not overlay.target.routes:
+        return []
+    try:
+        model = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]), overlay.stack)
+    except UsageError:  # The files are kept, and `deploy` reports their errors.
+        return []
+    services = model.get("services", {})
+    labels = (service.get("deploy", {}).get("labels", {}) for service in services.values())
+    return [] if any(map(ROUTE_LABELS.intersection, labels)) else [unrouted(site.candidates(services))]
+
+
+def _review(selection: Selection, stack: str, text: str, url: str, public: Collection[str]) -> list[str]:
     """Return what to change before deploying the selected files with an overlay of this text."""
     with TemporaryDirectory(prefix="quorate-") as folder:
         overlay = Path(folder, OVERLAY_FILE)

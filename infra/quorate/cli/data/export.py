@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 
-from quorate.cli.app.data import shared
 from quorate.cli.command import Parser
+from quorate.cli.data import shared
 from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from quorate.cli.group import Group, Subcommand, split_common_options
 
-_PACKAGE = "quorate.cli.app.data"
+_PACKAGE = "quorate.cli.data"
 COMMANDS = Group(
     "quorate data",
     "Export, import, copy and restore the application's PostgreSQL databases and\n"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.cli.app.data import shared
 from quorate.cli.command import Parser
 from quorate.cli.confirmation import confirm
+from quorate.cli.data import shared
 from quorate.errors import EXIT_SUCCESS, Failed
 
 DESCRIPTION = """\
@@ -26,7 +26,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app.data import restore_time
+    from quorate.cli.data import restore_time
     from quorate.operations.app.transfer.advice import advising
     from quorate.operations.app.transfer.copies import delete_copy
     from quorate.operations.app.transfer.plans import describe_place, find_copy

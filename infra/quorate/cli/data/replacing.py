@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 from collections.abc import Callable, Iterator, Sequence
 
-from quorate.cli.app.data.shared import open_session, report, report_left_out
 from quorate.cli.app.stack_change import report_findings
 from quorate.cli.confirmation import confirm
+from quorate.cli.data.shared import open_session, report, report_left_out
 from quorate.errors import EXIT_SUCCESS, Failed
 from quorate.operations.app.transfer.copies import check_sources
 from quorate.operations.app.transfer.migrations import migration_advice

@@ -20,7 +20,7 @@ def add_options(parser: Parser) -> None:
 
 
 def run(arguments: argparse.Namespace) -> int:
-    from quorate.cli.app.data.instance_restore import restore_to_time
+    from quorate.cli.data.instance_restore import restore_to_time
 
     arguments.time = _in_utc(arguments.time)
     _report(arguments, restore_to_time)
@@ -29,14 +29,14 @@ def run(arguments: argparse.Namespace) -> int:
 
 def restore_instance(arguments: argparse.Namespace) -> int | None:
     """Return None if `arguments.copy` is none of the stack's instances."""
-    from quorate.cli.app.data.instance_restore import return_to_instance
+    from quorate.cli.data.instance_restore import return_to_instance
 
     return _report(arguments, return_to_instance)
 
 
 def delete_instance(arguments: argparse.Namespace) -> int | None:
     """Return None if `arguments.copy` is none of the stack's instances."""
-    from quorate.cli.app.data.instance_deletion import delete_kept
+    from quorate.cli.data.instance_deletion import delete_kept
 
     return _report(arguments, delete_kept)
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.app import common
-from quorate.cli.app.data import shared
 from quorate.cli.cluster.deploy import add_delete_volumes
 from quorate.cli.command import Parser
+from quorate.cli.data import shared
 
 DESCRIPTION = """\
 Copy the databases and files of another stack in the cluster, which keeps
@@ -32,7 +32,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app.data.replacing import run_plan
+    from quorate.cli.data.replacing import run_plan
     from quorate.operations.app.transfer.plans import Selection, plan_copy
 
     selection = Selection(arguments.database, arguments.volume)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.cli.app.data import restore_time, shared
 from quorate.cli.cluster.deploy import add_delete_volumes
 from quorate.cli.command import Parser
+from quorate.cli.data import restore_time, shared
 from quorate.errors import UsageError
 
 DESCRIPTION = """\
@@ -33,7 +33,7 @@ def run(argv: Sequence[str]) -> int:
     if (arguments.copy is None) == (arguments.time is None):
         raise UsageError("expected either COPY or --time. `quorate data` lists the copies and the backups")
 
-    from quorate.cli.app.data.replacing import run_plan
+    from quorate.cli.data.replacing import run_plan
     from quorate.operations.app.transfer.plans import plan_restore
 
     if arguments.time is not None:

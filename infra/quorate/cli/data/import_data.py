@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.cli.app import common
-from quorate.cli.app.data import shared
 from quorate.cli.cluster.deploy import add_delete_volumes
 from quorate.cli.command import Parser
+from quorate.cli.data import shared
 from quorate.errors import UsageError
 
 DESCRIPTION = """\
@@ -52,7 +52,7 @@ def run(argv: Sequence[str]) -> int:
     if arguments.source == "-":
         raise UsageError("SOURCE cannot be standard input. Save the data to a file, or use --from-server")
 
-    from quorate.cli.app.data.replacing import run_plan
+    from quorate.cli.data.replacing import run_plan
     from quorate.operations.app.transfer.plans import Selection, plan_import, plan_server_import
     from quorate.operations.app.transfer.stores import Server
 
