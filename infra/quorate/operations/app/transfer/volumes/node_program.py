@@ -92,7 +92,10 @@ def compressed(chunks: Iterable[bytes], level: int = zlib.Z_DEFAULT_COMPRESSION)
 
 @dataclass(frozen=True)
 class _Volume:
-    """Paths are relative to the working directory, which keeps their file system mounted."""
+    """Paths are relative to the working directory, which keeps their file system mounted.
+
+    On EFS, that directory is in a task's mount namespace, so no path can be made absolute.
+    """
 
     live: Path
     on_efs: bool
@@ -313,14 +316,13 @@ def _walk(root: Path) -> Iterator[tuple[Path, os.stat_result]]:
 
 def _report_missing_files(root: Path) -> None:
     """A link's files have arrived only if it leads to something inside the directory."""
-    inside = root.resolve()
     has_files = False
     broken = None
     for path, status in _walk(root):
         has_files = has_files or stat.S_ISREG(status.st_mode)
         if stat.S_ISLNK(status.st_mode) and not broken:
-            target = Path(os.path.realpath(path))
-            if not (target.is_relative_to(inside) and target.exists()):
+            target = Path(os.path.normpath(path.parent / path.readlink()))
+            if not (target.is_relative_to(root) and path.exists()):
                 broken = path.relative_to(root)
     if not has_files:
         _note("warning: the source has no files. Symbolic links are not followed")

@@ -5,7 +5,16 @@ import sys
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.volumes.places import Locator, Place
 
-PYTHON = Shell(lambda argv: [sys.executable, *argv], address=lambda: "127.0.0.1")
+# On EFS, the working directory is in another mount namespace, where getcwd fails.
+WITHOUT_GETCWD = "import os, sys; os.getcwd = lambda: os.stat(''); exec(sys.argv.pop(1))"
+
+
+def _command(argv):
+    *options, program, request = argv
+    return [sys.executable, *options, WITHOUT_GETCWD, program, request]
+
+
+PYTHON = Shell(_command, address=lambda: "127.0.0.1")
 
 
 def local_volumes(monkeypatch, root):
