@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs one of these functions, or any command, with the application's login. It must work with BusyBox.
-# shellcheck disable=SC2317 # The last line calls the functions.
+# shellcheck disable=SC2317,SC2119,SC2120 # The last line calls the functions.
 set -eo pipefail
 
 if [ -n "$QUORATE_CONTAINER" ]; then # For RDS, setup.sh has set the login.
