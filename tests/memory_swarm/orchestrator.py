@@ -371,7 +371,8 @@ class Orchestrator:
             if task.state == "running":
                 while task.replaces:
                     self._want(task.replaces.pop(), "shutdown")
-            is_early = task.unhealthy or task.changed - (task.started or task.changed) <= monitor
+            was_never_ready = task.unhealthy or bool(task.replaces)
+            is_early = was_never_ready or task.changed - (task.started or task.changed) <= monitor
             if task.state in ENDED and is_early:
                 if action == "rollback" and not rolling_back:
                     self.write(service, *service.previous)
@@ -399,16 +400,21 @@ class Orchestrator:
         if not dirty and self._is_due(last + monitor):
             service.update = "rollback_completed" if rolling_back else "completed"
             service.update_message = "update completed"
+            self._adopt_tasks(service)
+
+    def _adopt_tasks(self, service):
+        """`useExistingTask`: a slot keeps any one task of the present spec, at worst an unready one."""
+        for tasks in () if service.is_job else self._slots(service).values():
+            wanted = [task for task in tasks if task.is_wanted]
+            if clean := [task for task in wanted if not self._is_dirty(service, task)]:
+                adopted = min(clean, key=lambda task: (task.wanted != "running", task.state == "running"))
+                for task in (task for task in wanted if task is not adopted):
+                    self._want(task, "shutdown")
 
     def write(self, service, spec, login):
         """Replace a service's spec. This ends its current update, and starts a job again."""
         service.previous, service.spec, service.login = (service.spec, service.login), spec, login
-        # `useExistingTask`: a slot keeps only a task of the new spec if it has one, even if that is failing.
-        for tasks in () if service.is_job else self._slots(service).values():
-            wanted = [task for task in tasks if task.is_wanted]
-            if clean := next((task for task in wanted if not self._is_dirty(service, task)), None):
-                for task in (task for task in wanted if task is not clean):
-                    self._want(task, "shutdown")
+        self._adopt_tasks(service)
         service.version, service.updated = next(self.indexes), self.now
         service.iteration += service.is_job
         service.update, service.replacements, service.needs_reconciling = "", [], True

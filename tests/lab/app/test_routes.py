@@ -163,3 +163,20 @@ def test_updating_the_ingress_to_haproxy_3_loses_no_request(site, monkeypatch, t
     with site.steady_posts():
         assert ensure_ingress(site.leader, site.table.plan(), print)
         assert site.release("shop", web=server(IMAGE, "last", port=4000)) == {"converged"}
+
+
+def test_a_release_over_an_unrestored_one_starts_only_one_task(site):
+    def release(version, retries, **options):
+        check = {"test": ["CMD", "/app/busybox", "true"], "interval": "1s", "retries": retries}
+        web = server(IMAGE, version, **options) | {"healthcheck": check}
+        web["deploy"] |= {"endpoint_mode": "dnsrr", "restart_policy": {"delay": "1s"}}
+        return site.deploy(site.draft("retry", web=web))
+
+    assert release("serving", retries=60) == {"converged"}
+    assert release("broken", retries=5, delay=999) == {"failed"}
+    assert release("slow", retries=60, delay=12) == {"converged"}
+
+    tasks = site.leader.ask(lambda engine: engine.stack("retry")).tasks
+    variables = [entry for task in tasks for entry in task.template["ContainerSpec"]["Env"]]
+    assert variables.count("VERSION=slow") == 1
+    assert variables.count("VERSION=serving") <= 1  # Swarm keeps only a slot's last tasks.

@@ -25,6 +25,7 @@ from quorate.operations.deploy.plan.replica_counts import present_counts
 from quorate.operations.deploy.read.dependencies import Dependencies
 from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.write.adoption import risks_adoption, with_new_tasks
+from quorate.operations.deploy.write.leftovers import stop_leftovers
 from quorate.operations.deploy.write.migration_runs import MigrationRuns
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
 from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, SingleRuns, finished_services
@@ -309,6 +310,8 @@ class Rollout:
             keeps_tasks = False
         if live and keeps_tasks and not login and is_unchanged(spec, live, self.state, ids):
             return
+        if live and stop_leftovers(self._call_leader, spec, live, self.state, networks):
+            self._report(name, "stopped the unready tasks of an earlier update")
         write: _Write = partial(
             write_service,
             spec=spec,
