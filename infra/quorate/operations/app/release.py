@@ -356,6 +356,7 @@ class ReleaseCommand(ReleaseSession):
         if reason := self.data.check_release(before.specs, prepared.specs.services, self.application.env):
             self.output.event(self.stack, f"warning: {reason}")
             self.state.is_stopped = True
+            candidate = replace(candidate, rules=replace(candidate.rules, defers_migrations=True))
             request = replace(request, rules=self.job(candidate).rules)
             prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]

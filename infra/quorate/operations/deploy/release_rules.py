@@ -43,5 +43,7 @@ class ReleaseRules:
     """See `ProbeTerms.strict`."""
     stays_stopped: Callable[[Raw], bool] | None = None
     """In a stopped application, selects the specs that are written without starting a task."""
+    defers_migrations: bool = False
+    """True if the data is inconsistent. Only the `image_independent` migrations run, which are Quorate's."""
     requires_response: bool = True
     """False when restoring a release whose routes were already failing."""

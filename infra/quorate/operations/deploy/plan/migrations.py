@@ -18,6 +18,7 @@ from quorate.operations.deploy.plan.migration_volumes import (
     database_volumes,
     volume_change,
     volume_record,
+    with_volume_record,
 )
 from quorate.operations.deploy.plan.preview import ServiceChange, replaces_tasks
 from quorate.operations.deploy.read.dependencies import migrations_of
@@ -31,6 +32,7 @@ from quorate.swarm.state.migrations import (
     is_migration,
     is_under_way,
     is_withdrawn,
+    withdrawn_spec,
 )
 from quorate.swarm.state.reruns import may_finish
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, service_state
@@ -128,8 +130,19 @@ def plan_stack_migrations(
             cause = f"--rerun names {given!r:.80}, which is not a migration in these files"
             remedy = f"Choose from: {', '.join(sorted(names))}" if names else "Remove the option"
             findings.append(Finding("not-a-migration", given, cause, remedy))
+    if request.rules and request.rules.defers_migrations:
+        for name in sorted(names.difference(request.rules.image_independent)):
+            request.say(name, "this migration will not run. To run it, deploy again after the switch")
+            specs = _with_withdrawn(specs, name)
+            names.remove(name)
     plan = plan_migrations(specs, names, before, networks, due)
     return replace(plan, findings=[*findings, *plan.findings])
+
+
+def _with_withdrawn(specs: StackSpecs, migration: str) -> StackSpecs:
+    spec = with_volume_record(_run_once(specs.services[migration]), {})
+    withdrawn = withdrawn_spec(SwarmService(migration, version=0, spec=spec))
+    return replace(specs, services={**specs.services, migration: withdrawn})
 
 
 def _image_change(request: DeployRequest, migration: str, specs: StackSpecs, before: StackState) -> str:

@@ -265,8 +265,14 @@ def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, st
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("fate", ["held", "removed"])
-def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate):
+@pytest.mark.parametrize(("fate", "mode"), [("held", "replicated-job"), ("removed", "replicated")])
+def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate, mode):
+    def migrations():
+        return sum(task.name == "shop_migrate" for task in shop.swarm.history if task.started)
+
+    web = SERVICES["web"] | {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
+    migrate = service(script="exit 0", deploy={"mode": mode})
+    shop.given(SERVICES | {"web": web, "migrate": migrate}, volumes=VOLUMES)
     assert stacks.kill_after(2, *IMPORT, step="rename")
     for live in shop.engine.stack("shop").services:
         if fate == "held":
@@ -280,8 +286,13 @@ def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, st
     assert shop.running() == ["db None"]
     assert "is unfinished" in released.output
     assert "is unfinished" in refusal(shop, "start")
-    assert "Later changes of the source" in shop.succeed(*IMPORT).stdout
+    assert migrations() == 1
+    finished = shop.succeed(*IMPORT).stdout
+    assert "Later changes of the source" in finished and "--rerun migrate" in finished
     assert (stacks.read(), site.responses()) == (NEW, SERVING)
+    assert migrations() == 1
+    shop.succeed("deploy")
+    assert migrations() == 2
 
 
 @pytest.mark.slow
