@@ -178,8 +178,11 @@ def _state(table: RequestTable) -> ClusterState:
 
 def _with_data(table: RequestTable, state: ClusterState) -> ClusterState:
     from quorate.operations.cluster.databases import database_state, read_databases
+    from quorate.operations.cluster.efs_backups import volumes_without_backup
     from quorate.operations.cluster.zonal_data import zonal_data
 
+    with suppress(Unknown):  # Not every role may read the data records.
+        state = replace(state, efs_without_backup=volumes_without_backup(table))
     try:
         databases = [database_state(table, database) for database in read_databases(table).instances]
         return replace(state, databases=databases, zonal_data=zonal_data(table))

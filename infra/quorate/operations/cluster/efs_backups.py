@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS
 from quorate.errors import Unknown
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+from quorate.operations.data.store import RecordStore
+from quorate.swarm.data.record import Storage
 
 _RESTORABLE = frozenset({"COMPLETED", "AVAILABLE"})
 
@@ -34,3 +36,13 @@ def _file_system_arn(table: RequestTable) -> str:
     _, partition, _, _, account, *_ = caller.split(":")
     region = table.session.region_name
     return f"arn:{partition}:elasticfilesystem:{region}:{account}:file-system/{host.partition('.')[0]}"
+
+
+def volumes_without_backup(table: RequestTable) -> list[str]:
+    """Name the applications' volumes on a file system without `efsBackups`. Raises Unknown."""
+    if NO_BACKUPS not in (table.get(FILE_SYSTEM_ITEM) or {}):
+        return []
+    store = RecordStore(table.session, table.cluster)
+    records = filter(None, map(store.read, store.stacks()))
+    shared = (entry for record in records for entry in record.in_use if entry.storage is Storage.SHARED)
+    return sorted({entry.name for entry in shared if entry.is_written and not entry.external})

@@ -5,6 +5,8 @@ import subprocess
 
 import pytest
 
+from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.cli.cluster.status import _with_data
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.app import efs
 
@@ -52,6 +54,18 @@ def test_a_file_system_without_backups_gets_a_warning(shop):
     result = release(shop, "efs", "--check")
 
     assert result.code == 0 and "efsBackups" in result.output
+
+
+@pytest.mark.slow
+def test_status_names_the_volumes_without_a_backup(shop):
+    def status():
+        return shown(_with_data(shop.table, ClusterState("memory", 0, None, [])))
+
+    assert release(shop, "efs").code == 0
+    assert "efsBackups" not in status()
+    shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test", no_backups="true")
+
+    assert "no backup: shop_uploads. Set `efsBackups: true`" in status()
 
 
 def test_a_mark_another_file_system_or_a_new_name_needs_consent(shop):

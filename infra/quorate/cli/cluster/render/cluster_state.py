@@ -63,6 +63,7 @@ class ClusterState:
     databases: Sequence[DatabaseState] = ()
     zonal_data: Sequence[str] = ()
     data_unknown: str = ""
+    efs_without_backup: Sequence[str] = ()
 
     def name(self, instance: str) -> str:
         """Return a manager's hostname, or else the ID, which the command translates with the node list."""

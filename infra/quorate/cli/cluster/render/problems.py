@@ -118,6 +118,9 @@ def _aws_warnings(state: ClusterState) -> _Found:
         yield "leader-error", "leader", f"error on the leader: {trouble.rstrip('. ')}. {_LEADER_JOURNAL}"
     if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):
         yield "backup", "backups", problem
+    if volumes := state.efs_without_backup:
+        step = "Set `efsBackups: true`, and run `quorate up`"
+        yield "no-backup", "efs", f"volumes on EFS have no backup: {some(volumes)}. {step}"
 
 
 def describe_group(group: GroupState) -> str:
