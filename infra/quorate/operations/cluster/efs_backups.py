@@ -42,7 +42,6 @@ def volumes_without_backup(table: RequestTable) -> list[str]:
     """Name the applications' volumes on a file system without `efsBackups`. Raises Unknown."""
     if NO_BACKUPS not in (table.get(FILE_SYSTEM_ITEM) or {}):
         return []
-    store = RecordStore(table.session, table.cluster)
-    records = filter(None, map(store.read, store.stacks()))
+    records = RecordStore(table.session, table.cluster).readable()
     shared = (entry for record in records for entry in record.in_use if entry.storage is Storage.SHARED)
     return sorted({entry.name for entry in shared if entry.is_written and not entry.external})

@@ -9,7 +9,7 @@ import base64
 import json
 import zlib
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
@@ -51,6 +51,14 @@ class RecordStore:
     def stacks(self) -> list[str]:
         """Return the stacks that have a record."""
         return sorted(self._parameters())
+
+    def readable(self) -> list[DataRecord]:
+        """Return the records of all stacks, except the unreadable ones."""
+        records = []
+        for parameter in self._parameters().values():
+            with suppress(Unreadable):
+                records.append(decode(parameter["Value"], parameter["Name"]))
+        return records
 
     def read(self, stack: str) -> DataRecord | None:
         """Return None if the stack has no record. Raises Unreadable."""

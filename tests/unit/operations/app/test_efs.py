@@ -7,6 +7,7 @@ import pytest
 
 from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.cli.cluster.status import _with_data
+from quorate.contract.data_records import records_path
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.app import efs
 
@@ -56,7 +57,6 @@ def test_a_file_system_without_backups_gets_a_warning(shop):
     assert result.code == 0 and "efsBackups" in result.output
 
 
-@pytest.mark.slow
 def test_status_names_the_volumes_without_a_backup(shop):
     def status():
         return shown(_with_data(shop.table, ClusterState("memory", 0, None, [])))
@@ -66,6 +66,9 @@ def test_status_names_the_volumes_without_a_backup(shop):
     shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test", no_backups="true")
 
     assert "no backup: shop_uploads. Set `efsBackups: true`" in status()
+    damaged = {"Name": f"{records_path('memory')}/blog", "Value": "{", "Type": "String"}
+    shop.table.session.client("ssm").put_parameter(**damaged, Overwrite=True, Tier="Intelligent-Tiering")
+    assert "no backup: shop_uploads" in status()
 
 
 def test_a_mark_another_file_system_or_a_new_name_needs_consent(shop):
