@@ -10,13 +10,14 @@ from collections.abc import Sequence
 
 from quorate.swarm.state.reruns import may_finish, was_rejected
 from quorate.swarm.state.service_state import CRASH_LOOP_FAILURES, Phase, Slot, service_state
-from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
 
 # Older leaders report every service label with the prefix `quorate.` that they do not know as invalid.
 LABEL_MIGRATION = "x-quorate.migration"
 """Set on each migration. The value records the volumes that its last run found, as JSON."""
 LABEL_WITHDRAWN = "x-quorate.withdrawn"
 """Set to `true` on a migration that only another deployment may start."""
+_NO_NODE = "node.id==quorate-withdrawn"
 
 
 def is_migration(service: SwarmService) -> bool:
@@ -51,9 +52,14 @@ def is_stalled(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
 
 def withdrawn_spec(service: SwarmService) -> Raw:
     """Return the spec without tasks. Swarm then deletes the last task of a migration that is not a job."""
+    spec = {**service.spec, "Labels": {**service.labels, LABEL_WITHDRAWN: "true"}}
+    if service.is_global:  # It has no count, and Swarm refuses a change of mode.
+        constraints = [*constraints_of(spec), _NO_NODE]
+        placement = {**(service.template.get("Placement") or {}), "Constraints": constraints}
+        return {**spec, "TaskTemplate": {**service.template, "Placement": placement}}
     job = {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 0}}
     mode = job if service.is_job else {"Replicated": {"Replicas": 0}}
-    return {**service.spec, "Mode": mode, "Labels": {**service.labels, LABEL_WITHDRAWN: "true"}}
+    return {**spec, "Mode": mode}
 
 
 def _is_under_way(service: SwarmService, slot: Slot) -> bool:

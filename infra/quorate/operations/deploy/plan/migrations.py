@@ -141,8 +141,11 @@ def plan_stack_migrations(
 
 def _with_withdrawn(specs: StackSpecs, migration: str) -> StackSpecs:
     spec = with_volume_record(_run_once(specs.services[migration]), {})
-    withdrawn = withdrawn_spec(SwarmService(migration, version=0, spec=spec))
-    return replace(specs, services={**specs.services, migration: withdrawn})
+    service = SwarmService(migration, version=0, spec=spec)
+    # The checks would refuse the constraint that withdraws a global one, so the rollout adds that.
+    if not service.is_global:
+        spec = withdrawn_spec(service)
+    return replace(specs, services={**specs.services, migration: spec})
 
 
 def _image_change(request: DeployRequest, migration: str, specs: StackSpecs, before: StackState) -> str:

@@ -34,6 +34,7 @@ from quorate.operations.deploy.write.unchanged import has_settings, is_steady, i
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided, undecided_spec
 from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.migrations import is_migration, withdrawn_spec
 from quorate.swarm.state.paused_services import is_paused, paused_spec
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
@@ -272,6 +273,9 @@ class Rollout:
             return
         if name in rules.first_runs or (self._rollback and live and is_undecided(live)):
             spec = undecided_spec(spec, until=0)
+        wanted = SwarmService(name, version=0, spec=spec)
+        if rules.defers_migrations and is_migration(wanted):
+            spec = withdrawn_spec(wanted)
         login = self._prepared.specs.logins.get(name, "")
         write = partial(write_service, spec=paused_spec(spec), login=login, skip_unchanged=not login)
         for warning in self._call_leader(write):
