@@ -131,7 +131,6 @@ def test_a_restore_keeps_counts_and_warns_of_a_later_import(shop, project):
     assert hosts(shop) == {f"{list(project.databases)[-1]}.test"}
 
 
-@pytest.mark.slow
 def test_a_stopped_application_stays_stopped(shop, project):
     shop.succeed("stop")
     restored(shop, moment(shop))
@@ -252,7 +251,6 @@ def test_an_instance_that_returns_to_use_during_the_prompt_is_not_deleted(shop, 
     assert "protect" not in project.databases["main"]
 
 
-@pytest.mark.slow
 def test_a_service_that_is_no_known_client_restarts_on_the_restored_instance(shop, monkeypatch):
     StackProject(shop, monkeypatch)
     shop.given(services() | {"worker": service()})
