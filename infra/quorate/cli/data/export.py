@@ -52,6 +52,7 @@ def run(argv: Sequence[str]) -> int:
             session.require_no_switch()
             with advising("The export is incomplete, and repeating the command starts it again"):
                 manifest = write_export(session, selection.stores(session), directory)
+        shared.report_left_out(session, manifest.left_out, document)
         document["files"] = [asdict(exported) for exported in manifest.files]
         files = ", ".join(f"{exported.file} ({format_size(exported.size)})" for exported in manifest.files)
         shared.report(arguments, f"Exported {session.stack} to {directory}: {files}")

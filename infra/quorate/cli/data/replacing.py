@@ -42,6 +42,7 @@ def run_plan(
             plan = make_plan(session)
             if plan.terms != agreed.terms or _hazards(session, plan, arguments) != hazards:
                 raise Failed(f"{session.stack} has changed meanwhile. Run the command again to review it")
+            report_left_out(session, [*plan.read_left_out(), *session.left_out], document)
             if arguments.check:
                 check_sources(plan)
                 return EXIT_SUCCESS

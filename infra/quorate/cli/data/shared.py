@@ -8,7 +8,7 @@ import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.app import common
@@ -71,8 +71,11 @@ def report(arguments: argparse.Namespace, line: str) -> None:
     print(printable(line), file=sys.stderr if arguments.json else sys.stdout, flush=True)
 
 
-def report_left_out(session: DataSession, left_out: Iterable[LeftOut], document: dict[str, object]) -> None:
-    entries = {entry.name: entry for entry in left_out}.values()
-    document["left_out"] = [asdict(entry) for entry in entries]
-    for entry in entries:
-        print(printable(f"warning: {for_application(session.application, entry.message)}"), file=sys.stderr)
+def report_left_out(session: DataSession, left_out: Iterable[LeftOut], document: dict[str, Any]) -> None:
+    """Print the entries that the document lacks, and add them to it."""
+    reported = document["left_out"]
+    for entry in left_out:
+        if all((known["name"], known["reason"]) != (entry.name, entry.reason) for known in reported):
+            reported.append(asdict(entry))
+            message = for_application(session.application, entry.message)
+            print(printable(f"warning: {message}"), file=sys.stderr)

@@ -202,6 +202,11 @@ def merged(data: Iterable[Data]) -> tuple[Data, ...]:
     return tuple(entries[key] for key in sorted(entries))
 
 
+def user_of(service: str, spec: Raw, mount: Raw) -> User:
+    writes = not mount.get("ReadOnly") and classify_mount(mount, spec) is not MountClass.DISPOSABLE
+    return User(service, _image_family(spec), posixpath.normpath(mount["Target"]), writes)
+
+
 def _used_by(service: str, spec: Raw, on_efs: Collection[str]) -> Iterator[Data]:
     identity = (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
     if identity or _is_database_server(spec):
@@ -210,8 +215,7 @@ def _used_by(service: str, spec: Raw, on_efs: Collection[str]) -> Iterator[Data]
         place = volume_place(mount)
         if not place or not mount.get("Source") or _is_efs_root(mount):
             continue
-        writes = not mount.get("ReadOnly") and classify_mount(mount, spec) is not MountClass.DISPOSABLE
-        user = User(service, _image_family(spec), posixpath.normpath(mount["Target"]), writes)
+        user = user_of(service, spec, mount)
         # With this template, renaming the service alone gives it another volume.
         name = mount["Source"].replace("{{.Service.Name}}", service)
         entry = Data(STORAGE_OF_PLACE[place], name, (user,))

@@ -57,12 +57,13 @@ def check_destination(directory: Path, stores: Sequence[Store]) -> None:
 def write_export(session: DataSession, stores: Sequence[Store], directory: Path) -> Manifest:
     """Requires the lock, so that no release or switch falls between two files."""
     check_destination(directory, stores)
+    left_out = (*session.left_out, *(entry for store in stores for entry in store.left_out()))
     began = format_timestamp(time.time())
     with _writing(directory):
         directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         (directory / _MARKER).touch(mode=0o600)
         files = tuple(_export(session, store, directory) for store in stores)
-        manifest = Manifest(session.stack, began, files, tuple(session.left_out))
+        manifest = Manifest(session.stack, began, files, left_out)
         with _private_file(directory / _MARKER) as marker:
             marker.write(f"{manifest.to_json()}\n".encode())
         for name in (*(exported.file for exported in files), MANIFEST):

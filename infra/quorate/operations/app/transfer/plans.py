@@ -48,6 +48,14 @@ class Plan:
         targets = [(replacement.store.data.key, replacement.origin) for replacement in self.replacements]
         return targets, self.starts, self.resumed
 
+    def read_left_out(self) -> list[LeftOut]:
+        """Return `left_out`, and the data that only the sources' servers show. Requires the lock."""
+        left_out = list(self.left_out)
+        for replacement in self.replacements:
+            if not isinstance(replacement.source, Path | Server | None):
+                left_out += replacement.source.left_out()
+        return left_out
+
 
 @dataclass(frozen=True)
 class Selection:
@@ -117,8 +125,10 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
             if target.data.name == store.data.name:
                 raise Failed(f"both stacks use the same {describe(store)}. Give {session.stack} its own")
             replacements.append(Replacement(target, f"{describe(store)} of {stack}", store))
-    if not replacements:
-        raise Failed(f"{stack} has none of {', '.join(map(describe, selected))}. Check --from")
+    replaced = [replacement.store for replacement in replacements]
+    missing = [describe(store) for store in selected if store not in replaced]
+    if not replaced or (missing and selection != Selection()):
+        raise Failed(f"{stack} has no {' and no '.join(missing)}{_explain(source.left_out)}. Check --from")
     return Plan(replacements, f"before the copy from {stack}", starts, request, left_out=left_out)
 
 

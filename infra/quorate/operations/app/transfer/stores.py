@@ -43,6 +43,9 @@ class Store(Protocol):
     def export(self, write: Write, progress: Progress) -> None:
         """Write a custom-format archive or a tar.gz file. Raises unless it is whole."""
 
+    def left_out(self) -> Sequence[LeftOut]:
+        """Return the data on the same server that an export or a copy of this store lacks."""
+
     def check(self, source: Source | None) -> None:
         """Refuse what cannot replace the data, if quick to tell, and change nothing. None is a copy."""
 

@@ -32,6 +32,7 @@ class Stacks:
         self.shop = shop
         shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
         self.contents = {}
+        self.left_out = {}
         self.loads = 0
         self.on_step = lambda _name: None
         self.is_dead = False
@@ -114,6 +115,9 @@ class _Store:
     def export(self, write, progress):
         progress(write(self._contents[LIVE].encode()))
         self.stacks.on_step("export")
+
+    def left_out(self):
+        return self.stacks.left_out.get(f"{self.stack}_{self.name}", [])
 
     def check(self, _source):
         assert LIVE in self._contents

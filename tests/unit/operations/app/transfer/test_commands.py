@@ -12,6 +12,8 @@ import pytest
 from quorate.agent.restore.outdated_data import find_outdated
 from quorate.cli.data import replacing
 from quorate.contract.restore import RecordedData
+from quorate.operations.app.transfer.session import DataSession
+from quorate.operations.app.transfer.stores import LeftOut
 from quorate.operations.data.store import RecordStore, encode
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
 from quorate.swarm.state.held_services import held_spec
@@ -264,8 +266,15 @@ def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, st
     assert stacks.read() == NEW
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(("fate", "mode"), [("held", "replicated-job"), ("removed", "replicated")])
+@pytest.mark.parametrize(
+    ("fate", "mode"),
+    [
+        ("removed", "replicated"),
+        pytest.param("held", "replicated-job", marks=pytest.mark.slow),
+        pytest.param("held", "global-job", marks=pytest.mark.slow),
+        pytest.param("removed", "global", marks=pytest.mark.slow),
+    ],
+)
 def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate, mode):
     def migrations():
         return sum(task.name == "shop_migrate" for task in shop.swarm.history if task.started)
@@ -273,6 +282,7 @@ def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, st
     web = SERVICES["web"] | {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
     migrate = service(script="exit 0", deploy={"mode": mode})
     shop.given(SERVICES | {"web": web, "migrate": migrate}, volumes=VOLUMES)
+    one_run = migrations()
     assert stacks.kill_after(2, *IMPORT, step="rename")
     for live in shop.engine.stack("shop").services:
         if fate == "held":
@@ -286,13 +296,16 @@ def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, st
     assert shop.running() == ["db None"]
     assert "is unfinished" in released.output
     assert "is unfinished" in refusal(shop, "start")
-    assert migrations() == 1
+    assert migrations() == one_run > 0
     finished = shop.succeed(*IMPORT).stdout
     assert "Later changes of the source" in finished and "--rerun migrate" in finished
     assert (stacks.read(), site.responses()) == (NEW, SERVING)
-    assert migrations() == 1
+    assert migrations() == one_run
     shop.succeed("deploy")
-    assert migrations() == 2
+    assert migrations() == 2 * one_run
+    stopped_release = "4" if fate == "held" else "3"  # The held specs are a revision too.
+    shop.succeed("rollback", stopped_release)
+    assert migrations() == 2 * one_run
 
 
 @pytest.mark.slow
@@ -345,3 +358,40 @@ def test_a_copy_that_one_store_lacks_is_refused_while_the_site_serves(shop, site
     assert "volume uploads has no copy" in refusal(shop, "data", "restore", kept, "--yes")
 
     assert (stacks.read(), site.responses()) == (NEW, SERVING)
+
+
+def assert_left_out(result, name):
+    assert [entry["name"] for entry in result.document["left_out"]] == [name]
+    assert result.stderr.count("is left out") == 1
+
+
+def test_an_export_names_what_a_release_added_before_it_got_the_lock(shop, stacks, monkeypatch):
+    locked = DataSession.locked
+
+    def after_release(session):
+        legacy = service(volumes=["mysql:/var/lib/mysql"])
+        volumes = VOLUMES | {"mysql": {"x-quorate": {"storage": "pinned"}}}
+        shop.given(SERVICES | {"legacy": legacy}, "--allow=not-pinned", volumes=volumes)
+        return locked(session)
+
+    monkeypatch.setattr(DataSession, "locked", after_release)
+
+    assert_left_out(shop.succeed("data", "export", "../second", "--json"), "mysql")
+
+
+def test_what_a_store_leaves_out_is_named_by_export_import_and_copy(shop, stacks):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", STAGING)
+    stacks.left_out["shop_db"] = [LeftOut("queue", "it is not POSTGRES_DB", "Dump it")]
+
+    assert_left_out(shop.succeed("data", "export", "../second", "--json"), "queue")
+    assert_left_out(shop.succeed("data", "import", "../second", "--check", "--json"), "queue")
+    assert_left_out(shop.succeed(*COPY, "--check", "--json"), "queue")
+
+
+def test_a_copy_is_refused_if_its_source_lacks_a_requested_part(shop, stacks):
+    worker = service(volumes=["reports:/reports"])
+    shop.given(SERVICES | {"worker": worker}, "--env=staging", volumes=VOLUMES | {"reports": EFS})
+    stacks.write("staging", STAGING)
+
+    assert "volume reports" in refusal(shop, *COPY, "--database=db", "--volume=reports")

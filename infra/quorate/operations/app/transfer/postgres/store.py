@@ -14,14 +14,20 @@ from quorate.operations.app.transfer.postgres.client import MAINTENANCE, Client,
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
 from quorate.operations.app.transfer.postgres.load import Loader, Origin
 from quorate.operations.app.transfer.postgres.permissions import Permissions
-from quorate.operations.app.transfer.stores import Progress, Server, Source, Write
+from quorate.operations.app.transfer.stores import LeftOut, Progress, Server, Source, Write
 from quorate.swarm.data.record import Data
 
 _STEM_BYTES = 24
 """PostgreSQL cuts a name after 63 bytes."""
 _PARTIAL = "quorate_loading_"
-_NOT_THE_USERS = {MAINTENANCE, "template0", "template1", "template_postgis", "rdsadmin", "quorate_setup"}
+_NOT_THE_USERS = {"template0", "template1", "template_postgis", "rdsadmin", "quorate_setup"}
 _HAS_ROWS = "SELECT EXISTS (SELECT FROM pg_stat_user_tables WHERE pg_relation_size(relid) > 0)"
+_HAS_OWN_TABLES = """
+SELECT EXISTS (
+    SELECT FROM pg_stat_user_tables
+    WHERE schemaname !~ '^pg_temp' AND relid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')
+)
+"""
 _SETTINGS = """
 SELECT lower(split_part(unnest(setconfig), '=', 1))
 FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase WHERE datname = :'live'
@@ -55,26 +61,24 @@ class PostgresStore:
             write(chunk)
             progress(len(chunk))
 
-        self.report_other_databases()
         self.client.require(self.client.shell.download(self.client.argv("pg_dump", "-w", "-Fc"), receive))
 
-    def report_other_databases(self) -> None:
-        for name in self.client.databases():
-            if name not in {self.client.live, *_NOT_THE_USERS} and not name.startswith(
-                (self._prefix, _PARTIAL)
-            ):
-                self.say(
-                    f"warning: database {name!r} is left out, because it is not POSTGRES_DB. "
-                    f"Dump it with `quorate exec {self.name} -- pg_dump -U USER -Fc DATABASE >FILE`"
-                )
+    def left_out(self) -> list[LeftOut]:
+        ignored = {self.client.live, *_NOT_THE_USERS}
+        if self.client.sql(_HAS_OWN_TABLES, MAINTENANCE) == "f":
+            ignored.add(MAINTENANCE)
+        remedy = f"Dump it with `quorate exec {self.name} -- pg_dump -U USER -Fc DATABASE >FILE`"
+        return [
+            LeftOut(f"{self.name}/{name}", "this database is not POSTGRES_DB", remedy)
+            for name in self.client.databases()
+            if name not in ignored and not name.startswith((self._prefix, _PARTIAL))
+        ]
 
     def check(self, source: Source | None) -> None:
         if source is None:
             return
         if isinstance(source, Path):
             read_dump(source)  # A wrong file needs no task.
-        elif isinstance(source, PostgresStore):
-            source.report_other_databases()
         self._loader.check(_origin(source))
 
     def load(self, copy: str, source: Source, progress: Progress) -> None:

@@ -112,7 +112,11 @@ class _Volume:
         sys.stdout.write(json.dumps(sorted(names)))
 
     def export(self) -> None:
-        sys.stdout.buffer.writelines(compressed(self._pack()))
+        size = 0
+        for chunk in compressed(self._pack()):
+            sys.stdout.buffer.write(chunk)
+            size += len(chunk)
+        _report(sent=size)
 
     def send(self) -> None:
         """Serve the archive once, to the client that knows the token. Print the port and the token first."""

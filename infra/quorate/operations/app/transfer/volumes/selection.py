@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 
+from quorate.contract.inventory import MountKind
 from quorate.operations.app.pause_rules import is_database
 from quorate.operations.app.transfer.stores import Context, Found, LeftOut
 from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
 from quorate.operations.app.transfer.volumes.store import VolumeStore
-from quorate.operations.deploy.stack_specs import container_of, driver_of
-from quorate.swarm.data.record import Data, Storage, User
+from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of
+from quorate.swarm.data.record import Data, Storage, User, user_of
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
+from quorate.swarm.state.volumes import local_mount
 
 _DUMP_COMMANDS = {
     "mariadb": "mariadb-dump --single-transaction -u USER -p DATABASE",
@@ -21,33 +24,51 @@ _DUMP_COMMANDS = {
     "cassandra|clickhouse|cockroach|couchdb|elasticsearch|influxdb|mssql|neo4j|opensearch|rabbitmq": "",
 }
 """By the name of a server's image, or of its directory in /var/lib."""
+_DEFAULT_PGDATA = re.compile(r"/(var/lib|bitnami)/postgresql(/data|/\d+(/docker)?)?")
+"""The mount points that contain an image's default data directory."""
 
 
 def stores(context: Context) -> Found:
-    """Return the stores of a stack's volumes. PostgreSQL's own directories belong to its store."""
+    """Give each mount with data a store, or name it. PostgreSQL's data directory belongs to its store."""
     found = []
     left_out = []
     for data in context.data:
         if data.is_database or any(_is_postgres_directory(context, user) for user in data.users):
             continue
         name = context.application.short_name(data.name)
-        if omission := _database_files(context, data, name) or _unreachable_files(context, data, name):
+        if omission := _database_files(context, data.users, name) or _unreachable_files(context, data, name):
             left_out.append(omission)
         else:
             found.append(VolumeStore(data, name, context, Locator(context, data).place))
-    return Found(found, left_out)
+    return Found(found, [*left_out, *_unnamed_mounts(context)])
+
+
+def _unnamed_mounts(context: Context) -> Iterator[LeftOut]:
+    """Name the bind mounts and anonymous volumes with data, which the data record does not list."""
+    for service, spec in sorted(context.specs.items()):
+        for mount in mounts_of(spec):
+            local = local_mount(mount, service)
+            if local is None or local.kind is MountKind.VOLUME:
+                continue
+            user = user_of(service, spec, mount)
+            if user.writes and not _is_postgres_directory(context, user):
+                name = f"{context.application.short_name(service)}:{user.path}"
+                plain = LeftOut(name, "it is not a named volume", _archive(context, user))
+                yield _database_files(context, [user], name) or plain
 
 
 def _is_postgres_directory(context: Context, user: User) -> bool:
     if all(data.key != (Storage.CONTAINER, user.service) for data in context.data):
         return False
     variables = container_of(context.specs[user.service]).get("Env") or ()
-    has_pgdata = any(f"{variable}/".startswith(f"PGDATA={user.path}/") for variable in variables)
-    return has_pgdata or "/postgresql" in user.path
+    for variable in variables:
+        if variable.startswith("PGDATA="):
+            return f"{variable}/".startswith(f"PGDATA={user.path}/")
+    return bool(_DEFAULT_PGDATA.fullmatch(user.path))
 
 
-def _database_files(context: Context, data: Data, name: str) -> LeftOut | None:
-    for user in data.users:
+def _database_files(context: Context, users: Iterable[User], name: str) -> LeftOut | None:
+    for user in users:
         names = (user.image.removesuffix("-server"), user.path.removeprefix("/var/lib/"))
         for servers, command in _DUMP_COMMANDS.items():
             if any(re.fullmatch(servers, candidate) for candidate in names):
@@ -71,8 +92,11 @@ def _unreachable_files(context: Context, data: Data, name: str) -> LeftOut | Non
         reason = "it is on several nodes, or its service has never started"
     else:
         return None
-    user = data.users[0]
-    return LeftOut(name, reason, _dump(context, user, f"tar -czf - -C {user.path} ."))
+    return LeftOut(name, reason, _archive(context, data.users[0]))
+
+
+def _archive(context: Context, user: User) -> str:
+    return _dump(context, user, f"tar -czf - -C {user.path} .")
 
 
 def _dump(context: Context, user: User, command: str) -> str:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import Failed
-from quorate.operations.app.transfer.stores import Context, Progress, Source, Write
+from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Source, Write
 from quorate.operations.app.transfer.volumes import node_program
 from quorate.operations.app.transfer.volumes.places import Place
 from quorate.operations.app.transfer.volumes.uploads import first_directory, upload
@@ -30,11 +30,25 @@ class VolumeStore:
     _place: Callable[[], Place]
 
     def export(self, write: Write, progress: Progress) -> None:
+        """An exit status does not prove that the output has arrived, so the node also reports its size."""
+        sent: list[int] = []
+        received = 0
+
         def receive(chunk: bytes) -> None:
+            nonlocal received
+            received += len(chunk)
             write(chunk)
             progress(len(chunk))
 
-        self._run("export", {}, stdout=receive)
+        self._run("export", {}, stdout=receive, on_sent=sent.append)
+        if sent != [received]:
+            raise Failed(
+                f"cannot export volume {self.data.name}: {received} bytes have arrived, but its node has not "
+                "confirmed that size"
+            )
+
+    def left_out(self) -> list[LeftOut]:
+        return []
 
     def check(self, source: Source | None) -> None:
         for service in self._context.services:
@@ -97,6 +111,7 @@ class VolumeStore:
         stdin: Iterable[bytes] = (),
         stdout: Write | None = None,
         progress: Progress = lambda _: None,
+        on_sent: Callable[[int], None] = lambda _: None,
     ) -> bytes:
         place = self._place()
         request = {
@@ -112,6 +127,8 @@ class VolumeStore:
             match _event(line):
                 case {"bytes": int(count)}:
                     progress(count)
+                case {"sent": int(size)}:
+                    on_sent(size)
                 case {"note": str(text)}:
                     self._note(text)
                 case {"error": str(cause)}:

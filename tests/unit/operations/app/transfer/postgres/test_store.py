@@ -207,7 +207,6 @@ def test_a_switch_keeps_the_settings_and_the_access_of_other_roles(postgres, loa
     store = postgres.store(name)
     chunks = []
     postgres.store("old", "mailer").export(chunks.append, lambda _: None)
-    assert any("is left out" in line for line in postgres.said)
 
     assert load(store, b"".join(chunks)) == sum(map(len, chunks))
     store.switch("new", "kept")
@@ -314,3 +313,14 @@ def test_a_switch_whose_second_rename_fails_leaves_the_live_database(postgres, l
         live.switch("foreign", "kept")
 
     assert postgres.sql("live", "TABLE orders") == "42"
+
+
+def test_other_databases_are_named_including_postgres_if_it_has_tables(postgres, live):
+    postgres.sql("postgres", "DROP SCHEMA public CASCADE; CREATE SCHEMA public")  # Another test fills it.
+    before = {entry.name for entry in live.left_out()}
+    postgres.sql("postgres", "CREATE TABLE misplaced AS SELECT 1")
+    after = {entry.name for entry in live.left_out()}
+    postgres.sql("postgres", "DROP TABLE misplaced")
+
+    assert "db/old" in before and "db/live" not in before
+    assert after - before == {"db/postgres"}

@@ -17,9 +17,10 @@ from .local_nodes import local_volumes
 
 
 def service(name="shop_web", *, volume="shop_uploads", path="/app/uploads", image="web", **settings):
-    """`settings` may have `labels`, `env`, the driver's `options`, and a `pin`."""
+    """`settings` may have `labels`, `env`, the driver's `options`, fields of the `mount`, and a `pin`."""
     driver = {"Name": "local", "Options": settings.get("options", {})}
     mount = {"Type": "volume", "Source": volume, "Target": path, "VolumeOptions": {"DriverConfig": driver}}
+    mount |= settings.get("mount", {})
     spec = {
         "Name": name,
         "Labels": {LABEL_STACK: name.partition("_")[0], **settings.get("labels", {})},

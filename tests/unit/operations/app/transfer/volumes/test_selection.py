@@ -20,6 +20,11 @@ from .conftest import service
         ({"image": "redis:7"}, "redis-cli"),
         ({"image": "clickhouse/clickhouse-server"}, "backup tool"),
         ({"image": "postgres:17", "path": "/backups"}, "tar -czf - -C /backups"),
+        ({"image": "postgres:17", "path": "/var/lib/postgresql/backups"}, "tar"),
+        ({"image": "postgres:17", "path": "/var/lib/postgresql/data", "env": ["PGDATA=/db"]}, "tar"),
+        ({"volume": ""}, "tar -czf - -C /app/uploads"),
+        ({"volume": "/srv/uploads", "mount": {"Type": "bind"}}, "tar -czf - -C /app/uploads"),
+        ({"volume": "", "image": "mysql:8"}, "mysqldump"),
         ({"volume": "shop_{{.Task.Slot}}"}, "tar"),
         ({"options": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}}, "tar"),
         ({"options": {"type": "none", "o": "bind", "device": "/srv"}}, "tar"),
@@ -58,3 +63,17 @@ def test_a_volume_that_another_stack_mounts_is_not_restored(find, tmp_path):
 
     with pytest.raises(Failed, match="blog_web also mounts it"):
         check_sources(plan)
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"volume": "/var/run/docker.sock", "mount": {"Type": "bind"}},
+        {"volume": "/etc/localtime", "mount": {"Type": "bind", "ReadOnly": True}},
+        {"volume": "", "mount": {"Type": "tmpfs"}},
+        {"volume": "", "labels": {LABEL_DISPOSABLE: "/app/uploads"}},
+        {"volume": "", "image": "postgres:18", "path": "/var/lib/postgresql"},
+    ],
+)
+def test_a_mount_without_data_of_its_own_is_not_named(find, settings):
+    assert not find(service(**settings)).left_out

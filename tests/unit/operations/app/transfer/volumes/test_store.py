@@ -8,6 +8,7 @@ import shlex
 import subprocess
 import tarfile
 from contextlib import nullcontext
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -16,6 +17,7 @@ from quorate.errors import Failed
 from quorate.operations.cluster.volumes import local_volume
 from quorate.swarm.volume_copy import tree_digest
 
+from . import local_nodes
 from .conftest import service
 
 NOISE = random.Random(0).randbytes(100_000)
@@ -238,3 +240,13 @@ def test_a_directory_that_may_be_the_volume_is_not_nested_silently(load, live, c
 
     assert (copies / "new/uploads/b").exists()
     assert ["subdirectory" in note for note in notes] == [True]
+
+
+@pytest.mark.parametrize("login", ['"$@" | head -c -8', '"$@" >/dev/null 2>&1', 'echo Welcome; "$@"'])
+def test_an_export_fails_unless_exactly_its_bytes_have_arrived(store, monkeypatch, login):
+    python = local_nodes.PYTHON
+    faulty = replace(python, command=lambda argv: ["sh", "-c", login, "sh", *python.command(argv)])
+    monkeypatch.setattr(local_nodes, "PYTHON", faulty)
+
+    with pytest.raises(Failed, match="has not confirmed"):
+        store.export(ignore, ignore)
