@@ -18,6 +18,12 @@ from quorate_lab.hosts.namespaces import inside
 
 PROXY_ADDRESS, ROUTER_ADDRESS = "127.0.1.1", "127.0.1.2"
 TASK_PORT = 8000
+SMALLER_LIMITS = (
+    ("client 60s", "client 1s"),
+    ("ka-idle 50s", "ka-idle 1s"),
+    ("ka-intvl 10s", "ka-intvl 1s"),
+    ("fd-hard-limit 65536", "fd-hard-limit 1024"),
+)
 
 
 class _Dns(socketserver.BaseRequestHandler):
@@ -69,32 +75,34 @@ class HaproxyPair:
         self.stack.callback(server.shutdown)
         return server
 
-    def add_task(self, service, *, listens=True):
+    def add_task(self, service, *, listens=True, kind=socketserver.ThreadingTCPServer, handler=_Task):
         address = f"127.0.2.{next(self._numbers)}"
         if listens:
-            self.servers[address] = self._serve(socketserver.ThreadingTCPServer, (address, TASK_PORT), _Task)
+            self.servers[address] = self._serve(kind, (address, TASK_PORT), handler)
             self.servers[address].service = service
         self.tasks.setdefault(service, []).append(address)
 
-    def start(self, service, address, cookie_key="key"):
-        """Run a service's own command and files, except for its address and two shorter timers."""
+    def start(self, service, address, cookie_key="key", changes=SMALLER_LIMITS):
+        """Run a service's own command and files, except for its address and these changes."""
         for name, text in service.files.items():
-            own = text.replace("bind :8080", f"bind {address}:8080").replace("client 60s", "client 1s")
-            own = own.replace("ka-idle 50s", "ka-idle 1s").replace("ka-intvl 10s", "ka-intvl 1s")
+            own = text.replace("bind :8080", f"bind {address}:8080")
+            for old, new in changes:
+                own = own.replace(old, new)
             if not (file := self.root / "etc/haproxy" / name).exists():
-                file.write_text(own.replace("fd-hard-limit 65536", "fd-hard-limit 1024"))
+                file.write_text(own)
         spec = service.spec({service.config_name(name): "" for name in service.files}, cookie_key)
         container = spec["TaskTemplate"]["ContainerSpec"]
         variables = dict(entry.split("=", 1) for entry in container["Env"])
         variables["PATH"] = f"{os.environ['PATH']}:/usr/local/sbin:/usr/sbin"
         command = ["ip", "netns", "exec", self.namespace, "chroot", self.root, *container["Command"]]
-        with (self.root / "log").open("a") as log:
+        # HAProxy clears O_APPEND, so two processes would overwrite each other's lines in one file.
+        with (self.root / f"{time.monotonic_ns()}.log").open("w") as log:
             process = self.stack.enter_context(subprocess.Popen(command, env=variables, stdout=log))
         self.stack.callback(process.terminate)
         return process
 
     def log(self):
-        return (self.root / "log").read_text().splitlines()
+        return [line for log in sorted(self.root.glob("*.log")) for line in log.read_text().splitlines()]
 
     def request(self, url, headers=None, *, method="GET", source="127.0.3.1"):
         """Return the response, with the task's description as `seen`."""
@@ -114,7 +122,7 @@ def haproxy_pair(rootfs, root):
     for folder in ("etc/haproxy", "dev/shm"):
         (root / folder).mkdir(parents=True)
     (root / "dev/null").touch()
-    namespace = f"router-test-{os.getpid()}"
+    namespace = f"router-test-{os.getpid()}-{root.name}"
     with ExitStack() as stack:
         subprocess.run(["ip", "netns", "add", namespace], check=True)
         stack.callback(subprocess.run, ["ip", "netns", "delete", namespace], check=True)

@@ -14,10 +14,8 @@ from quorate.contract.request_log import ERROR_PATTERN, read_request
 from quorate.operations.app.routes import Route
 from quorate.operations.app.routes.ingress_specs import node_services, router_service
 from quorate_lab.cloud.metric_filters import matches
-from quorate_lab.hosts.example_images import example_rootfs
 
 from ...unit.operations.app.routes.routed_site import HTTPS
-from ..https.stand_in_images import haproxy_rootfs
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
 
@@ -29,17 +27,20 @@ ROUTES = [
     Route("example.com", "hasty", TASK_PORT, "shop", "/api/v2", 1),
     Route("example.com", "stopped", TASK_PORT, "shop", "/stopped"),
     Route("example.com", "new", TASK_PORT, "shop", "/new", is_pending=True),
+    Route("example.com", "api", TASK_PORT, "shop", "/new/api"),
     Route("only.example.com", "api", TASK_PORT, "shop", "/api"),
+    Route("only.example.com", "new", TASK_PORT, "shop", "/api/new", is_pending=True),
+    Route("next.example.com", "new", TASK_PORT, "shop", is_pending=True),
+    Route("*.example.com", "new", TASK_PORT, "other", "/new", is_pending=True),
     Route("*.example.com", "tenants", TASK_PORT, "other"),
     Route("sticky.example.com", "cart", TASK_PORT, "shop", is_sticky=True),
     Route("sticky.example.com", "api", TASK_PORT, "shop", "/api", is_sticky=True),
 ]
 
 
-@pytest.fixture(scope="module", params=["2.6", pytest.param("3.0", marks=pytest.mark.part("routes"))])
-def pair(request, tmp_path_factory):
-    rootfs = example_rootfs("web") if request.param == "2.6" else haproxy_rootfs(tmp_path_factory.mktemp("3"))
-    with haproxy_pair(rootfs, tmp_path_factory.mktemp("haproxy")) as pair:
+@pytest.fixture(scope="module")
+def pair(haproxy_image, tmp_path_factory):
+    with haproxy_pair(haproxy_image, tmp_path_factory.mktemp("haproxy")) as pair:
         for service in ("web", "web", "web", "api", "hasty", "tenants", "cart", "cart", "cart"):
             pair.add_task(service)
         pair.router = pair.start(router_service("", ROUTES), ROUTER_ADDRESS)
@@ -73,17 +74,29 @@ def test_the_longest_path_wins_and_a_wildcard_gets_the_other_names(pair):
         "a.b.example.com/": 404,
         "notexample.com/": 404,
         "retry-once/": 404,
+        "example.com.evil.test/": 404,
+        "host/a.example.com/": 404,
     }
-    assert {url: destination(pair, url, {"Quorate-Route": "hasty:3"}) for url in expected} == expected
+    (backend,) = re.findall(r"backend (hasty\S+)", router_service("", ROUTES).files["router.cfg"])
+    assert {url: destination(pair, url, {"Quorate-Route": backend}) for url in expected} == expected
     assert pair.request("example.com/api/a?b", method="POST").seen["path"] == "/api/a?b"
+    assert destination(pair, "example.com/secret", {"Host": "example.com/api"}) in (400, 404)
 
 
 def test_a_new_path_stays_with_the_old_service_until_it_has_a_task(pair):
-    assert destination(pair, "example.com/new") == "web"
+    moving = {
+        "example.com/new": "web",
+        "only.example.com/api/new": "api",
+        "next.example.com": "tenants",
+        "acme.example.com/new": "tenants",
+    }
+    staying = {"example.com/new/api": "api", "only.example.com/new": 404, "sticky.example.com/new": "cart"}
+    assert {url: destination(pair, url) for url in moving} == moving
     verified = pair.request("example.com/new", {"Quorate-Verify": "1"})
     assert (verified.status, "quorate-router" in verified.headers) == (503, True)
     pair.add_task("new")
-    eventually(lambda: destination(pair, "example.com/new") == "new", 30)
+    eventually(lambda: {destination(pair, url) for url in moving} == {"new"}, 30)
+    assert {url: destination(pair, url) for url in staying} == staying
 
 
 def test_each_route_has_its_own_timeout(pair):

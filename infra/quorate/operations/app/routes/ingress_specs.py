@@ -13,7 +13,12 @@ from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
 from quorate.contract.request_log import LOG_FORMAT
 from quorate.operations.app.routes.labels import Route
-from quorate.operations.app.routes.router_config import OUTER_TIMEOUT_SECONDS, router_config
+from quorate.operations.app.routes.router_config import (
+    MAP_FILE,
+    OUTER_TIMEOUT_SECONDS,
+    route_map,
+    router_config,
+)
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
 from quorate.operations.deploy.findings import Finding
 from quorate.resources import resource_path
@@ -96,7 +101,8 @@ class IngressService:
 
 
 def router_service(image: str, routes: Iterable[Route]) -> IngressService:
-    files = {**_example_files("common.cfg"), "router.cfg": router_config(routes)}
+    routes = list(routes)
+    files = {**_example_files("common.cfg"), MAP_FILE: route_map(routes), "router.cfg": router_config(routes)}
     # HAProxy writes the file once it has read its configuration and bound its port.
     check = {"Test": ["CMD-SHELL", f"test -s {_PID_FILE}"], "Interval": 2 * _SECOND, "Retries": 30}
     container = {
@@ -115,6 +121,7 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
     files = {**_example_files("common.cfg", "proxy.cfg"), "routes.cfg": _own_file("proxy.cfg")}
     variables = ["LINGER=45s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]
     variables += [f"LOG_FORMAT={LOG_FORMAT}", f"ROUTER_TIMEOUT={OUTER_TIMEOUT_SECONDS}s"]
+    variables.append("GET_BACKEND=routers:reused")
     if plan.trusted_proxies:
         files["trusted.txt"] = "".join(f"{block}\n" for block in sorted(plan.trusted_proxies))
         variables.append("TRUSTED_PROXIES_FILE=/etc/haproxy/trusted.txt")

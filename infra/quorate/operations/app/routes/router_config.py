@@ -1,10 +1,11 @@
-"""Turn routes into the router's configuration: a list of rules, of which the first match wins."""
+"""Turn routes into the router's configuration: a map of addresses, and their backends."""
 
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from itertools import groupby
 from pathlib import Path
 
@@ -17,35 +18,72 @@ from quorate.operations.deploy.edge_network import EDGE_NETWORK
 
 OUTER_TIMEOUT_SECONDS = MAX_TIMEOUT_SECONDS + 60
 """The timeout of each hop before the last one, so that the route's own timeout decides."""
-_NO_BACKEND = "none"
+MAP_FILE = "routes.map"
+
+
+@dataclass(frozen=True)
+class _Backend:
+    """The tasks behind one or more addresses. `cookie` names the cookie of a sticky route.
+
+    Addresses share a backend where they can, because each has its own health checks and connection counts.
+    """
+
+    destinations: tuple[tuple[str, int], ...]
+    timeout: int
+    cookie: str
+
+    @property
+    def name(self) -> str:
+        """The request log reads the service from this name."""
+        service, _ = self.destinations[0]
+        return f"{service}:{_short_hash(json.dumps(astuple(self)))}"
 
 
 @dataclass(frozen=True)
 class _Rule:
-    """A condition on a request, and the backend that gets the request if it holds.
+    """An address, and its backend if it has one. Of the rules that match a request, the lowest `rank` wins.
 
-    An optional rule is skipped while its backend has no task. `cookie` names the cookie of a sticky route.
+    An optional rule is skipped while its backend has no task.
     """
 
-    condition: str
-    backend: str = _NO_BACKEND
-    destinations: Sequence[tuple[str, int]] = ()
-    timeout: int = 0
+    address: str
+    rank: int
+    backend: _Backend | None = None
     is_optional: bool = False
-    cookie: str = ""
+
+    @property
+    def prefix(self) -> str:
+        """The start of each matching address. Its slash keeps /api from matching /apix."""
+        return f"{self.address}/"
+
+    @property
+    def is_wildcard(self) -> bool:
+        return self.address.startswith("*.")
+
+    @property
+    def value(self) -> str:
+        """The rule as the router holds it in `req.rule`."""
+        return f"{self.rank}/{self.backend.name}" if self.backend else str(self.rank)
 
 
 def router_config(routes: Iterable[Route]) -> str:
     text = Path(__file__).with_name("router.cfg.j2").read_text()
-    ordered = sorted(routes, key=_most_specific_first)
     template: Template = Template(text, trim_blocks=True, lstrip_blocks=True)
+    rules = list(_rules(routes))
     return template.render(
-        rules=list(_rules(ordered)),
+        optional_rules=[rule for rule in rules if rule.is_optional],
+        backends=dict.fromkeys(rule.backend for rule in rules if rule.backend),
         network=EDGE_NETWORK,
-        no_backend=_NO_BACKEND,
+        map_path=f"/etc/haproxy/{MAP_FILE}",
         log_format=LOG_FORMAT,
         outer_timeout=OUTER_TIMEOUT_SECONDS,
     )
+
+
+def route_map(routes: Iterable[Route]) -> str:
+    """Return the map in which the router finds a request's longest prefix, however many routes there are."""
+    entries = [f"{rule.prefix} {rule.value}\n" for rule in _rules(routes) if not rule.is_optional]
+    return "".join(["# prefix rank/backend\n", *entries])  # Docker refuses an empty config.
 
 
 def _most_specific_first(route: Route) -> tuple[bool, str, int, str]:
@@ -53,27 +91,25 @@ def _most_specific_first(route: Route) -> tuple[bool, str, int, str]:
     return route.is_wildcard, route.host, -len(route.path), route.path
 
 
-def _rules(routes: Sequence[Route]) -> Iterator[_Rule]:
+def _rules(routes: Iterable[Route]) -> Iterator[_Rule]:
+    routes = sorted(routes, key=_most_specific_first)
     pending = {route.address for route in routes if route.is_pending}
     served = [route for route in routes if route.address not in pending]
     groups = [list(group) for _, group in groupby(routes, lambda route: route.address)]
     last_of_host = {group[0].host: group for group in groups}
-    for number, group in enumerate(groups, 1):
+    for rank, group in enumerate(groups, 1):
         route = group[0]
-        destinations = sorted({(member.service, member.port) for member in group})
-        first_service, _ = destinations[0]
-        yield _Rule(
-            _condition(route.host, route.path),
-            f"{first_service}:{number}",
-            destinations,
-            max(member.timeout for member in group),
-            is_optional=route.address in pending and any(_overlaps(other, route) for other in served),
+        backend = _Backend(
+            destinations=tuple(sorted({(member.service, member.port) for member in group})),
+            timeout=max(member.timeout for member in group),
             cookie=_cookie_name(group),
         )
+        is_optional = route.address in pending and any(_overlaps(other, route) for other in served)
+        yield _Rule(route.address, rank, backend, is_optional)
         lacks_root_route = bool(route.path) and group is last_of_host[route.host]
         if lacks_root_route and any(other.host == route.host for other in served):
             # The host's other paths must not reach a wildcard, which can belong to another stack.
-            yield _Rule(_condition(route.host, path=""))
+            yield _Rule(route.host, rank)
 
 
 def _cookie_name(routes: Sequence[Route]) -> str:
@@ -81,7 +117,11 @@ def _cookie_name(routes: Sequence[Route]) -> str:
     services = [route.service for route in routes if route.is_sticky]
     if not services:
         return ""
-    return f"quorate-{hashlib.sha256(min(services).encode()).hexdigest()[:8]}"
+    return f"quorate-{_short_hash(min(services))}"
+
+
+def _short_hash(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:8]
 
 
 def _overlaps(served: Route, new: Route) -> bool:
@@ -89,10 +129,3 @@ def _overlaps(served: Route, new: Route) -> bool:
     if served.host == new.host:
         return new.path.startswith(f"{served.path}/")
     return covers(served.host, new.host)
-
-
-def _condition(host: str, path: str) -> str:
-    variable = "req.parent" if host.startswith("*.") else "txn.host"
-    # In HAProxy, `-m str` matches a whole string and `-m beg` its start. Adjacent conditions must all hold.
-    condition = f"{{ var({variable}) -m str {host.removeprefix('*.')} }}"
-    return f"{condition} {{ var(req.path) -m beg {path}/ }}" if path else condition

@@ -1,0 +1,159 @@
+"""Which requests share a connection to a task, through the real proxy and router."""
+
+import socketserver
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager, suppress
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.contract.request_log import read_request
+from quorate.operations.app.routes import Route
+from quorate.operations.app.routes.ingress_specs import node_services, router_service
+from quorate_lab.hosts.namespaces import inside
+
+from ..waiting import eventually
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
+
+
+class KeepAliveTask(BaseHTTPRequestHandler):
+    """Keeps each connection for as long as the router does, and reports its number of requests."""
+
+    protocol_version = "HTTP/1.1"
+    requests = 0
+
+    def do_GET(self):
+        self.requests += 1
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.pair.received.append(self.path)
+        if self.path.startswith("/crash") or (self.path.startswith("/stale") and self.requests > 1):
+            self.close_connection = True
+            return
+        self.send_response_only(200)
+        self.send_header("Content-Length", "0")
+        self.send_header("Requests", str(self.requests))
+        self.send_header("Asked-For", self.headers.get("Connection", ""))
+        self.end_headers()
+
+    do_POST = do_HEAD = do_GET
+
+
+class ThreadedServer(socketserver.ThreadingTCPServer):
+    daemon_threads = True
+    request_queue_size = 64
+
+
+@pytest.fixture(scope="module")
+def pair(haproxy_image, tmp_path_factory):
+    with haproxy_pair(haproxy_image, tmp_path_factory.mktemp("haproxy")) as pair:
+        pair.add_task("web", kind=ThreadedServer, handler=KeepAliveTask)
+        pair.add_task("web", kind=ThreadedServer, handler=KeepAliveTask)
+        pair.add_task("serial", kind=socketserver.TCPServer, handler=KeepAliveTask)
+        routes = [Route(f"{name}.test", name, TASK_PORT, "shop") for name in ("web", "serial")]
+        pair.start(router_service("", routes), ROUTER_ADDRESS)
+        pair.start(node_services("", SimpleNamespace(listeners=(), trusted_proxies=()))[0], PROXY_ADDRESS)
+
+        def responds():
+            with suppress(ConnectionRefusedError):
+                return all(pair.request(route.host).status == 200 for route in routes)
+
+        eventually(responds, 30)
+        yield pair
+
+
+@contextmanager
+def browser(pair, host, address=(PROXY_ADDRESS, 8080)):
+    """Yield a function that sends a request, on the same connection for as long as that stays open."""
+    with closing(HTTPConnection(*address, timeout=20)) as connection:
+
+        def send(path="/", method="GET", body=None, **headers):
+            if connection.sock is None:
+                inside(pair.namespace, connection.connect)
+            connection.request(method, path, body, {"Host": host, **headers})
+            response = connection.getresponse()
+            response.read()
+            return response
+
+        yield send
+
+
+def warm_up(send):
+    """Leave an idle connection at each hop."""
+    assert any(int(send().headers["Requests"]) > 2 for _ in range(2000))
+
+
+def test_a_quiet_route_keeps_no_connection(pair):
+    time.sleep(2)  # HAProxy's rate covers the last two seconds.
+    with browser(pair, "web.test") as send:
+        assert {send().headers["Asked-For"] for _ in range(10)} == {"close"}
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"method": "POST", "Connection": "keep-alive"},
+        {"method": "HEAD"},
+        {"body": b"GET /admin HTTP/1.1\r\n\r\n"},
+        {"body": b"0\r\n\r\n", "Transfer-Encoding": "chunked"},
+        {"Connection": "keep-alive, upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "a" * 21 + "A=="},
+    ],
+    ids=["post", "head", "body", "chunked", "upgrade"],
+)
+def test_only_a_plain_get_shares_a_connection(pair, options):
+    with browser(pair, "web.test") as send:
+        for _ in range(20):
+            warm_up(send)
+            response = send(**options)
+            assert response.headers["Requests"] == "1"
+            assert response.headers["Asked-For"] == ("upgrade" if "Upgrade" in options else "close")
+
+
+def test_a_get_that_meets_a_closing_connection_is_repeated_on_a_new_one(pair):
+    paths = [f"/stale/{number}" for number in range(30)]
+    with browser(pair, "web.test") as send:
+        for path in paths:
+            warm_up(send)
+            assert send(path).status == 200
+    assert max(map(pair.received.count, paths)) == 2
+
+
+@pytest.mark.parametrize(("method", "attempts"), [("GET", 2), ("POST", 1)])
+def test_a_dropped_request_among_reused_connections_is_one_logged_502(pair, method, attempts):
+    paths = [f"/crash/{method}/{number}" for number in range(10)]
+    with browser(pair, "web.test") as send:
+        for path in paths:
+            warm_up(send)
+            assert (send(path, method).status, pair.received.count(path)) == (502, attempts)
+
+    def logged():
+        requests = filter(None, map(read_request, pair.log()))
+        return [(request.path, request.status) for request in requests if request.path in paths]
+
+    eventually(lambda: sorted(logged()) == [(path, 502) for path in paths], 30)
+
+
+@pytest.mark.parametrize("is_busy", [True, False])
+def test_a_server_with_one_connection_at_a_time_also_answers_other_clients(pair, is_busy):
+    """A direct client stands for the other router, and for the task's health check."""
+    (task,) = pair.tasks["serial"]
+    stop = threading.Event()
+
+    def keep_busy(send):
+        while is_busy and not stop.is_set():
+            assert send().status == 200
+
+    with browser(pair, "serial.test") as send, ThreadPoolExecutor() as pool:
+        warm_up(send)
+        load = pool.submit(keep_busy, send)
+        try:
+            for _ in range(10):
+                with browser(pair, "serial.test", (task, TASK_PORT)) as direct:
+                    assert direct().status == 200
+                assert pair.request("serial.test", method="POST").status == 200
+        finally:
+            stop.set()
+        load.result()
