@@ -71,8 +71,8 @@ format: venv
 	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible scripts
 	@$(python) -m ruff format -q infra lab tests benchmarks ansible scripts
 
-bench: venv system  ## run the benchmarks (ONLY="planner drains" selects some)
-	@PYTHONPATH=infra:lab:. $(python) benchmarks/run.py $(ONLY)
+bench: venv      ## run the benchmarks (ONLY="planner drains" selects some)
+	@scripts/setup bench && PYTHONPATH=infra:lab:. $(python) benchmarks/run.py $(ONLY)
 
 reference: venv  ## regenerate the configuration, IAM and CLI references
 	@$(python) -m quorate.settings.reference

@@ -16,6 +16,8 @@ class Figure:
     other: tuple[float, ...]
     bound: float | None
     unit: str = "s"
+    is_minimum: bool = False
+    """Whether the ratio must reach the bound, as for a rate, instead of staying within it."""
 
     @property
     def ratios(self) -> tuple[float, ...]:
@@ -29,9 +31,12 @@ class Figure:
         """A line of the table in docs/reference/benchmarks.md."""
         target = ""
         if self.bound is not None:
-            target = f"{self.bound:g}{'' if self.ratio <= self.bound else ', **missed**'}"
+            is_met = self.ratio >= self.bound if self.is_minimum else self.ratio <= self.bound
+            target = f"at least {self.bound:g}" if self.is_minimum else f"{self.bound:g}"
+            if not is_met:
+                target += ", **missed**"
         spread = f"{format_ratio(min(self.ratios))}-{format_ratio(max(self.ratios))}"
-        digits = 3 if self.unit == "s" else 0
+        digits = 3 if self.unit in ("s", "ms") else 0
         ours, other = (
             f"{statistics.median(values):.{digits}f} {self.unit}" for values in (self.ours, self.other)
         )

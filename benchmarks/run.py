@@ -27,6 +27,7 @@ import load_step
 import logs
 import pools
 import release
+import request_path
 import restore
 import role_issuer
 import role_start
@@ -102,6 +103,7 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "restore": restore.figures,
     "deploy": deploy.figures,
     "release": release.figures,
+    "requests": request_path.figures,
     "slow-link": slow_link.figures,
     "data": data_transfer.figures,
     "drains": drains.figures,
