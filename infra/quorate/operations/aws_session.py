@@ -11,6 +11,8 @@ import botocore.session
 from botocore.config import Config
 from botocore.utils import JSONFileCache
 
+from quorate.operations.aws_models import shared_loader
+
 CALLS = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 3, "mode": "standard"})
 """AWS client settings for interactive commands."""
 THROTTLED = frozenset({"RequestLimitExceeded", "Throttling", "ThrottlingException"})
@@ -23,7 +25,12 @@ def new_session(region: str | None = None, profile: str | None = None) -> boto3.
 
     A `profile` overrides all credentials in the environment.
     """
-    return boto3.Session(botocore_session=_configured(region, profile))
+    configured = _configured(region, profile)
+    session = boto3.Session(botocore_session=configured)
+    # Each boto3 session appends the same directory to the shared loader's paths.
+    paths = configured.get_component("data_loader").search_paths
+    paths[:] = dict.fromkeys(paths)
+    return session
 
 
 def default_session() -> boto3.Session:
@@ -45,6 +52,7 @@ def _configured(region: str | None, profile: str | None = None) -> Any:
         session.set_config_variable("profile", profile)
     if region:
         session.set_config_variable("region", region)
+    session.register_component("data_loader", shared_loader(session.get_config_variable("data_path")))
     session.register("needs-retry", _delay_if_throttled)
     if _needs_mfa(session):
         # A code works only once, so processes share the role's credentials through the AWS CLI's cache.
