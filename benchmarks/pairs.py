@@ -53,7 +53,7 @@ HEAD = "Measurement / baseline | Quorate | Baseline | Ratio (range) | Target\n--
 
 
 def paired(
-    name: str, bound: float, ours: Callable[[], float], other: Callable[[], float], runs: int
+    name: str, bound: float | None, ours: Callable[[], float], other: Callable[[], float], runs: int
 ) -> Figure:
     """Call `ours` and `other` alternately `runs` times. Ten or more runs start with a warm-up pair."""
     if runs >= 10:

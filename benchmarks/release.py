@@ -13,7 +13,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, contextmanager
 from functools import partial
 from itertools import count
 from pathlib import Path
@@ -40,6 +40,7 @@ Link = Mapping[str, str]
 SLOW: Link = {DELAY_VARIABLE: "80", RATE_VARIABLE: "700000"}
 FREE: Link = {DELAY_VARIABLE: "0", RATE_VARIABLE: "0"}
 RUNS = 3
+SERVED_TARGETS = {"free link": 1.2, "slow link": 1.5}
 LISTENER = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"}
 CONFIG = {**ONE_NODE, "quorate:ecr": "true", "quorate:ingress": json.dumps([LISTENER])}
 DOCKERFILE = """\
@@ -107,6 +108,18 @@ class Application:
         return self._timed(partial(self.run, link, COMMAND, "deploy"))
 
     def release_with_docker(self, link: Link) -> tuple[float, float]:
+        with self._logged_in_script(link) as script:
+            return self._timed(script)
+
+    def repeat_with_docker(self, link: Link) -> float:
+        """Run the script again, with the same source and tag."""
+        with self._logged_in_script(link) as script:
+            start = time.perf_counter()
+            script()
+            return time.perf_counter() - start
+
+    @contextmanager
+    def _logged_in_script(self, link: Link) -> Iterator[Callable[[], None]]:
         with mock.patch.dict(os.environ, {**self.environment, **link}), ExitStack() as opened:
             host = self.host
             if link is SLOW:
@@ -118,11 +131,12 @@ class Application:
             with copy_config(self.root.parent / "docker") as settings:
                 auths = {web.image.partition("/")[0]: {"auth": login["authorizationToken"]}}
                 settings |= {"auths": auths, "credsStore": ""}
-            return self._timed(partial(self._script, host, engine, web))
+            yield partial(self._script, host, engine, web)
 
     def _script(self, host: str, engine: StackEngine, web: SwarmService) -> None:
         docker = partial(self.run, {}, "docker", "--config", self.root.parent / "docker", "--host")
-        image = f"{web.image.partition('@')[0].partition(':')[0]}:{next(self._versions)}"
+        version = (self.root / "index.html").read_text()
+        image = f"{web.image.partition('@')[0].partition(':')[0]}:{version}"
 
         def write(**services: object) -> None:
             networks = {"default": {}, "quorate-edge": {"external": True}}
@@ -181,9 +195,11 @@ def measure(lab: Lab, home: Path, runs: int) -> Iterator[Figure]:
     for name, link in links.items():
         ended, served, script_ended, script_served = releases(link)
         yield Figure(f"The whole command / the script, {name}", ended, script_ended, 0.9)
-        yield Figure(f"Until the new version serves / the script, {name}", served, script_served, 1.5)
-        deploy, ps = (partial(ours.run, link, COMMAND, command) for command in ("deploy", "ps"))
-        yield paired(f"A deployment that changes nothing / `ps`, {name}", 2, deploy, ps, runs)
+        target = SERVED_TARGETS[name]
+        yield Figure(f"Until the new version serves / the script, {name}", served, script_served, target)
+        deploy = partial(ours.run, link, COMMAND, "deploy")
+        script = partial(plain.repeat_with_docker, link)
+        yield paired(f"A deployment that changes nothing / the script, {name}", None, deploy, script, runs)
     ours.define(THREE_SERVICES)
     plain.define(THREE_SERVICES)
     ours.release(FREE)
