@@ -63,18 +63,32 @@ def open_application(arguments: argparse.Namespace) -> tuple[Application, Reques
     """Return the application and its cluster, and select that cluster in `arguments`."""
     from quorate.operations.app.application import find_application
 
+    opened: tuple[Application, RequestTable] | None = vars(arguments).get("opened")
+    if opened:
+        return opened
     application = find_application(arguments.env)
     arguments.cluster, arguments.region = application.cluster or None, application.region or None
     return application, cluster_common.open_table(arguments)
 
 
 @contextmanager
+def logging_in(arguments: argparse.Namespace) -> Iterator[None]:
+    """Start the login that `open_application` and `open_leader` use in the block. Put slow imports there."""
+    application, table = open_application(arguments)
+    from quorate.operations.deploy.early_login import early_login
+
+    arguments.opened = application, table
+    with early_login(table):
+        yield
+
+
+@contextmanager
 def open_leader(table: RequestTable) -> Iterator[LeaderCalls]:
     """Yield a connection to the leader's engine, which is opened by its first call."""
-    from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.deploy.early_login import take_login
     from quorate.operations.deploy.leader_calls import LeaderCalls
 
-    leader = LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
+    leader = LeaderCalls(lambda: take_login(table), lambda text: output.print_event(table.cluster, text))
     with closing(leader):
         yield leader
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 from collections.abc import Sequence
 
 from quorate.cli.app import common
@@ -42,6 +43,15 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.cli.cluster.deploy import volumes_to_delete
+
+    volumes_to_delete(arguments)  # A usage error needs no login.
+    with common.logging_in(arguments):
+        _deploy(arguments)
+    return EXIT_SUCCESS
+
+
+def _deploy(arguments: argparse.Namespace) -> None:
     from quorate.cli.app.release_report import release_command
 
     with release_command(arguments) as release:
@@ -50,4 +60,3 @@ def run(argv: Sequence[str]) -> int:
             roll_back=not arguments.no_rollback,
             with_registry_auth=arguments.with_registry_auth,
         )
-    return EXIT_SUCCESS

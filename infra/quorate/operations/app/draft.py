@@ -42,6 +42,8 @@ class Draft:
     allowed: frozenset[str] = frozenset()
     """The hazards that the user has accepted."""
     data: StackData | None = None
+    image_configs: dict[str, bytes] = field(default_factory=dict)
+    """The OCI configurations that the command has downloaded, by the digest of their content."""
 
     @property
     def services(self) -> dict[str, Model]:

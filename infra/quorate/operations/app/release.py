@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import closing, nullcontext
+from contextlib import ExitStack, closing, nullcontext, suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 from tempfile import mkdtemp
 
@@ -99,7 +99,7 @@ class ReleaseCommand(ReleaseSession):
     def deploy(self, *, rerun: Sequence[str], roll_back: bool, with_registry_auth: bool) -> None:
         """Release the repository's present state."""
         store = VariableStore(self.table, self.application)
-        with private_folder() as folder:
+        with private_folder() as folder, ExitStack() as cleanup:
             stored = store.read()
             resolved = resolve(self.application, stored, folder)
             self.log_in_early()
@@ -108,7 +108,7 @@ class ReleaseCommand(ReleaseSession):
             if self.check:
                 check_draft()
                 return
-            images = build_images(draft, self.output.event, self._approve_images, check_draft)
+            images = build_images(draft, self.output.event, self._approve_images, check_draft, cleanup)
 
             with self.locked():
                 self.data.refresh()
@@ -379,6 +379,8 @@ class ReleaseCommand(ReleaseSession):
         """Log in, and run the checks that need no image. After a refusal, or for --check, run all of them."""
         if image_sources(draft) and not self.check:
             self.pull_access.request_early()
+            with suppress(QuorateError):
+                self.table.caller()  # The table keeps it for the revision.
         with self.leader.snapshot(*StackHistory.listings(self.stack), listing("services")):
             self._seen = self.history()
             findings = self._fill(draft, resolved, images=None)
@@ -415,7 +417,12 @@ class ReleaseCommand(ReleaseSession):
             readers=self.readers,
             allowed=self.policy.allowed,
             data=self.data,
+            image_configs=self._image_configs,
         )
+
+    @cached_property
+    def _image_configs(self) -> dict[str, bytes]:
+        return {}
 
     def _fill(self, draft: Draft, resolved: Resolved, images: Mapping[str, str] | None) -> list[Finding]:
         services = self.leader.ask(partial(StackEngine.objects, kind="service"))

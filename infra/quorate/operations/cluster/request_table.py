@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from boto3 import Session
@@ -70,6 +70,10 @@ class RequestTable(Table):
 
     def caller(self) -> str:
         """Return the caller's ARN, which identifies the requester to other operators."""
+        return self._caller
+
+    @cached_property
+    def _caller(self) -> str:
         with translate_aws_errors("sts GetCallerIdentity"):
             return str(self.session.client("sts", config=CALLS).get_caller_identity()["Arn"])
 

@@ -33,11 +33,13 @@ def build_images(
     say: Callable[[str, str], None],
     approve: Callable[[Sequence[Finding]], None] = lambda _: None,
     check_draft: Callable[[], None] | None = None,
+    cleanup: ExitStack | None = None,
 ) -> dict[str, str]:
     """Set each built service's image by digest, and return those images. Raises Failed if a build fails.
 
     `approve` gets the findings about the images before any is pushed, and raises to refuse them.
     `check_draft` logs in, fills the draft and raises to refuse it. If possible, it runs during the build.
+    With `cleanup`, the local images are removed when that closes, so that the release need not wait.
     """
     # The cache makes every call after a successful one do nothing.
     check_once = cache(check_draft or (lambda: None))
@@ -46,7 +48,8 @@ def build_images(
         return {}
     if not Repositories(draft).registry:
         check_once()  # It reports that the cluster has no registry.
-    with ImageBuild(draft, say) as build:
+    with ExitStack() as own_cleanup:
+        build = (cleanup or own_cleanup).enter_context(ImageBuild(draft, say))
         is_built = check_draft is not None and build.build_early(check_once)
         if not is_built:
             check_once()

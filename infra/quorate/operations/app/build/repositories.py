@@ -35,6 +35,7 @@ class Repositories:
         self.registry = plan.ecr_registry if plan else ""
         self._cluster = draft.table.cluster
         self._stack = draft.application.stack
+        self._configs = draft.image_configs
         self._ecr: Any = draft.table.session.client("ecr", config=CALLS)
 
     def login(self) -> RegistryLogin:
@@ -112,11 +113,15 @@ class Repositories:
                 response = self._ecr.batch_get_image(repositoryName=name, imageIds=[{"imageDigest": digest}])
                 for entry in response["images"]:
                     if blob := json.loads(entry["imageManifest"]).get("config"):
-                        link = self._ecr.get_download_url_for_layer(
-                            repositoryName=name, layerDigest=blob["digest"]
-                        )
-                        with urlopen(link["downloadUrl"], timeout=30, context=https_context()) as content:  # noqa: S310 - from AWS
-                            return dict(json.load(content))
+                        return dict(json.loads(self._download(name, blob["digest"])))
         except (OSError, HTTPException, ValueError) as error:
             raise Unknown(f"cannot download the configuration of {image}: {error}. Deploy again") from error
         return None
+
+    def _download(self, name: str, digest: str) -> bytes:
+        if digest not in self._configs:
+            url = self._ecr.get_download_url_for_layer(repositoryName=name, layerDigest=digest)["downloadUrl"]
+            context = https_context() if url.startswith("https:") else None
+            with urlopen(url, timeout=30, context=context) as content:  # noqa: S310 - from AWS
+                self._configs[digest] = content.read()
+        return self._configs[digest]

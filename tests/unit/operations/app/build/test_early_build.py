@@ -1,5 +1,6 @@
 """A build starts before the login, and its image is pushed only after the checks."""
 
+from contextlib import ExitStack
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -14,7 +15,7 @@ from ..projects import draft_of
 
 @pytest.fixture
 def build(tmp_path, monkeypatch):
-    def run(steps, *, nodes="amd64", tags=("pushed-1",), has_engine=True, refuses=False):
+    def run(steps, *, nodes="amd64", tags=("pushed-1",), has_engine=True, refuses=False, cleanup=None):
         def run_bake(*_, progress, **__):
             steps.append("start")
             progress("#0 building")
@@ -39,7 +40,7 @@ def build(tmp_path, monkeypatch):
         monkeypatch.setattr(bake, "run_logged", run_bake)
         model = {"services": {"web": {"build": {"context": str(tmp_path)}}}}
         draft = replace(draft_of(tmp_path, "", model=model, table=Mock(cluster="memory")), ask=None)
-        images.build_images(draft, print, check_draft=check)
+        images.build_images(draft, print, check_draft=check, cleanup=cleanup)
 
     return run
 
@@ -56,6 +57,17 @@ def build(tmp_path, monkeypatch):
 def test_the_checks_run_during_a_build_whose_platform_is_known(build, situation, expected):
     build(steps := [], **situation)
     assert steps == expected.split()
+
+
+def test_the_release_does_not_wait_for_the_removal_of_local_images(build, monkeypatch):
+    steps = []
+    monkeypatch.setattr(images.ImageBuild, "_remove_images", lambda *_: steps.append("remove"))
+
+    with ExitStack() as cleanup:
+        build(steps, cleanup=cleanup)
+        steps.append("release")
+
+    assert steps[-3:] == ["push", "release", "remove"]
 
 
 def test_a_refusal_stops_the_build_and_pushes_nothing(build):

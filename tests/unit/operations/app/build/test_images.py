@@ -114,6 +114,23 @@ def test_every_service_name_gets_its_own_tagged_repository(draft):
         assert {"Key": "quorate:cluster", "Value": "memory"} in tags
 
 
+def test_a_configuration_is_downloaded_once_but_its_image_must_still_exist(draft, tmp_path):
+    file = tmp_path / "blob"
+    file.write_text('{"architecture": "arm64"}')
+    ecr = Mock()
+    ecr.batch_get_image.return_value = {"images": [{"imageManifest": '{"config": {"digest": "sha256:c"}}'}]}
+    ecr.get_download_url_for_layer.return_value = {"downloadUrl": file.as_uri()}
+    draft.table.session = Mock(client=lambda *_, **__: ecr)
+    image = f"{REGISTRY}/{WEB}@sha256:1"
+
+    for _ in range(2):
+        assert Repositories(draft).configuration(image) == {"architecture": "arm64"}
+    assert ecr.get_download_url_for_layer.call_count == 1
+
+    ecr.batch_get_image.return_value = {"images": []}
+    assert Repositories(draft).configuration(image) is None
+
+
 def test_buildx_reads_values_as_text_and_secrets_from_stored_variables(shop, monkeypatch):
     monkeypatch.setenv("VALUE", value := 'a$b $${c} %{d} "e"\\\n')
     build = {

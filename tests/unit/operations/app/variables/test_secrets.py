@@ -13,7 +13,7 @@ from ..projects import draft_of, write
 @pytest.mark.slow
 def test_a_secret_that_only_the_build_uses_does_not_reach_the_swarm(shop, monkeypatch):
     write(shop.folder, {"Dockerfile": "FROM a", "npmrc": "private", "key": "key"})
-    monkeypatch.setattr(release, "build_images", lambda *steps: steps[-1]() or {"web": IMAGE})
+    monkeypatch.setattr(release, "build_images", lambda *steps: steps[3]() or {"web": IMAGE})
     monkeypatch.setattr("quorate.operations.app.steps.plan_images", lambda *_, **__: ())
     web = service(build={"secrets": ["npmrc"]}, secrets=["key"])
 
