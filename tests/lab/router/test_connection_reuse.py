@@ -1,5 +1,6 @@
 """Which requests share a connection to a task, through the real proxy and router."""
 
+import signal
 import socketserver
 import threading
 import time
@@ -18,6 +19,8 @@ from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
+
+ROUTES = [Route(f"{name}.test", name, TASK_PORT, "shop") for name in ("web", "serial")]
 
 
 class KeepAliveTask(BaseHTTPRequestHandler):
@@ -53,16 +56,19 @@ def pair(haproxy_image, tmp_path_factory):
         pair.add_task("web", kind=ThreadedServer, handler=KeepAliveTask)
         pair.add_task("web", kind=ThreadedServer, handler=KeepAliveTask)
         pair.add_task("serial", kind=socketserver.TCPServer, handler=KeepAliveTask)
-        routes = [Route(f"{name}.test", name, TASK_PORT, "shop") for name in ("web", "serial")]
-        pair.start(router_service("", routes), ROUTER_ADDRESS)
-        pair.start(node_services("", SimpleNamespace(listeners=(), trusted_proxies=()))[0], PROXY_ADDRESS)
-
-        def responds():
-            with suppress(ConnectionRefusedError):
-                return all(pair.request(route.host).status == 200 for route in routes)
-
-        eventually(responds, 30)
+        pair.start(router_service("", ROUTES), ROUTER_ADDRESS)
+        start_proxy(pair)
         yield pair
+
+
+def start_proxy(pair):
+    def responds():
+        with suppress(ConnectionRefusedError):
+            return all(pair.request(route.host).status == 200 for route in ROUTES)
+
+    proxy, _health = node_services("", SimpleNamespace(listeners=(), trusted_proxies=()))
+    pair.proxy = pair.start(proxy, PROXY_ADDRESS)
+    eventually(responds, 30)
 
 
 @contextmanager
@@ -157,3 +163,17 @@ def test_a_server_with_one_connection_at_a_time_also_answers_other_clients(pair,
         finally:
             stop.set()
         load.result()
+
+
+def test_a_stopping_proxy_tells_its_clients_to_reconnect(pair):
+    """Otherwise it would close their connections when it exits, perhaps under a POST."""
+    with browser(pair, "web.test") as send:
+        assert not send().will_close
+        pair.proxy.send_signal(signal.SIGUSR1)
+        try:
+            eventually(lambda: send().will_close, 10)
+            assert send(method="POST").will_close
+        finally:
+            pair.proxy.terminate()
+            pair.proxy.wait()
+            start_proxy(pair)

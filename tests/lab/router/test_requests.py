@@ -80,7 +80,7 @@ def test_the_longest_path_wins_and_a_wildcard_gets_the_other_names(pair):
     (backend,) = re.findall(r"backend (hasty\S+)", router_service("", ROUTES).files["router.cfg"])
     assert {url: destination(pair, url, {"Quorate-Route": backend}) for url in expected} == expected
     assert pair.request("example.com/api/a?b", method="POST").seen["path"] == "/api/a?b"
-    assert destination(pair, "example.com/secret", {"Host": "example.com/api"}) in (400, 404)
+    assert destination(pair, "example.com/admin", {"Host": "example.com/api"}) in (400, 404)
 
 
 def test_a_new_path_stays_with_the_old_service_until_it_has_a_task(pair):
