@@ -74,10 +74,11 @@ format: venv
 bench: venv      ## run the benchmarks (ONLY="planner drains" selects some)
 	@scripts/setup bench && PYTHONPATH=infra:lab:. $(python) benchmarks/run.py $(ONLY)
 
-reference: venv  ## regenerate the configuration, IAM and CLI references
+reference: venv  ## regenerate the configuration, IAM, CLI and finding references
 	@$(python) -m quorate.settings.reference
 	@$(python) -m quorate.components.iam_reference
 	@$(python) -m quorate.cli.reference
+	@$(python) -m quorate.operations.deploy.catalogue.reference
 
 transcripts: venv  ## record the manual's transcripts and picture in a lab (ONLY="data outage" selects scenarios)
 	@scripts/setup tests && PYTHONPATH=scripts $(python) -m quorate_transcripts $(ONLY)

@@ -91,6 +91,7 @@ nav:
       - reference/cli.md
       - reference/configuration.md
       - reference/deploy.md
+      - reference/findings.md
       - reference/release-rules.md
       - reference/data-commands.md
       - reference/preflight.md

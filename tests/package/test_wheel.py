@@ -74,6 +74,7 @@ def test_the_installed_manual_lists_and_shows_its_topics(request, installation):
     run = request.getfixturevalue(installation).run
 
     assert "troubleshooting" in run("quorate", "docs").stdout
+    assert "--allow volume-replaced" in run("quorate", "docs", "volume-replaced").stdout
     assert "may_remove(" in run("quorate", "docs", "python").stdout
 
 

@@ -14,12 +14,13 @@ from quorate.cli.command import Parser, nearest, new_parser
 from quorate.errors import EXIT_SUCCESS, UsageError
 
 _DESCRIPTION = """\
-List the topics of the manual, or show one. A terminal gets formatted text in
-your PAGER, and a pipe gets Markdown."""
+List the topics of the manual, show one, or explain the code of a finding.
+A terminal gets formatted text in your PAGER, and a pipe gets Markdown."""
 _EXAMPLES = """\
 quorate docs
 quorate docs variables
 quorate docs troubleshooting quorum-is-lost
+quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
 _ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
 
@@ -28,7 +29,7 @@ def parser() -> Parser:
     command = new_parser("quorate docs", _DESCRIPTION, _EXAMPLES)
     add = command.add_mutually_exclusive_group().add_argument
     add("--path", action="store_true", help="Print the directory that contains the manual and the examples")
-    add("topic", nargs="?", metavar="TOPIC", help="Page to show (default: list the topics)")
+    add("topic", nargs="?", metavar="TOPIC", help="Page or finding code to show (default: list the topics)")
     command.add_argument("section", nargs="?", default="", metavar="SECTION", help="Show only this section")
     return command
 
@@ -46,6 +47,7 @@ def run(argv: Sequence[str]) -> int:
         for part, topics in groupby(listed, lambda topic: topic.part):
             print(f"{part}:", *(f"  {topic.name:{width}}  {topic.title}" for topic in topics), "", sep="\n")
         print("Read one with `quorate docs TOPIC`.")
+        print("Look up a finding with `quorate docs CODE`.")
     else:
         name, _, section = arguments.topic.partition("#")
         show = _page if output.is_terminal(sys.stdout) else print
@@ -60,13 +62,31 @@ def _read(name: str, section: str) -> str:
     name = _ALIASES.get(name, name)
     # The agents and alarms of earlier releases cite a page by its path.
     if not (topic := topics().get(name) or topics().get(PurePath(name).stem)):
-        near = nearest(name[:80], topics())
-        raise UsageError(f"unknown topic {name!r:.80}{near}. `quorate docs` lists the topics")
+        return _explain_code(name, section)
     if section not in (sections := topic.sections()):
         near = nearest(section[:80], sections)
         known = ", ".join(filter(None, sections))
         raise UsageError(f"{topic.name} has no section {section!r:.80}{near}: use one of {known}")
     return topic.markdown(section)
+
+
+def _explain_code(code: str, section: str) -> str:
+    from quorate.manual import topics
+    from quorate.operations.deploy.catalogue import ENTRIES
+    from quorate.operations.lifecycle import data_kinds
+
+    places = {entry.code: ("findings", entry.code) for entry in ENTRIES}
+    places |= dict.fromkeys(data_kinds.CODES, ("pulumi", "changes-that-delete-data"))
+    if code not in places:
+        near = nearest(code[:80], [*topics(), *places])
+        raise UsageError(
+            f"unknown topic {code!r:.80}{near}. `quorate docs` lists the topics, "
+            "and `quorate docs findings` the codes"
+        )
+    if section:
+        raise UsageError(f"{code} is a code, and has no sections: omit {section!r:.80}")
+    topic, anchor = places[code]
+    return topics()[topic].markdown(anchor)
 
 
 def _page(text: str) -> None:

@@ -13,6 +13,7 @@ import pytest
 from quorate import manual
 from quorate.cli import docs
 from quorate.errors import UsageError
+from quorate.operations.deploy.catalogue import ENTRIES
 
 ROOT = Path(__file__).parents[3]
 CITATION = r"quorate docs ([a-z][\w/-]*)(?:[ #]([\w-]+))?"
@@ -44,9 +45,10 @@ def messages():
 
 def missing(citations):
     topics = manual.topics()
+    codes = {(entry.code, "") for entry in ENTRIES}
     return [
         (name, section)
-        for name, section in set(citations)
+        for name, section in set(citations) - codes
         if name not in topics or section not in topics[name].sections()
     ]
 

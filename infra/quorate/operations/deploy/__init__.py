@@ -10,7 +10,8 @@ follow/  decide whether each service has converged or failed
 
 deployment.py    the last two steps, as calls that a release can verify in between
 release_rules.py how the release of an application differs
-findings.py      how every step reports a note, a hazard or a problem; codes.py lists them
+findings.py      how every step reports a note, a hazard or a problem
+catalogue/       the level, meaning and remedy of each finding; codes.py groups them by level
 stack_specs.py   the specs of a stack and their references
 revisions.py     store previous specs in the swarm
 history.py       record each deployment, and choose the release to roll back to

@@ -21,7 +21,7 @@ class Level(StrEnum):
 
 @dataclass(frozen=True)
 class Finding:
-    """Something that the user should know about a deployment. `code` is listed in `codes.py`.
+    """Something that the user should know about a deployment. `code` has an entry in `catalogue`.
 
     `subject` names the service, or else the object or the stack. `cause` and `remedy` have no final period,
     and never quote a value that may be secret. Findings with the same code and remedy are printed as a group.

@@ -1,42 +1,13 @@
-"""Findings have documented codes, are all reported in one run, and are refused according to their level."""
+"""Findings are all reported in one run, and are refused according to their level."""
 
 import re
-from pathlib import Path
 
 import pytest
 
-from quorate.operations import deploy
-from quorate.operations.deploy import codes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.plan.preview import DeployPreview
 
 from ....memory_swarm.cluster import IMAGE, service
-
-ROOT = Path(__file__).parents[4]
-
-
-@pytest.mark.parametrize(
-    ("title", "expected"),
-    [
-        ("Note", codes.NOTES),
-        ("Hazard", codes.HAZARDS - codes.RULES_2_HAZARDS - codes.WARNINGS),
-        ("Hazard that only warns", codes.WARNINGS),
-        ("Hazard with `rules: 2`", codes.RULES_2_HAZARDS),
-        ("Problem", codes.PROBLEMS - codes.FORCEABLE_PROBLEMS),
-        ("Problem that `--force` overrides", codes.FORCEABLE_PROBLEMS),
-    ],
-)
-def test_the_manual_lists_each_code_under_its_level(title, expected):
-    page = (ROOT / "docs/reference/deploy.md").read_text()
-    rows = page.partition(f"\n{title} | Cause\n")[2].partition("\n\n")[0].splitlines()
-    assert {code for row in rows for code in re.findall("`(.+?)`", row.partition("|")[0])} == expected
-
-
-def test_each_code_in_the_source_has_exactly_one_level():
-    sources = "".join(path.read_text() for path in Path(deploy.__path__[0]).rglob("*.py"))
-    listed = [*codes.NOTES, *codes.HAZARDS, *codes.PROBLEMS]
-    assert set(re.findall(r'Finding\(\s*"([\w-]+)"', sources)) <= set(listed)
-    assert len(listed) == len(set(listed))
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,525 @@
+"""Findings about a deployment that can run, but probably not as the user meant."""
+
+from quorate.operations.deploy.catalogue.entry import Entry, Severity
+
+ENTRIES = (
+    Entry(
+        "alias-in-use",
+        Severity.HAZARD,
+        meaning=(
+            "A service of another stack has the same name on a shared network, so clients reach either one."
+        ),
+        remedy="Rename one of the services, or address them as `STACK_SERVICE`.",
+    ),
+    Entry(
+        "anonymous-volume",
+        Severity.HAZARD,
+        meaning=(
+            "A service stores [data](deploy.md#data) in an anonymous volume, which every update or restart "
+            "deletes."
+        ),
+        remedy=(
+            "Mount a named volume at exactly that path, or [mark the path](../guides/storage.md#mark-mounts) "
+            "as disposable."
+        ),
+    ),
+    Entry(
+        "data-downgrade",
+        Severity.HAZARD,
+        meaning="A rollback would start an earlier image on data that a later one may have converted.",
+        remedy="Deploy a fix, or check that the earlier image can read the data.",
+    ),
+    Entry(
+        "data-in-container",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "A dropped mount has a directory of data, such as `media`, without a volume. Each release "
+            "deletes its files."
+        ),
+        remedy=(
+            "Mount a named volume there in `compose.quorate.yaml`. If it has no data, remove the mount with "
+            "`volumes: !override [...]`."
+        ),
+    ),
+    Entry(
+        "database-change",
+        Severity.HAZARD,
+        meaning=(
+            "The application would get [another database](../apps/databases.md#changes-that-need-consent)."
+        ),
+        remedy=(
+            "To keep the present one, restore `x-quorate.database` and `POSTGRES_DB`. To switch, [move the "
+            "data](../apps/import.md)."
+        ),
+    ),
+    Entry(
+        "database-exposed",
+        Severity.HAZARD,
+        meaning=(
+            "A database on RDS has a password under 16 characters, and the tasks of other stacks can reach "
+            "it."
+        ),
+        remedy="Set a longer `POSTGRES_PASSWORD`, for the database and its clients together.",
+    ),
+    Entry(
+        "database-password",
+        Severity.HAZARD,
+        meaning=(
+            "A service would keep the [old password](release-rules.md#logins) of a database, or a rollback "
+            "would restore an earlier one."
+        ),
+        remedy=(
+            "Change the password in that service too, and deploy both together. If the earlier password has "
+            "leaked, deploy the earlier commit instead of rolling back."
+        ),
+    ),
+    Entry(
+        "env-file",
+        Severity.HAZARD,
+        meaning=(
+            "The Docker CLI reads an [env file](../guides/stacks.md#variables) differently from Docker "
+            "Compose. In an `env_file`, it keeps quotes, comments, blanks and `$` as text."
+        ),
+        remedy=(
+            "Rewrite the reported line. Or pass an `env_file` with `--env-file`, and list the name under "
+            "`environment`."
+        ),
+    ),
+    Entry(
+        "file-ignored",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "A file that `COMPOSE_FILE` names, or that is nearly named like an environment's file, is not "
+            "read. Or a line of an env file ends in a carriage return alone, so the next line is not read."
+        ),
+        remedy="Correct the file's name, or list it under `x-quorate.files`. Save env files with line feeds.",
+    ),
+    Entry(
+        "files-on-efs",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "A volume would start without its [files on EFS](release-rules.md#volumes-on-efs). With `rules: "
+            "1`, [recorded files](deploy.md#the-data-record) are refused as `volume-replaced`."
+        ),
+        remedy=(
+            "Keep the volume's name, set `x-quorate: {storage: efs}` on it, and remove it from any "
+            "`quorate.volumes` label. To keep another file system than the cluster's, name it in "
+            "`driver_opts`."
+        ),
+    ),
+    Entry(
+        "hostname-shared",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "A routed service has a `hostname` that [other stacks can resolve](../apps/domains.md#limits), "
+            "so their requests can reach it."
+        ),
+        remedy=(
+            "Unless its data depends on that name, replace `hostname` with a network alias. If the service "
+            "belongs to another stack, deploy that stack first."
+        ),
+    ),
+    Entry(
+        "ignored-setting",
+        Severity.HAZARD,
+        meaning=(
+            "A setting that changes how a service is built or run has no effect. For example, Swarm ignores "
+            "`privileged`, and a scheduled job ignores `restart_policy`. A database on RDS ignores [settings "
+            "of its container](release-rules.md#settings-of-the-container)."
+        ),
+        remedy="Remove the setting, or use the replacement that the message names.",
+    ),
+    Entry(
+        "image-digest-kept",
+        Severity.HAZARD,
+        meaning=(
+            "An image's tag cannot be looked up, so a service with the same tag keeps its digest and tasks."
+        ),
+        remedy=(
+            "If the tag has moved, deploy again. With `cluster deploy`, a private registry needs "
+            "`--with-registry-auth`."
+        ),
+    ),
+    Entry(
+        "image-lacks-files",
+        Severity.RULES_2_HAZARD,
+        meaning="The [built image](../apps/builds.md#image-checks) lacks files of a dropped mount.",
+        remedy=(
+            "Check `COPY` and `.dockerignore`. If the files are not needed, remove the mount with `volumes: "
+            "!override [...]`."
+        ),
+    ),
+    Entry(
+        "image-missing",
+        Severity.HAZARD,
+        meaning=(
+            "The registry reports that an image does not exist. A service with the same tag keeps its digest "
+            "and tasks."
+        ),
+        remedy="Push the image, or correct its name.",
+    ),
+    Entry(
+        "image-overrides-variables",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "Variables are stored, but the built image contains the local `.env`. The application may read "
+            "those values instead."
+        ),
+        remedy="Add `.env` to `.dockerignore`.",
+    ),
+    Entry(
+        "invalid-label",
+        Severity.HAZARD,
+        meaning="A `quorate.*` label is invalid or misplaced.",
+        remedy="Correct the label, and put it under `deploy.labels`.",
+    ),
+    Entry(
+        "job-duplicated",
+        Severity.HAZARD,
+        meaning=(
+            "A Swarm bug would run jobs more than once, because the leader's engine was elected a second "
+            "time without a restart."
+        ),
+        remedy="First run `quorate cluster replace` for the leader.",
+    ),
+    Entry(
+        "job-evicts",
+        Severity.HAZARD,
+        meaning=(
+            "Because of a Swarm bug, earlier runs of a [job](deploy.md#jobs-and-one-shot-services) hold "
+            "reservations that can evict running tasks. The job is not recreated, because its image cannot "
+            "be looked up."
+        ),
+        remedy="Run `quorate cluster deploy` with `--with-registry-auth`.",
+    ),
+    Entry(
+        "laptop-address",
+        Severity.WARNING,
+        meaning=(
+            "A variable gives [localhost as the site's "
+            "address](../apps/variables.md#values-from-your-laptop)."
+        ),
+        remedy=(
+            "Set the public address with `quorate variables set`, or under `environment` in "
+            "`compose.quorate.yaml`."
+        ),
+    ),
+    Entry(
+        "leader-outdated",
+        Severity.HAZARD,
+        meaning="The leader's node image ignores a job's timeout, or may be unable to read a schedule.",
+        remedy="Run `quorate image build` and `quorate cluster upgrade`.",
+    ),
+    Entry(
+        "local-bind",
+        Severity.HAZARD,
+        meaning=(
+            "A bind source such as `./conf` names a path on your machine, but tasks look for it on their "
+            "nodes."
+        ),
+        remedy="Use a named volume for data. Put other files in the image or in a config.",
+    ),
+    Entry(
+        "local-data",
+        Severity.HAZARD,
+        meaning=(
+            "A service stores data on one disk, which is lost if the instance fails. `quorate deploy` "
+            "reports `storage-undecided` or `no-backup` instead."
+        ),
+        remedy=(
+            "Use a [durable volume](../guides/storage.md#durable-volumes), or [mark the "
+            "mount](../guides/storage.md#mark-mounts) as disposable."
+        ),
+    ),
+    Entry(
+        "misspelled-key",
+        Severity.RULES_2_HAZARD,
+        meaning="`x-quorate` or a label's prefix is misspelled or misplaced, and has no effect.",
+        remedy="Correct or move the key as the message suggests.",
+    ),
+    Entry(
+        "network-immutable",
+        Severity.HAZARD,
+        meaning="A network's settings have changed, but an existing network keeps its own.",
+        remedy="Rename the network to change them.",
+    ),
+    Entry(
+        "no-backup",
+        Severity.WARNING,
+        meaning=(
+            "A pinned volume has no backup, and is lost with its node. Or a volume is on EFS without "
+            "`efsBackups`."
+        ),
+        remedy=(
+            "Give a pinned volume other [storage](../apps/compose.md#storage), or mark it as disposable. For "
+            "EFS, set the cluster's `efsBackups: true`, and run `quorate up`."
+        ),
+    ),
+    Entry(
+        "not-pinned",
+        Severity.HAZARD,
+        meaning="A service can start on another node, without its local data.",
+        remedy=(
+            "[Pin it](../guides/storage.md#pin-services-to-their-data) with the cluster's `pinVolumes: "
+            "true`. If it cannot be pinned, remove the reported reason or use other storage."
+        ),
+    ),
+    Entry(
+        "only-task-stopped",
+        Severity.HAZARD,
+        meaning="An update stops a service's only task before the new one starts.",
+        remedy=(
+            "Set `update_config.order` to `start-first`, or to `stop-first` to accept the interruption. A "
+            "volume or host port that allows only one task needs `stop-first`."
+        ),
+    ),
+    Entry(
+        "pin-start-first",
+        Severity.HAZARD,
+        meaning="A service with local data updates start-first, so two tasks would write to it at once.",
+        remedy="Unless that is safe, set `update_config.order: stop-first`.",
+    ),
+    Entry(
+        "port-address-ignored",
+        Severity.HAZARD,
+        meaning=(
+            "Swarm ignores a port's address, such as `127.0.0.1`, and publishes the port on all addresses."
+        ),
+        remedy="Remove the port. Other services need none, and you can use `quorate cluster forward`.",
+    ),
+    Entry(
+        "readiness-unchecked",
+        Severity.HAZARD,
+        meaning=(
+            "A routed service has no known health check, and the nodes predate the [port "
+            "probe](../apps/domains.md#readiness). It would get requests before it listens."
+        ),
+        remedy="Add a `healthcheck`, or run `quorate image build` and `quorate cluster upgrade`.",
+    ),
+    Entry(
+        "release-changed",
+        Severity.RULES_2_HAZARD,
+        meaning="Another release was made, or stored variables were changed, after the command had started.",
+        remedy="Check that your source includes that change, and deploy again.",
+    ),
+    Entry(
+        "restart-ignored",
+        Severity.HAZARD,
+        meaning='Swarm ignores `restart: "no"`, and runs the service again after it exits.',
+        remedy="Set `deploy.restart_policy.condition: none`.",
+    ),
+    Entry(
+        "revision-not-converged",
+        Severity.HAZARD,
+        meaning="The rollback's target was not seen to converge, and may be a mix of two releases.",
+        remedy=(
+            "Choose a revision that `quorate history` lists as good, or that `cluster deploy --revisions` "
+            "lists as converged."
+        ),
+    ),
+    Entry(
+        "role-overridden",
+        Severity.HAZARD,
+        meaning="A service sets a variable that AWS SDKs prefer to its [role](../guides/service-roles.md).",
+        remedy="Remove the variable.",
+    ),
+    Entry(
+        "sample-secret",
+        Severity.WARNING,
+        meaning=(
+            "A secret is [a placeholder, or is in the "
+            "repository](../apps/variables.md#values-from-your-laptop)."
+        ),
+        remedy=(
+            "Replace it before the first release. Plan a later replacement: a new key can make stored data "
+            "unreadable, and a database container ignores a new password."
+        ),
+    ),
+    Entry(
+        "schedule-step",
+        Severity.HAZARD,
+        meaning="A cron step exceeds its field, as `*/90` does for minutes.",
+        remedy="List the times, or use a step in the next larger field.",
+    ),
+    Entry(
+        "schedule-zone",
+        Severity.HAZARD,
+        meaning="A time zone such as `localtime` may differ between your machine and the leader.",
+        remedy="Use a name such as `Europe/Berlin` or `UTC`.",
+    ),
+    Entry(
+        "secret-label",
+        Severity.HAZARD,
+        meaning=(
+            "A secret or config has an unknown label, such as a mistyped `quorate.source`. It has no effect "
+            "on the content."
+        ),
+        remedy="To fill a secret from AWS, write `labels: {quorate.source: SOURCE}`.",
+    ),
+    Entry(
+        "similar-environment",
+        Severity.RULES_2_HAZARD,
+        meaning="`--env` would create an environment whose name is close to an existing one.",
+        remedy="Check its spelling.",
+    ),
+    Entry(
+        "stack-adopted",
+        Severity.HAZARD,
+        meaning="`quorate deploy` would replace the services of a stack that another command has deployed.",
+        remedy="To keep that stack, choose another `x-quorate.stack`.",
+    ),
+    Entry(
+        "stack-inherited",
+        Severity.RULES_2_HAZARD,
+        meaning="Another project has removed a stack of this name, and its volumes may still exist.",
+        remedy="Choose another `x-quorate.stack`, or delete those volumes.",
+    ),
+    Entry(
+        "stale-upstream",
+        Severity.WARNING,
+        meaning=(
+            "nginx resolves a service's name only once, and that name has no virtual IP. Requests fail when "
+            "the service's tasks are replaced."
+        ),
+        remedy="Let nginx [resolve the name again](../apps/domains.md#behind-nginx).",
+    ),
+    Entry(
+        "status-change",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "A URL answered with a status below 400 before the release, and now answers with 4xx or a "
+            "[broken redirect](../apps/domains.md#redirects). This is checked after the new tasks have "
+            "started."
+        ),
+        remedy="Unless the new response is intended, look for its cause in `quorate logs SERVICE`.",
+    ),
+    Entry(
+        "storage-undecided",
+        Severity.HAZARD,
+        meaning=(
+            "A volume would be on one node's disk, and `compose.quorate.yaml` does not say so. A node that "
+            "lacks an external volume creates it empty."
+        ),
+        remedy=(
+            "Choose its [storage](../apps/compose.md#storage). To accept one disk, set `x-quorate: {storage: "
+            "pinned}` on the volume."
+        ),
+    ),
+    Entry(
+        "subpath-ignored",
+        Severity.HAZARD,
+        meaning="An older Docker CLI or engine drops `subpath`, so the service gets the whole volume.",
+        remedy="Upgrade the one that the message names. Nodes need Docker Engine 26 or later.",
+    ),
+    Entry(
+        "variable-misread",
+        Severity.HAZARD,
+        meaning=(
+            "The Docker CLI cannot interpolate a [variable](../guides/stacks.md#variables), or gives it "
+            "another value than Docker Compose would."
+        ),
+        remedy="Rewrite the setting as the message suggests, such as `${NAME}` for `$NAME`.",
+    ),
+    Entry(
+        "variable-not-stored",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "The files use a name that `.env` has and the store lacks. Or `COMPOSE_PROFILES` is no longer "
+            "set, so its services would be removed."
+        ),
+        remedy=(
+            "Run `quorate variables set NAME`, or `quorate variables unset NAME` to release without it. List "
+            "profiles under `x-quorate.profiles`."
+        ),
+    ),
+    Entry(
+        "variable-shadowed",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "Another env file gives a stored name a different value, or the `.env` of an included file "
+            "supplies a name."
+        ),
+        remedy=(
+            "List the name in the service's `environment`, which takes precedence. Store the names of an "
+            "included file with `quorate variables import FILE`."
+        ),
+    ),
+    Entry(
+        "variable-unread",
+        Severity.HAZARD,
+        meaning=(
+            "Docker Compose would see a [variable](../guides/stacks.md#variables) that `cluster deploy` does "
+            "not, such as one in `.env`."
+        ),
+        remedy=(
+            "Pass `--env-file`, or export it. Rename a variable that selects an engine, such as "
+            "`DOCKER_HOST`."
+        ),
+    ),
+    Entry(
+        "variable-unset",
+        Severity.HAZARD,
+        meaning=(
+            "The files use a [variable](../guides/stacks.md#variables) that is not set, or a literal `$` is "
+            "read as the start of one."
+        ),
+        remedy="Set it. Write `${NAME:-}` if it may be empty, and `$$` for a dollar sign in YAML.",
+    ),
+    Entry(
+        "variables-shared",
+        Severity.RULES_2_HAZARD,
+        meaning=(
+            "The main environment has stored variables, and this one would use `.env`, which may have the "
+            "same values."
+        ),
+        remedy="Run `quorate variables import FILE --env NAME`.",
+    ),
+    Entry(
+        "volume-hides-files",
+        Severity.RULES_2_HAZARD,
+        meaning="The release changes files of its image that a volume hides.",
+        remedy=(
+            "Copy the files into each image that needs them, and list the path in `x-quorate.drop_mounts`. "
+            "If they are local data, add them to `.dockerignore`."
+        ),
+    ),
+    Entry(
+        "volume-in-use",
+        Severity.HAZARD,
+        meaning="The stack would start writing to another stack's volume.",
+        remedy="Give the volume another `name`, or a remote volume another `driver_opts.device`.",
+    ),
+    Entry(
+        "volume-replaced",
+        Severity.HAZARD,
+        meaning=(
+            "A service would stop mounting its data, or mount [another volume in its "
+            "place](deploy.md#the-data-record). The data stays where it is."
+        ),
+        remedy="Restore the mount and its storage, or give the new volume the old `name`.",
+    ),
+    Entry(
+        "volume-shadowed",
+        Severity.HAZARD,
+        meaning="A node has a local volume with a durable volume's name, and so rejects the service's tasks.",
+        remedy="Remove it with `docker volume rm` on that node, unless it has data that you need.",
+    ),
+    Entry(
+        "volume-split",
+        Severity.HAZARD,
+        meaning=(
+            "Several services mount one local volume, but can run on different nodes. Each node has its own "
+            "copy."
+        ),
+        remedy="Constrain them to one node, or use shared storage. With `pinVolumes`, jobs follow the data.",
+    ),
+    Entry(
+        "volumes-unchecked",
+        Severity.HAZARD,
+        meaning=(
+            "A node does not respond, so it is unknown whether stopping its task would [delete "
+            "data](deploy.md#data)."
+        ),
+        remedy="Deploy again when the node responds.",
+    ),
+)

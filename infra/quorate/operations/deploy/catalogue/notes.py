@@ -1,0 +1,157 @@
+"""Findings that change nothing."""
+
+from quorate.operations.deploy.catalogue.entry import Entry, Severity
+
+ENTRIES = (
+    Entry(
+        "check-skipped",
+        Severity.NOTE,
+        meaning="A check could not read its input, or cannot decide. The message names what was not checked.",
+        remedy="Check it yourself, or fix the reported cause and deploy again.",
+    ),
+    Entry(
+        "database-password-short",
+        Severity.NOTE,
+        meaning=(
+            "A database on RDS has a password under 16 characters, and every task in the cluster can reach "
+            "it."
+        ),
+        remedy="Set a longer `POSTGRES_PASSWORD`, for the database and its clients together.",
+    ),
+    Entry(
+        "former-migration",
+        Severity.NOTE,
+        meaning="Nothing waits for a migration any more. It remains a migration, and still runs once.",
+        remedy="To run it as a server, set `deploy.restart_policy.condition: any`.",
+    ),
+    Entry(
+        "ignored-key",
+        Severity.NOTE,
+        meaning=(
+            "A harmless setting has no effect: Swarm ignores a key such as `build`, a port is not published, "
+            "or mounted files become read-only copies. Or a `database` setting is misplaced, so its service "
+            "does not use RDS."
+        ),
+        remedy=(
+            "Most need no action. To publish a port, list it under `ports` in `compose.quorate.yaml`. Put "
+            "`database` directly under its service's `x-quorate`."
+        ),
+    ),
+    Entry(
+        "image-has-dotenv",
+        Severity.NOTE,
+        meaning="A [build](../apps/builds.md) copies `.env` into the image.",
+        remedy="Add it to `.dockerignore`, and pass its variables with `env_file` or `environment`.",
+    ),
+    Entry(
+        "image-not-built",
+        Severity.NOTE,
+        meaning="`--check` does not build, so it assumes a new image.",
+        remedy="No action is needed. If the source is unchanged, a release keeps the image.",
+    ),
+    Entry(
+        "image-unchecked",
+        Severity.NOTE,
+        meaning=(
+            "An image has no digest, because the lookup failed. Each node resolves the tag when it pulls."
+        ),
+        remedy="To run the same version on all nodes, fix the reported error and deploy again.",
+    ),
+    Entry(
+        "job-recreated",
+        Severity.NOTE,
+        meaning=(
+            "A [job](deploy.md#jobs-and-one-shot-services) is recreated, because the reservations of its "
+            "earlier runs can evict running tasks. This deletes the logs of those runs."
+        ),
+        remedy="Save any logs that you need before you deploy.",
+    ),
+    Entry(
+        "job-reservations",
+        Severity.NOTE,
+        meaning=(
+            "An unscheduled [job](deploy.md#jobs-and-one-shot-services) is deployed without its "
+            "reservations. The engine would count them after the job has finished, and evict running tasks."
+        ),
+        remedy="No action is needed. The job's limits still apply.",
+    ),
+    Entry(
+        "network-nearly-full",
+        Severity.NOTE,
+        meaning="A network will have few or no free addresses.",
+        remedy="Plan a larger [network](../operations/networks.md) before you add tasks or nodes.",
+    ),
+    Entry(
+        "not-routed",
+        Severity.NOTE,
+        meaning="A service gets no URL. It has only `quorate.port`, and the cluster has no HTTPS listener.",
+        remedy="Add a listener with `domains` to `quorate:ingress`, and run `quorate up`.",
+    ),
+    Entry(
+        "other",
+        Severity.NOTE,
+        meaning=(
+            "A note without a code of its own. For example, Docker printed a warning, a routing label has no "
+            "effect, a name in `environment` has no value, or a port serves the site without encryption."
+        ),
+        remedy="Read the message, which gives the next step if there is one.",
+    ),
+    Entry(
+        "outbound-blocked",
+        Severity.NOTE,
+        meaning=(
+            "A variable names an outside host on a port that the nodes [cannot reach](../apps/outbound.md)."
+        ),
+        remedy="Add the port to `quorate:egressRules`, and run `quorate up`.",
+    ),
+    Entry(
+        "stops-first",
+        Severity.NOTE,
+        meaning=(
+            "A release stops a running service before its successor is ready. The message gives the reason."
+        ),
+        remedy="Release when an interruption is acceptable, or remove that reason.",
+    ),
+    Entry(
+        "variables-local",
+        Severity.NOTE,
+        meaning=(
+            "`quorate deploy` uses variables of this machine, or ignores them because others are stored. Or "
+            "the new release no longer has a variable."
+        ),
+        remedy="To deploy the same values from every machine, run `quorate variables import FILE`.",
+    ),
+    Entry(
+        "variables-unused",
+        Severity.NOTE,
+        meaning="No service uses a stored variable, or `x-quorate.profiles` overrides `COMPOSE_PROFILES`.",
+        remedy="To pass a variable to a service, add its name to the service's `environment`.",
+    ),
+    Entry(
+        "volume-deleted",
+        Severity.NOTE,
+        meaning="An anonymous volume will be deleted, as `--delete-volumes` requests.",
+        remedy="Copy out any data that you need before you deploy.",
+    ),
+    Entry(
+        "volume-keeps-settings",
+        Severity.NOTE,
+        meaning=(
+            "A durable volume keeps its zone, because `zone` applies only to a new volume. Or it keeps its "
+            "size in a rollback, because EBS cannot shrink it."
+        ),
+        remedy="To change the zone, run `quorate cluster volume move NAME --zone ZONE`.",
+    ),
+    Entry(
+        "volume-keeps-snapshots",
+        Severity.NOTE,
+        meaning=(
+            "A durable volume's `snapshots` option has changed. Its earlier snapshots stop expiring, and "
+            "remain billed."
+        ),
+        remedy=(
+            "List them with `quorate cluster volume snapshots NAME`, and delete them with `aws ec2 "
+            "delete-snapshot`."
+        ),
+    ),
+)
