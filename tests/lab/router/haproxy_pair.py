@@ -75,10 +75,12 @@ class HaproxyPair:
         self.stack.callback(server.shutdown)
         return server
 
-    def add_task(self, service, *, listens=True, kind=socketserver.ThreadingTCPServer, handler=_Task):
+    def add_task(
+        self, service, *, listens=True, kind=socketserver.ThreadingTCPServer, handler=_Task, port=TASK_PORT
+    ):
         address = f"127.0.2.{next(self._numbers)}"
         if listens:
-            self.servers[address] = self._serve(kind, (address, TASK_PORT), handler)
+            self.servers[address] = self._serve(kind, (address, port), handler)
             self.servers[address].service = service
         self.tasks.setdefault(service, []).append(address)
 

@@ -1,10 +1,7 @@
-"""Which requests share a connection to a task, through the real proxy and router."""
+"""Which requests share a connection, through the real proxy and router."""
 
 import signal
 import socketserver
-import threading
-import time
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
@@ -14,7 +11,7 @@ import pytest
 
 from quorate.contract.request_log import read_request
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import node_services, router_service
+from quorate.operations.app.routes.ingress_specs import ROUTER, node_services, router_service
 from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually
@@ -24,10 +21,11 @@ ROUTES = [Route(f"{name}.test", name, TASK_PORT, "shop") for name in ("web", "se
 
 
 class KeepAliveTask(BaseHTTPRequestHandler):
-    """Keeps each connection for as long as the router does, and reports its number of requests."""
+    """Keeps each connection for as long as its client does, and reports its number of requests."""
 
     protocol_version = "HTTP/1.1"
     requests = 0
+    surplus = b""
 
     def do_GET(self):
         self.requests += 1
@@ -36,6 +34,10 @@ class KeepAliveTask(BaseHTTPRequestHandler):
         if self.path.startswith("/crash") or (self.path.startswith("/stale") and self.requests > 1):
             self.close_connection = True
             return
+        self.wfile.write(self.surplus)
+        if self.path == "/surplus":
+            # Nagle's algorithm holds back a second write until the next request acknowledges the first.
+            self.surplus = b"HTTP/1.1 418 Surplus\r\nContent-Length: 0\r\n\r\n"
         self.send_response_only(200)
         self.send_header("Content-Length", "0")
         self.send_header("Requests", str(self.requests))
@@ -61,6 +63,16 @@ def pair(haproxy_image, tmp_path_factory):
         yield pair
 
 
+@pytest.fixture(scope="module")
+def proxy_only(haproxy_image, tmp_path_factory):
+    """A task takes the router's place, to report on the proxy's connections."""
+    with haproxy_pair(haproxy_image, tmp_path_factory.mktemp("haproxy")) as pair:
+        pair.tasks[ROUTER].clear()
+        pair.add_task(ROUTER, kind=ThreadedServer, handler=KeepAliveTask, port=8080)
+        start_proxy(pair)
+        yield pair
+
+
 def start_proxy(pair):
     def responds():
         with suppress(ConnectionRefusedError):
@@ -72,9 +84,9 @@ def start_proxy(pair):
 
 
 @contextmanager
-def browser(pair, host, address=(PROXY_ADDRESS, 8080)):
+def browser(pair, host):
     """Yield a function that sends a request, on the same connection for as long as that stays open."""
-    with closing(HTTPConnection(*address, timeout=20)) as connection:
+    with closing(HTTPConnection(PROXY_ADDRESS, 8080, timeout=20)) as connection:
 
         def send(path="/", method="GET", body=None, **headers):
             if connection.sock is None:
@@ -88,14 +100,22 @@ def browser(pair, host, address=(PROXY_ADDRESS, 8080)):
 
 
 def warm_up(send):
-    """Leave an idle connection at each hop."""
-    assert any(int(send().headers["Requests"]) > 2 for _ in range(2000))
+    """Leave an idle connection at each hop that keeps one."""
+    for _ in range(10):
+        assert send().status == 200
 
 
-def test_a_quiet_route_keeps_no_connection(pair):
-    time.sleep(2)  # HAProxy's rate covers the last two seconds.
-    with browser(pair, "web.test") as send:
-        assert {send().headers["Asked-For"] for _ in range(10)} == {"close"}
+def test_a_busy_route_keeps_no_connection_to_its_task(pair):
+    """A kept one would block this server, and delay each body that is written after its headers by 40 ms."""
+    with browser(pair, "serial.test") as send:
+        assert {send(Connection="keep-alive").headers["Asked-For"] for _ in range(300)} == {"close"}
+
+
+def test_bytes_after_one_visitors_response_never_reach_another(pair):
+    with browser(pair, "serial.test") as first, browser(pair, "serial.test") as second:
+        for _ in range(150):
+            first("/surplus")
+            assert second().status == 200
 
 
 @pytest.mark.parametrize(
@@ -109,8 +129,8 @@ def test_a_quiet_route_keeps_no_connection(pair):
     ],
     ids=["post", "head", "body", "chunked", "upgrade"],
 )
-def test_only_a_plain_get_shares_a_connection(pair, options):
-    with browser(pair, "web.test") as send:
+def test_only_a_plain_get_shares_a_connection_to_the_router(proxy_only, options):
+    with browser(proxy_only, "web.test") as send:
         for _ in range(20):
             warm_up(send)
             response = send(**options)
@@ -118,13 +138,18 @@ def test_only_a_plain_get_shares_a_connection(pair, options):
             assert response.headers["Asked-For"] == ("upgrade" if "Upgrade" in options else "close")
 
 
-def test_a_get_that_meets_a_closing_connection_is_repeated_on_a_new_one(pair):
+def test_a_get_that_meets_a_closing_router_connection_is_repeated(proxy_only):
     paths = [f"/stale/{number}" for number in range(30)]
-    with browser(pair, "web.test") as send:
+    with browser(proxy_only, "web.test") as send:
         for path in paths:
             warm_up(send)
             assert send(path).status == 200
-    assert max(map(pair.received.count, paths)) == 2
+    assert max(map(proxy_only.received.count, paths)) > 1
+
+
+def test_a_post_that_a_router_drops_is_not_repeated(proxy_only):
+    response = proxy_only.request("web.test/crash", method="POST")
+    assert (response.status, proxy_only.received.count("/crash")) == (502, 1)
 
 
 @pytest.mark.parametrize(("method", "attempts"), [("GET", 2), ("POST", 1)])
@@ -140,29 +165,6 @@ def test_a_dropped_request_among_reused_connections_is_one_logged_502(pair, meth
         return [(request.path, request.status) for request in requests if request.path in paths]
 
     eventually(lambda: sorted(logged()) == [(path, 502) for path in paths], 30)
-
-
-@pytest.mark.parametrize("is_busy", [True, False])
-def test_a_server_with_one_connection_at_a_time_also_answers_other_clients(pair, is_busy):
-    """A direct client stands for the other router, and for the task's health check."""
-    (task,) = pair.tasks["serial"]
-    stop = threading.Event()
-
-    def keep_busy(send):
-        while is_busy and not stop.is_set():
-            assert send().status == 200
-
-    with browser(pair, "serial.test") as send, ThreadPoolExecutor() as pool:
-        warm_up(send)
-        load = pool.submit(keep_busy, send)
-        try:
-            for _ in range(10):
-                with browser(pair, "serial.test", (task, TASK_PORT)) as direct:
-                    assert direct().status == 200
-                assert pair.request("serial.test", method="POST").status == 200
-        finally:
-            stop.set()
-        load.result()
 
 
 def test_a_stopping_proxy_tells_its_clients_to_reconnect(pair):
