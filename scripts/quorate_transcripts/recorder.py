@@ -15,6 +15,7 @@ from quorate_lab.lab import Lab
 from quorate_transcripts import CHECKOUT
 from quorate_transcripts.shell import Shell
 from quorate_transcripts.steps import Run, Scenario, Show, Step, Wait
+from quorate_transcripts.terminal import run_on_terminal
 
 ENGINE = "26.1"
 """The Docker Engine of the default node image."""
@@ -50,7 +51,11 @@ def perform(step: Step, shell: Shell, directory: Path) -> Result | None:
     """Run one step. In the result, `directory` appears as the user's home."""
     print(f"$ {step.command}", file=sys.stderr, flush=True)
     started = time.time()
-    code, output = shell.run(f"{step.prefix} {step.command}" if isinstance(step, Show) else step.command)
+    command = f"{step.prefix} {step.command}" if isinstance(step, Show) else step.command
+    if isinstance(step, Show) and step.terminal:
+        code, output = run_on_terminal(shell, command)
+    else:
+        code, output = shell.run(command)
     while isinstance(step, Wait) and code and time.time() < started + WAIT_SECONDS:
         time.sleep(2)
         code, output = shell.run(step.command)

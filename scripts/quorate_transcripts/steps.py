@@ -34,6 +34,7 @@ class Show:
         omit: A regular expression. Each run of lines that contain a match is replaced with `...`.
         prefix: Hidden text before the command, such as `timeout 10`.
         summary: A regular expression. The transcript SUMMARY also shows the command, with the matching lines.
+        terminal: Whether to record what stays on a terminal. The command then runs in a subshell.
     """
 
     transcript: str
@@ -42,6 +43,7 @@ class Show:
     omit: str | None = None
     prefix: str = ""
     summary: str | None = None
+    terminal: bool = False
 
 
 Step = Run | Wait | Show

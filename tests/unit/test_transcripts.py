@@ -87,6 +87,8 @@ def test_the_recorder_keeps_shell_state_hides_its_directory_and_checks_exit_code
         assert perform(Run("mkdir mine && cd mine && word=error"), shell, tmp_path) is None
         result = perform(Show("a", "pwd; echo $word >&2; false", code=1), shell, tmp_path)
         assert result.output == "~/mine\nerror\n"
+        updating = Show("a", r"test -t 1 && printf 'waiting\n\033[1A\033[2Kdone\n'", terminal=True)
+        assert perform(updating, shell, tmp_path).output == "done\n"
         with pytest.raises(Failed, match="exited with 1 instead of 0"):
             perform(Show("a", "false"), shell, tmp_path)
         with pytest.raises(Failed, match="did not finish"):

@@ -5,7 +5,9 @@ EARLIER_OPTIONS = {
     "quorate cluster volume adopt": ("--region", "--stack"),
     "quorate cluster volume restore": ("--region",),
     "quorate cluster volume snapshot": ("--region",),
+    "quorate deploy": ("--version",),
     "quorate init": ("--check", "--domain", "--name"),
     "quorate logs": ("--raw",),
+    "quorate rollback": ("--version",),
 }
 """By command, the options that an ambiguous abbreviation stands for. `tests/compat` finds missing rows."""

@@ -13,9 +13,24 @@ from typing import TYPE_CHECKING, TextIO
 from quorate.cli.terminal import is_interactive, is_terminal, use_color
 
 if TYPE_CHECKING:
+    from rich.console import Console
     from rich.table import Table
 
 NAME_WIDTH = 20
+
+
+def terminal_console(stream: TextIO) -> Console:
+    """Return a console that keeps printed lines whole, so that commands can be copied."""
+    from rich.console import Console
+
+    return Console(
+        file=stream,
+        highlight=False,
+        markup=False,
+        emoji=False,
+        soft_wrap=True,
+        color_system="auto" if use_color(stream) else None,
+    )
 
 
 @dataclass
@@ -41,23 +56,13 @@ class Steps:
         self._began = time.monotonic()
         self._live = None
         if is_terminal(self.stream):
-            from rich.console import Console
             from rich.live import Live
             from rich.spinner import Spinner
 
             self._spinner = Spinner("dots")
-            # Printed lines pass through this console, and must stay whole so that commands can be copied.
-            console = Console(
-                file=self.stream,
-                highlight=False,
-                markup=False,
-                emoji=False,
-                soft_wrap=True,
-                color_system="auto" if use_color(self.stream) else None,
-            )
             self._live = Live(
                 get_renderable=self._table,
-                console=console,
+                console=terminal_console(self.stream),
                 refresh_per_second=8,
                 redirect_stdout=is_terminal(sys.stdout),
             )

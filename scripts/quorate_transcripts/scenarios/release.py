@@ -7,7 +7,6 @@ from quorate_transcripts.scenarios.example import (
     PROGRESS,
     PUSH_BASE_IMAGES,
     PYTHON,
-    UP_DETAILS,
     URL,
 )
 from quorate_transcripts.steps import Run, Scenario, Show, Wait
@@ -28,7 +27,7 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-_DETAILS = unless("^shop(-staging)?: ", "^https", "last log", "^    ", "restoring", "^quorate deploy")
+_UP_DETAILS = unless("^Cluster", "^✓", "^shop: rel", "^https", "^warning", "^Next: run", "^$")
 # The tutorial does not create the variables and the staging environment of the other pages.
 _DOWN_DETAILS = r"^\$ |^deleted|^  (variable|destroy)|^key |shop-staging"
 
@@ -36,22 +35,22 @@ _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
     Run("quorate init . --lab"),
     PUSH_BASE_IMAGES,
-    Show("local-up", "quorate up", omit=UP_DETAILS),
+    Show("local-up", "quorate up", omit=_UP_DETAILS, terminal=True),
     Show("local-request", f"{CURL} {URL}/"),
 )
 _RELEASES: Scenario = (
     Run(f"{PYTHON} '{_REQUESTS}' >../requests.txt &"),
     Wait("test -e ../started"),
-    Show("release", "sed -i 's/release 1/release 2/' app.py && quorate deploy", omit=_DETAILS),
-    Show("release", "sed -i '1a import stripe' app.py && quorate deploy", code=1, omit=_DETAILS),
+    Show("release", "sed -i 's/release 1/release 2/' app.py && quorate deploy", terminal=True),
+    Show("release", "sed -i '1a import stripe' app.py && quorate deploy", code=1, terminal=True),
     Run("kill -USR1 $! && wait $!"),
     Show("release", "cat ../requests.txt"),
     Run("grep '^0 of' ../requests.txt"),
-    Show("failed-release", "quorate deploy", code=1, omit=_DETAILS),
+    Show("failed-release", "quorate deploy", code=1, terminal=True),
     Run("sed -i '/import stripe/d; s/release 2/release 3/' app.py"),
-    Show("deploy", "quorate deploy", omit=r"\[\d/\d\]"),
+    Show("deploy", "quorate deploy", terminal=True),
     Show("rollback", "quorate history"),
-    Show("rollback", "quorate rollback", omit=PROGRESS),
+    Show("rollback", "quorate rollback", terminal=True),
     Run("cp compose.yaml ../compose.yaml && sed -i 's/data:/records:/' compose.yaml"),
     Show("hazard", "quorate deploy --check", code=1),
     Run("mv ../compose.yaml compose.yaml"),
@@ -61,9 +60,9 @@ _VARIABLES: Scenario = (
     Show("variables", "quorate variables import production.env"),
     Show("variables", "openssl rand -hex 32 | quorate variables set SECRET_KEY"),
     Show("variables", "quorate variables list"),
-    Show("variables", "quorate deploy", omit=_DETAILS),
+    Show("variables", "quorate deploy", terminal=True),
     Show("staging", "quorate variables import staging.env --env staging"),
-    Show("staging", "quorate deploy --env staging", omit=_DETAILS),
+    Show("staging", "quorate deploy --env staging", terminal=True),
     Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
 )
 _COMMANDS: Scenario = (

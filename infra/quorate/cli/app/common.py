@@ -39,6 +39,9 @@ def add_release_options(parser: Parser) -> None:
     add_allow(parser)
     add_delete_volumes(parser)
     cluster_common.add_timeout(parser, "Time to wait for the services to converge")
+    parser.add_argument(
+        "--verbose", action="store_true", help="Show every change, step and note on a terminal"
+    )
 
 
 def add_allow(parser: Parser) -> None:

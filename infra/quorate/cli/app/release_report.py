@@ -6,20 +6,22 @@ import argparse
 import json
 import re
 import sys
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
-from typing import Any
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.app import common
+from quorate.cli.app._release_failure import Statement, failure_text
+from quorate.cli.app._seen_notes import remember_notes, without_seen_notes
 from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs
 from quorate.cli.command import printable
 from quorate.cli.progress import Steps, live_steps
-from quorate.cli.terminal import GREEN, paint, paint_label
+from quorate.cli.terminal import GREEN, is_interactive, paint, paint_label
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.database.identity import CHANGE
@@ -28,9 +30,13 @@ from quorate.operations.app.release import ReleaseCommand
 from quorate.operations.app.release_state import Ending, ReleaseState
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
 from quorate.operations.cluster.node_names import NodeNames
+from quorate.operations.deploy._events import BuildEvent, Detail, ServiceEvent
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.outcome import DeployOutcome
 from quorate.operations.deploy.plan.preview import DeployPreview
+
+if TYPE_CHECKING:
+    from quorate.cli.app._release_display import ReleaseDisplay
 
 _IMAGE_NOISE = re.compile(r"\d{12}\.dkr\.ecr\.[\w.-]+/(?=\S+@)|(?<=@sha256:[0-9a-f]{12})[0-9a-f]{52}")
 """ECR's host and the end of a digest, which would spread one changed image over four lines."""
@@ -54,7 +60,7 @@ def release_command(
     error = None
     with common.open_leader(table) as leader, names.in_errors():
         try:
-            with live_steps("prepare and check", as_json=arguments.json or not live) as report.steps:
+            with report.showing_progress(live=live):
                 yield ReleaseCommand(
                     application=application,
                     table=table,
@@ -76,8 +82,21 @@ def release_command(
         report.finish(error)
         if document is not None:
             document.update(report.document(None))
-        elif report.steps:
+        elif report.steps or (report.display and state.deployment.new_stack):
             print(report.next_step())
+
+
+def _consequences(preview: DeployPreview) -> DeployPreview:
+    """Drop the parts of a preview that the services' own lines show, or that every release repeats."""
+    changed = {change.service for change in preview.changes if change.action != "unchanged"}
+    return replace(
+        preview,
+        changes=tuple(change for change in preview.changes if change.action == "remove"),
+        migrations={},
+        pins={},
+        volume_zones={},
+        next_runs={name: due for name, due in preview.next_runs.items() if name in changed},
+    )
 
 
 @dataclass
@@ -88,10 +107,44 @@ class _Report:
     names: Callable[[str], str]
     state: ReleaseState
     steps: Steps | None = None
+    """The timer below the full output of --check and --verbose on a terminal."""
+    display: ReleaseDisplay | None = None
+    """The short display, which otherwise replaces the full output on a terminal."""
+    _is_interactive: bool = False
     _is_approved: bool = False
+    _internal: set[str] = field(default_factory=set)
+
+    @contextmanager
+    def showing_progress(self, *, live: bool) -> Iterator[None]:
+        arguments = self.arguments
+        self._is_interactive = live and is_interactive(as_json=arguments.json)
+        if not self._is_interactive:
+            yield
+        elif arguments.check or vars(arguments).get("verbose"):
+            with live_steps("prepare and check", as_json=False) as self.steps:
+                yield
+        else:
+            from quorate.cli.app._release_display import ReleaseDisplay
+
+            with ReleaseDisplay(self.application.short_name) as self.display:
+                yield
+            if not self.state.target:  # A rollback reads no files, so it lacks their notes.
+                remember_notes(self.application, self.state.findings)
 
     def event(self, subject: str, message: str) -> None:
-        output.print_event(subject, for_application(self.application, message))
+        if self.display is None:
+            output.print_event(subject, for_application(self.application, message))
+        elif isinstance(message, BuildEvent):
+            self.display.build(message)
+        elif isinstance(message, ServiceEvent):
+            if message.is_internal:
+                self._internal.add(subject)
+            self.display.service(subject, message, is_restore=self.state.outcome.ending is Ending.RESTORING)
+        elif isinstance(message, Detail):
+            self.display.activity = message
+        else:
+            text = paint_label(printable(for_application(self.application, message)), sys.stderr)
+            print(f"{printable(self.application.short_name(subject))}: {text}", file=sys.stderr, flush=True)
 
     def preview(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
         if preview:
@@ -100,6 +153,10 @@ class _Report:
                 zone: short for zone, short in preview.zone_loss.items() if any(o.reasons for o in short)
             }
             preview = replace(preview, zone_loss=losses)
+        if self.display:
+            self.display.settle()
+            preview = _consequences(preview) if preview else None
+            findings = without_seen_notes(self.application, findings)
         changes = preview_lines(preview, rollback=bool(self.state.target)) if preview else ()
         self._print(_IMAGE_NOISE.sub("", line) for line in changes)
         self._print(for_application(self.application, line) for line in finding_lines(findings, self.policy))
@@ -123,8 +180,16 @@ class _Report:
         return f"Next: `{ps}` lists the services, and `{logs}` shows their output."
 
     def tasks(self, deployment: DeployOutcome) -> None:
+        if self.display:
+            self.display.conclude(deployment.services, deployment.not_updated)
         self._print(finding_lines(deployment.findings, replace(self.policy, strict=False)))
-        print_logs(deployment)
+        if self.display is None:
+            print_logs(deployment)
+            return
+        for name, lines in deployment.logs.items():
+            self.event(name, "last log lines:" if lines else "no log lines")
+            for line in lines:
+                print(f"    {printable(line)}", file=sys.stderr, flush=True)
 
     def interruption(self) -> str:
         ending = self.state.outcome.ending
@@ -143,7 +208,7 @@ class _Report:
         state = self.state
         if error and state.deployment.written:
             kind = Unknown if isinstance(error, Unknown) else Failed
-            error = kind(". ".join([str(error), *self._aftermath()]))
+            error = kind(self._failure(error))
         if error is None and not self.arguments.check:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
@@ -158,38 +223,48 @@ class _Report:
         if error:
             raise error
 
-    def _aftermath(self) -> Iterator[str]:
-        """Say in which state a failure has left the application."""
+    def _failure(self, error: QuorateError) -> str:
+        if not self._is_interactive:
+            return ". ".join([str(error), *(text for _, text in self._aftermath())])
+        aftermath = self._aftermath(hidden=self._internal)
+        text = failure_text(error, self.state, aftermath, self.application.short_name)
+        return for_application(self.application, text)
+
+    def _aftermath(self, hidden: Collection[str] = ()) -> Iterator[Statement]:
+        """Say in which state a failure has left the application, apart from the `hidden` migrations."""
         outcome = self.state.outcome
         deployment = self.state.deployment
         for name in self.state.migrated:
-            if name not in self.state.restored_setups:
-                yield f"Migration {self.application.short_name(name)} has run, and its changes stay applied"
+            if name not in self.state.restored_setups and name not in hidden:
+                yield (
+                    "Kept",
+                    f"Migration {self.application.short_name(name)} has run, and its changes stay applied",
+                )
         migrations = deployment.preview.migrations if deployment.preview else {}
         if any(p.state == "failed" and p.service in migrations for p in deployment.services):
-            yield "Any changes that the failed migration has committed stay applied"
+            yield "Kept", "Any changes that the failed migration has committed stay applied"
         if outcome.ending is Ending.RELEASED:
-            yield f"Revision {deployment.revision} is released"
+            yield "State", f"Revision {deployment.revision} is released"
         elif outcome.ending is Ending.UNCHANGED:
-            yield f"The services are still at revision {outcome.serving}"
+            yield "State", f"The services are still at revision {outcome.serving}"
         elif outcome.ending is Ending.RESTORED:
             result = "is restored, and stays stopped" if self.state.is_stopped else "is running"
-            yield f"The previous release, revision {outcome.serving}, {result}"
+            yield "State", f"The previous release, revision {outcome.serving}, {result}"
         elif outcome.ending is Ending.NOT_RESTORED:
-            yield f"Not rolled back: {outcome.reason}"
+            yield "State", f"Not rolled back: {outcome.reason}"
         if self.state.has_switched:
             former = common.suggest(self.arguments, "rollback", str(outcome.serving), "--allow", CHANGE)
-            yield "The application stays on the new database"
+            yield "Kept", "The application stays on the new database"
             if not self._rollback_command():
-                yield f"To return to the old one: {former}"
+                yield "Next", f"To return to the old one: {former}"
         if setup := self.state.rerun_to_repair:
             allow = [f"--allow={code}" for code in sorted(self.policy.allowed)]
             repair = common.suggest(self.arguments, "deploy", "--rerun", setup, *allow)
-            yield f"If that password is right, the database must get it. To repair it: {repair}"
+            yield "Next", f"If that password is right, the database must get it. To repair it: {repair}"
         if back := self._rollback_command():
             if PASSWORD_CHANGE in outcome.allow:
-                yield "Tasks with the other release's database password cannot open new connections"
-            yield f"To roll back: {back}"
+                yield "Kept", "Tasks with the other release's database password cannot open new connections"
+            yield "Next", f"To roll back: {back}"
 
     def _rollback_command(self) -> str | None:
         outcome = self.state.outcome

@@ -16,6 +16,7 @@ from quorate.operations.app.rollback import former_one_shots, own_servers, to_re
 from quorate.operations.app.routes import routes_of
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.update_order import needed_services
+from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.follow.convergence import is_ready
 from quorate.operations.deploy.revisions import Revision, mark_unverified
@@ -175,7 +176,9 @@ def _write(
     is_whole: bool,
 ) -> None:
     """Restore the named services. The others are not followed: they may have been failing before."""
-    session.output.event(session.stack, f"the release has failed; restoring revision {serving.number}")
+    session.output.event(
+        session.stack, Detail(f"the release has failed; restoring revision {serving.number}")
+    )
     before = session.wait_until_idle()
     candidate = from_revision(serving, before, session.history())
     untouched = {*serving.specs, *before.specs} - set(names)

@@ -9,6 +9,7 @@ from functools import partial
 from typing import Self
 
 from quorate.errors import QuorateError
+from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import ServiceProgress, is_ready
 from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
@@ -253,4 +254,4 @@ class Deployment:
         for kind, name in unused_versions(self._request.stack, existing, users):
             if name not in specs.objects[kind]:
                 engine.remove_object(kind, existing[kind][name])
-                self._request.say(self._request.stack, f"removed unused {kind} {name}")
+                self._request.say(self._request.stack, Detail(f"removed unused {kind} {name}"))

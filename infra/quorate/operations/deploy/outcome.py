@@ -51,6 +51,18 @@ class DeployOutcome:
         return bool(started - ended)
 
 
+class NotConverged(Failed):
+    """The failure of a deployment's `services`. `timeout` is 0 unless they only ran out of time."""
+
+    def __init__(
+        self, message: str, services: Sequence[ServiceProgress], timeout: float, advice: str
+    ) -> None:
+        super().__init__(message)
+        self.services = services
+        self.timeout = timeout
+        self.advice = advice
+
+
 def require_converged(
     outcome: DeployOutcome, timeout: float, where_to_look: Callable[[str, bool], str]
 ) -> None:
@@ -75,4 +87,5 @@ def require_converged(
         subject = f"migration {subject}"
         advice = f"{fix}. {advice}"
     also = f"Also not converged: {others}. " if others else ""
-    raise Failed(f"{subject} {result}: {progress_text(first)}. {also}{held}{advice}")
+    message = f"{subject} {result}: {progress_text(first)}. {also}{held}{advice}"
+    raise NotConverged(message, unconverged, 0 if failed else timeout, advice)

@@ -19,6 +19,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.app.variables.secrets import secret_values
+from quorate.operations.deploy._events import BuildEvent
 from quorate.operations.masking import SecretMask
 from quorate.operations.programs import output_of, run_logged
 from quorate.yaml_limits import read_limited
@@ -106,7 +107,9 @@ def bake(
         if step in shown:
             return None
         shown.add(step)
-        return f"{mask(step):.200}"
+        # With several targets, a step starts with the name of its own.
+        owners = [name for name in targets if step.startswith(f"[{_target_name(name)} ")]
+        return BuildEvent(f"{mask(step):.200}", owners or list(targets))
 
     # An attestation has a timestamp, which would give every build a new digest.
     options = [f"--file={file}", "--provenance=false", "--progress=plain", "--push" if push else "--load"]
@@ -114,17 +117,32 @@ def bake(
     uses_host = any(target.get("network") == "host" for target in targets.values())
     if uses_host and "--allow" in output_of([*command, "--help"], env=environment):
         command.append("--allow=network.host")
+    for name in _ignored_networks(file, targets, environment):
+        say(f"warning: this Docker Buildx ignores build.network of {name}. To apply it, upgrade Buildx")
     exit_code = run_logged(
         [*command, *named], log, cwd=draft.application.root, env=environment, say=say, progress=new_step
     )
     if exit_code:
         lines = [line for line in log.read_text().splitlines() if line]
         for line in lines[-_LOG_LINES:]:
-            say(f"{mask(line):.1000}")
+            say(BuildEvent(f"{mask(line):.1000}", list(targets), "failed"))
         remedy = _remedy("\n".join(lines))
         if lab_helper() and offline:
             remedy += f". {LAB_IS_OFFLINE}"
         raise Failed(f"the build failed, and no service was changed. {remedy}")
+
+
+def _ignored_networks(file: Path, targets: Mapping[str, Model], environment: Mapping[str, str]) -> list[str]:
+    """Name the services whose `network` bake drops, as 0.13 does. Not every Buildx reports its version."""
+    names = [name for name, target in targets.items() if target.get("network", "default") != "default"]
+    if not names:
+        return []
+    command = ["docker", "buildx", "bake", f"--file={file}", "--print", *map(_target_name, names)]
+    try:
+        understood = json.loads(output_of(command, env=environment))["target"]
+        return [name for name in names if "network" not in understood[_target_name(name)]]
+    except (Failed, ValueError, KeyError):
+        return []  # The build reports the fault, with secrets masked.
 
 
 def _remedy(log: str) -> str:

@@ -19,6 +19,7 @@ from quorate.operations.app.build.pruning import new_tag
 from quorate.operations.app.build.repositories import Repositories
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import lab_helper
+from quorate.operations.deploy._events import BuildEvent
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.operations.programs import output_of
@@ -129,7 +130,7 @@ class ImageBuild:
             target.setdefault("cache-to", []).append("type=inline")
             if name in caches and not self._is_relayed:
                 target.setdefault("cache-from", []).append(f"type=registry,ref={caches[name]}")
-        self._report(f"building {', '.join(names)} for {platform}")
+        self._report(BuildEvent(f"building {', '.join(names)} for {platform}", names))
         self._cleanup.callback(self._remove_images, self._builder)
         bake(
             draft,
@@ -163,12 +164,13 @@ class ImageBuild:
     def push(self) -> BuiltImages:
         """Push exactly the images that were checked, and set them in the draft."""
         if self._is_relayed:
-            self._report("copying the built images to the lab")
+            self._report(BuildEvent("copying the built images to the lab", list(self._tags)))
             self._cleanup.callback(self._remove_images, self._pusher)
             output_of([*lab_helper(), "load", *self._tags.values()])
         if self._is_loaded:
             self._push_tags()
         pushed = {name: self._ecr.resolve(address, self._tag) for name, address in self._addresses.items()}
+        self._report(BuildEvent(f"pushed {', '.join(pushed)}", list(pushed), "pushed"))
         for name in sorted(self._sources.keys() & self._draft.services.keys()):
             built = pushed[self._sources[name]]
             running = self._running.get(name)
@@ -192,7 +194,7 @@ class ImageBuild:
 
     def _push_tags(self) -> None:
         for name, tag in self._tags.items():
-            self._report(f"pushing {name}")
+            self._report(BuildEvent(f"pushing {name}", [name]))
             try:
                 output_of(["docker", "push", "--quiet", tag], env=self._pusher)
             except Failed as error:

@@ -19,6 +19,7 @@ from collections.abc import Callable, Mapping
 from quorate.errors import QuorateError
 from quorate.operations.app.build.repositories import Repositories
 from quorate.operations.app.draft import Draft
+from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.revisions import LABEL_REVISION_OF, read_revisions
 from quorate.plurals import counted
 from quorate.swarm.docker.stack_client import StackEngine
@@ -58,7 +59,7 @@ def prune_images(draft: Draft, say: Callable[[str, str], None]) -> None:
             if unused := [tag for tag in old if tag not in kept.values() and tag not in references]:
                 ecr.delete_tags(name, unused)
                 if deleted := set(tags.values()) - set(ecr.tags(name).values()):
-                    say(stack, f"deleted {counted(len(deleted), 'unused image')} from {name}")
+                    say(stack, Detail(f"deleted {counted(len(deleted), 'unused image')} from {name}"))
     except QuorateError as error:
         say(stack, f"warning: old images were not deleted: {error}")
 

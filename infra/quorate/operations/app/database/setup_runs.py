@@ -20,6 +20,7 @@ from quorate.operations.app.database.setup_plan import (
     has_login,
 )
 from quorate.operations.cluster.logs.task_logs import last_lines
+from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.read.secret_sources import mask_secrets
 from quorate.operations.deploy.revisions import Revision
@@ -83,7 +84,7 @@ class SetupRuns:
 
     def run(self, name: str, specs: StackSpecs) -> None:
         """Write a setup service, and wait for it. Raises Failed unless it completes."""
-        self.say(name, "preparing the database and its login")
+        self.say(name, Detail("preparing the database and its login"))
         spec = specs.services[name]
         labels = {LABEL_MIGRATION: "{}", **spec["Labels"]}
         labels.pop(LABEL_WITHDRAWN, None)

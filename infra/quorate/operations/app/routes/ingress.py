@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.routes.ingress_specs import HEALTH, INGRESS_STACK, LABEL_DIGEST, IngressService
+from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -101,7 +102,7 @@ class Ingress:
                 return
             if awaited not in first_seen:
                 first_seen[awaited] = elapsed
-                self.say(INGRESS_STACK, f"waiting for {awaited}")
+                self.say(INGRESS_STACK, Detail(f"waiting for {awaited}"))
             if elapsed - first_seen[awaited] >= _STALL_SECONDS:
                 errors = [task.error for task in self.state().tasks if task.error]
                 detail = f" (last task error: {errors[-1]})" if errors else ""

@@ -65,6 +65,8 @@ def _translate_ports(draft: Draft, sources: Sources, name: str, *, is_routed: bo
     if merged and not is_routed and "ports" not in service:
         cause = f"the ports of {name} are not published, and other services reach it by its name"
         remedy = f"To publish a port on the nodes, list it under `ports` in {OVERLAY_FILE}"
+        if all(isinstance(port, dict) and port.get("host_ip") in {"127.0.0.1", "::1"} for port in merged):
+            remedy = ""  # The ports are private even on the laptop.
         yield sources.finding("ignored-key", ("services", name, "ports"), cause, remedy)
 
 

@@ -35,6 +35,7 @@ LOGIN_SECONDS = 15.0
 """Grace period after the first rejected task: a service gets its ECR credentials after it is written."""
 PENDING_SECONDS = 30.0
 """Grace period for unschedulable tasks: all nodes are briefly unknown after an election."""
+UPDATE_PAUSED = "Swarm has paused the update"
 
 
 @dataclass(frozen=True)
@@ -73,6 +74,10 @@ def progress_text(progress: ServiceProgress) -> str:
     if progress.reason:
         parts.append(progress.reason)
     return "; ".join(parts)
+
+
+def ready_text(progress: ServiceProgress) -> str:
+    return f"{progress.ready} of {counted(progress.wanted, 'task')} ready"
 
 
 def with_masked_error(progress: ServiceProgress, mask: Callable[[str], str]) -> ServiceProgress:
@@ -316,7 +321,7 @@ class Convergence:
             return "another client changed the service"
         # Adding the registry credentials also resumes the update.
         paused = _halted(stack, service) and not self._may_lack_login(service.id, now)
-        return "Swarm has paused the update" if paused else ""
+        return UPDATE_PAUSED if paused else ""
 
     def _given_up(self, service: SwarmService, task: ServiceTask, failed: Sequence[ServiceTask]) -> str:
         """Return the reason to stop waiting for this task's slot, or an empty string."""

@@ -65,7 +65,7 @@ class MigrationRuns:
         """Return the spec that starts a migration whose dependencies are ready, or None to skip it."""
         volumes = self.volumes(name, state)
         live = _find(state, name)
-        if self.prepared.preview.migrations[name] == "skip" and name not in self._started:
+        if not self.is_run(name):
             # The preview cannot know where Swarm places a database that the deployment replaces.
             record = volume_record(live) if live else None
             if record is None:
@@ -80,6 +80,10 @@ class MigrationRuns:
             spec = with_force_update(spec, live.template.get("ForceUpdate", 0) + 1)
         self._started.add(name)
         return with_volume_record(spec, volumes)
+
+    def is_run(self, name: str) -> bool:
+        """Return whether this deployment runs the migration, as planned or for a reason found later."""
+        return self.prepared.preview.migrations[name] == "run" or name in self._started
 
     def review(
         self, progress: ServiceProgress, state: StackState, restart: Callable[[], None]

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
+from quorate.operations.deploy._events import Detail, ServiceEvent
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import (
     STABLE_SECONDS,
@@ -16,6 +17,7 @@ from quorate.operations.deploy.follow.convergence import (
     is_settled,
     monitor_seconds,
     progress_text,
+    ready_text,
     with_masked_error,
 )
 from quorate.operations.deploy.follow.stopping import SlowStops, has_stopping_tasks
@@ -152,11 +154,12 @@ class Rollout:
         paused = {service.name for service in self.state.services if is_paused(service.spec)}
         for progress in self.services:
             if progress.state == "converged" and progress.service in paused:
-                self._show(progress.service, "stays stopped")
+                self._show(progress.service, "stays stopped", progress)
             elif progress.state == "converged" and progress.service in self._prepared.preview.migrations:
-                self._show(progress.service, "the migration has completed")
+                result = "has completed" if self._migrations.is_run(progress.service) else "was not run again"
+                self._show(progress.service, f"the migration {result}", progress)
             elif progress.state == "failed" or progress.service not in scheduled:
-                self._show(progress.service, progress_text(progress))
+                self._show(progress.service, progress_text(progress), progress, self._summary(progress))
         awaited = self._order.awaited(self.services)
         if awaited and any(progress.state == "failed" for progress in self.services):
             self._show(self._stack, "waiting for the other services, because the failing one may need them")
@@ -204,10 +207,33 @@ class Rollout:
         self.state = self._call_leader(partial(StackEngine.stack, name=self._stack))
         self.seen_tasks |= {task.id: task for task in self.state.tasks}
 
-    def _show(self, name: str, text: str) -> None:
-        if self._shown.get(name) != text:
-            self._shown[name] = text
-            self._report(name, text)
+    def _show(self, name: str, text: str, progress: ServiceProgress | None = None, summary: str = "") -> None:
+        if self._shown.get(name) == text:
+            return
+        self._shown[name] = text
+        if name == self._stack:
+            self._report(name, Detail(text))
+            return
+        is_internal = self._rules is not None and name in self._rules.image_independent
+        event = ServiceEvent(
+            text, progress, summary=summary, is_changed=self._is_changed(name), is_internal=is_internal
+        )
+        self._report(name, event)
+
+    def _is_changed(self, name: str) -> bool:
+        preview = self._prepared.preview
+        if name in preview.migrations:
+            return self._migrations.is_run(name)
+        is_listed = any(change.service == name and change.action != "unchanged" for change in preview.changes)
+        return is_listed or name in self._prepared.replaced
+
+    def _summary(self, progress: ServiceProgress) -> str:
+        text = ready_text(progress)
+        if progress.service in self._prepared.preview.migrations:
+            text = "the migration has failed" if progress.state == "failed" else "migrating"
+        if progress.task and progress.state == "converging":
+            return f"{text}; {progress.task.error}"
+        return text
 
     def _take_batch(self) -> list[str]:
         """Return the services to write next, after removing those that may hold their ports."""
