@@ -94,6 +94,7 @@ nav:
       - reference/findings.md
       - reference/release-rules.md
       - reference/data-commands.md
+      - reference/status.md
       - reference/preflight.md
       - reference/nodes.md
       - reference/iam.md

@@ -23,7 +23,7 @@ COMMANDS = Group(
             Subcommand("rollback", "quorate.cli.app.rollback", "Restore an earlier release"),
         ],
         "work with its services": [
-            Subcommand("status", "quorate.cli.app.status", "Show the health of the application's cluster"),
+            Subcommand("status", "quorate.cli.app.status", "Check the application and its cluster"),
             Subcommand("ps", "quorate.cli.app.ps", "List the application's services"),
             Subcommand("logs", "quorate.cli.app.logs", "Show the output of services"),
             Subcommand("exec", "quorate.cli.app.execute", "Run a command in a running task"),

@@ -1,10 +1,12 @@
-"""The line that the router logs for each request. `quorate logs --requests` and an alarm read it."""
+"""The line that the router logs for each request. `logs --requests`, `ps`, `status` and an alarm read it."""
 
 from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from http import HTTPStatus
 
+ROUTER_SERVICE = "quorate-ingress_router"
 _MARKER = "quorate-request"
 LOG_FORMAT = (
     f"{_MARKER} %ST %Ta %ts %[var(txn.route),field(1,:)] %HM %[var(txn.host),bytes(0,253),url_enc] %HPO"
@@ -29,6 +31,10 @@ class LoggedRequest:
     host: str
     path: str
 
+    @property
+    def has_failed(self) -> bool:
+        return self.status is None or self.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+
 
 def read_request(line: str) -> LoggedRequest | None:
     """Return None for any other line of the router."""
@@ -36,3 +42,11 @@ def read_request(line: str) -> LoggedRequest | None:
         return None
     status, duration, service, method, host, path = found.groups()
     return LoggedRequest(int(status) if status else None, int(duration), service, method, host, path)
+
+
+def read_answered_request(line: str) -> LoggedRequest | None:
+    """Like `read_request`, but return None if the client left early, which says nothing about the service."""
+    if not (request := read_request(line)):
+        return None
+    _marker, _status, _duration, state, _ = line.split(maxsplit=4)
+    return None if state.startswith("C") else request

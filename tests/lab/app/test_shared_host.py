@@ -1,6 +1,7 @@
 """A front end and an API share a host."""
 
 import json
+import re
 
 from ..waiting import eventually
 from .shared_host import release, server
@@ -24,3 +25,10 @@ def test_an_api_takes_over_its_path_and_the_front_end_is_released_without_a_fail
     ]
     assert (200, "/api/users") in {(request["status"], request["path"]) for request in logged}
     eventually(lambda: developer.quorate("ps").stdout.count(" MiB") == 2)
+
+    with developer.steady_requests(f"https://{host}/api/status?500") as errors:
+        eventually(lambda: errors.tally().failures)
+    assert re.search(rf"api: {host}/api: [1-9]\d* of \d+ requests? failed", developer.quorate("ps").stdout)
+    assert developer.quorate("status").stdout.startswith(
+        f"{developer.stack} is serving, but requests have failed"
+    )

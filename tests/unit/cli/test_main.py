@@ -6,6 +6,7 @@ import re
 import shlex
 import subprocess
 import sys
+from unittest.mock import Mock
 
 import pytest
 
@@ -170,7 +171,8 @@ def test_an_invalid_compose_file_completes_no_services(printed, tmp_path, monkey
 
 
 def test_status_selects_the_cluster_of_the_application(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.cli.cluster.status.status", lambda arguments: arguments.cluster)
+    monkeypatch.setattr("quorate.cli.cluster.common.open_table", lambda _: Mock())
+    monkeypatch.setattr("quorate.cli.cluster.status.show_status", lambda _, arguments, *__: arguments.cluster)
     monkeypatch.chdir(tmp_path)
     assert main.run(["status"]) is None
     write_application(tmp_path)

@@ -13,10 +13,12 @@ from quorate.cli.app.suggestions import application_errors, for_application
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
+from quorate.contract.labels import LABEL_HOST
 from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
+    from quorate.operations.app.daily.recent_requests import RouteRequests
     from quorate.operations.app.daily.usage import ServiceUsage
     from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
     from quorate.operations.cluster.service_overview import ServiceRow
@@ -24,7 +26,8 @@ if TYPE_CHECKING:
 DESCRIPTION = """\
 List the application's services with their states, replicas and images, and
 the cause of each problem. CPU, in cores, and memory are the sums over a
-service's replicas. Out-of-memory kills of the last day are listed below."""
+service's replicas. Each route's recent failed requests, and out-of-memory kills
+of the last day, are listed below."""
 EXAMPLES = """\
 quorate ps
 quorate ps web --env staging --json"""
@@ -41,13 +44,21 @@ def run(argv: Sequence[str]) -> int:
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.overview import read_overview
+    from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
     from quorate.operations.app.daily.usage import read_usage
     from quorate.operations.app.database.overview import with_database
+    from quorate.operations.cluster.verify.background import in_background
 
     with application_errors(application), common.open_leader(table) as leader:
+        pending = leader.ask(lambda _: in_background(lambda: read_recent_requests(leader.docker_host)))
         overview = leader.ask(lambda engine: read_overview(engine, application, arguments.services))
         shell = cast("EngineTunnel", leader.connection).run
         usage, errors = read_usage(shell, overview.nodes, overview.tasks, time.time())
+        is_routed = any(LABEL_HOST in spec["Labels"] for spec in overview.specs.values())
+        recent = pending.result() if is_routed else RecentRequests()
+    failing = recent.failing_routes(overview.specs)
+    if recent.error:
+        complain("quorate ps", f"warning: cannot count all requests: {recent.error}")
     for node, error in errors.items():
         complain("quorate ps", f"warning: cannot read the usage on {node}: {error}")
     rows = [with_database(row, overview.databases.get(row.name, ""), table) for row in overview.rows]
@@ -57,9 +68,11 @@ def run(argv: Sequence[str]) -> int:
             for row in rows
         ]
         document = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
-        print(json.dumps({**document, "stopped": overview.is_stopped, "services": listed}))
+        requests = {"failing_routes": list(map(asdict, failing)), "requests_error": recent.error}
+        print(json.dumps({**document, "stopped": overview.is_stopped, "services": listed, **requests}))
     else:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
+        rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
             print(for_application(application, line))
         if overview.is_stopped:
@@ -84,4 +97,19 @@ def _with_kills(row: ServiceRow, kills: int | None) -> ServiceRow:
     if not kills:
         return row
     note = f"{counted(kills, 'out-of-memory kill')} in the last day. Run `quorate cluster advise {row.name}`"
+    return _with_note(row, note)
+
+
+def _with_failures(row: ServiceRow, failing: Sequence[RouteRequests]) -> ServiceRow:
+    from quorate.cli.app.serving_text import describe_requests
+
+    counts = [
+        f"{count.address}: {describe_requests(count)}" for count in failing if count.service == row.name
+    ]
+    if not counts:
+        return row
+    return _with_note(row, f"{'; '.join(counts)}. See `quorate logs {row.name}`")
+
+
+def _with_note(row: ServiceRow, note: str) -> ServiceRow:
     return replace(row, cause="; ".join(filter(None, (row.cause, note))))

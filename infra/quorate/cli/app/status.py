@@ -1,17 +1,32 @@
-"""`quorate status`: show the health of the cluster that the application runs on."""
+"""`quorate status`: show whether the application is serving, and the health of its cluster."""
 
 from __future__ import annotations
 
+import argparse
+import time
 from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import asdict
+from typing import TYPE_CHECKING, cast
 
+from quorate.cli.cluster import common
 from quorate.cli.cluster import status as cluster_status
 from quorate.cli.command import Parser
 from quorate.errors import UsageError
 
+if TYPE_CHECKING:
+    from concurrent.futures import Future
+
+    from boto3 import Session
+
+    from quorate.contract.reports import Report
+    from quorate.operations.app.application import Application
+    from quorate.operations.app.daily.serving_reader import ServingReader
+
 DESCRIPTION = """\
-Show the health of the application's cluster, and one line for each problem
-with its next step. Outside an application, this is `quorate cluster status`.
-`quorate ps` lists the application's services."""
+Show whether the application is serving, with each route's response and recent
+failed requests. The health of its cluster follows, and sets the exit code.
+Outside an application, this is `quorate cluster status`."""
 EXAMPLES = """\
 examples:
   quorate status
@@ -38,4 +53,39 @@ def run(argv: Sequence[str]) -> int:
         application = find_application(arguments.env)
         arguments.cluster = application.cluster or None
         arguments.region = arguments.region or application.region or None
+        if not arguments.scaling:
+            return _show_application(application, arguments)
     return cluster_status.status(arguments)
+
+
+def _show_application(application: Application, arguments: argparse.Namespace) -> int:
+    from quorate.operations.app.daily.serving_reader import ServingReader
+    from quorate.operations.cluster.verify.background import SharedSession, in_background
+
+    table = common.open_table(arguments)
+    table.session = cast("Session", SharedSession(table.session))
+    with closing(ServingReader(table, application)) as reader:
+
+        def start_preface() -> Future[cluster_status.Preface]:
+            report = table.report()  # In this thread, because the first call can ask for an MFA code.
+            return in_background(lambda: _preface(application, reader, report))
+
+        return cluster_status.show_status(table, arguments, "quorate status", start_preface)
+
+
+def _preface(
+    application: Application, reader: ServingReader, report: Report | None
+) -> cluster_status.Preface:
+    from quorate.cli.app.serving_text import serving_lines
+    from quorate.contract.reports import OLD_SECONDS
+    from quorate.operations.app.daily.serving import Serving
+
+    if report is None or report.age(time.time()) > OLD_SECONDS:
+        # A login would only wait for its timeout.
+        serving = Serving("unknown", "its routes cannot be read without a leader. Try its URL")
+    else:
+        serving = reader.read()
+    text = "\n".join(serving_lines(application, serving))
+    return cluster_status.Preface(
+        f"{text}\n\n", {"application": {"stack": application.stack, **asdict(serving)}}
+    )

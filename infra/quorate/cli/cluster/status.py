@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import asdict, replace
+from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
@@ -24,6 +25,8 @@ from quorate.cli.terminal import GREEN, RED, YELLOW, paint, paint_label
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
 
 if TYPE_CHECKING:
+    from concurrent.futures import Future
+
     from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.contract.reports import Report
     from quorate.contract.scaling_reports import ScalingReport
@@ -45,6 +48,14 @@ Warnings, services and alarms do not change the exit code."""
 _UPDATE_POLICY = ". Run `pulumi up`, and attach the current `operatorPolicy`"
 
 
+@dataclass(frozen=True)
+class Preface:
+    """Text that precedes the cluster's status, and the fields that it adds to the JSON document."""
+
+    text: str
+    fields: dict[str, object]
+
+
 def parser() -> Parser:
     parser = common.new_parser("status", status, DESCRIPTION, EXAMPLES, NOTES)
     parser.add_argument("--scaling", action="store_true", help="Show only autoscaling and its decisions")
@@ -64,30 +75,48 @@ def run(argv: Sequence[str]) -> int:
 
 
 def status(arguments: argparse.Namespace) -> int:
+    table = common.open_table(arguments)
+    if arguments.scaling:
+        return show_scaling(table, watch=arguments.watch, as_json=arguments.json)
+    return show_status(table, arguments, common.PROGRAM)
+
+
+def show_status(
+    table: RequestTable,
+    arguments: argparse.Namespace,
+    program: str,
+    start_preface: Callable[[], Future[Preface]] | None = None,
+) -> int:
+    """Print the status, and return its exit code. The preface is read while the cluster's state is."""
     from quorate.cli.cluster.render.status import shown, status_document
     from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
 
-    table = common.open_table(arguments)
-    if arguments.scaling:
-        return show_scaling(table, watch=arguments.watch, as_json=arguments.json)
     probes = ProbeOutput(table)
     for clear in _refreshes(arguments.watch):
+        pending = start_preface() if start_preface else None
         state = _state(table)
         state = replace(state, report=state.report and probes.add_to_report(state.report))
-        names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
-        print(
-            json.dumps(status_document(state))
-            if arguments.json
-            else clear + _painted(names(shown(state)), state),
-            flush=True,
-        )
+        preface = pending.result() if pending else Preface("", {})
+        if arguments.json:
+            print(json.dumps(status_document(state) | preface.fields), flush=True)
+        else:
+            names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
+            print(clear + preface.text + _painted(names(shown(state)), state), flush=True)
+    reason = state.unknown or state.trouble
+    if reason and (arguments.json or not _errors_follow_output()):
+        complain(program, reason)
     if state.unknown:
-        complain(common.PROGRAM, state.unknown)
         return EXIT_UNKNOWN
-    if state.trouble:
-        complain(common.PROGRAM, state.trouble)
     return EXIT_FAILURE if state.trouble else EXIT_SUCCESS
+
+
+def _errors_follow_output() -> bool:
+    """Return whether both streams go to one terminal or file, where an error would repeat the verdict."""
+    try:
+        return os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
+    except (AttributeError, OSError, ValueError):  # A stream is closed, or is not a file.
+        return False
 
 
 def _painted(text: str, state: ClusterState) -> str:
@@ -173,7 +202,18 @@ def _state(table: RequestTable) -> ClusterState:
         state = replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:
         state = replace(state, outdated_unknown=str(error))
-    return _with_alarms(table, _with_data(table, state))
+    return _with_alarms(table, _with_zone_ids(table, _with_data(table, state)))
+
+
+def _with_zone_ids(table: RequestTable, state: ClusterState) -> ClusterState:
+    """Read the zone IDs if the status can contain zone names."""
+    from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+    from quorate.operations.cluster.zone_ids import read_zone_ids
+
+    has_errors = (state.report and state.report.troubles) or any(group.failure for group in state.groups)
+    if not (state.databases or has_errors):
+        return state
+    return replace(state, zone_ids=read_zone_ids(table.session.client("ec2", config=SHORT_CALLS)))
 
 
 def _with_data(table: RequestTable, state: ClusterState) -> ClusterState:

@@ -96,7 +96,8 @@ def _subscriber_problem(session: Session, topic: str) -> Explanation | None:
         except client.exceptions.NotFoundException:
             return Explanation(
                 f"{subject} does not exist",
-                "Correct `quorate:monitoring` if it names it, and run `pulumi up --refresh`",
+                "Correct `quorate:monitoring` if it names it, and run `quorate up`. "
+                "Otherwise, see `quorate docs monitoring`",
             )
     # In place of its ARN, a subscription that gets no messages has PendingConfirmation or Deleted.
     states = {subscription["SubscriptionArn"] for subscription in subscriptions}
@@ -106,5 +107,7 @@ def _subscriber_problem(session: Session, topic: str) -> Explanation | None:
     if "PendingConfirmation" in states:
         return Explanation(cause, "Follow the link in the message from SNS within 48 hours")
     return Explanation(
-        cause, "Subscribe to it, or list addresses in `quorate:monitoring` and run `pulumi up --refresh`"
+        cause,
+        "Subscribe to it, or add an address to `quorate:monitoring` and run `quorate up`. "
+        "If a confirmation has expired, see `quorate docs monitoring`",
     )

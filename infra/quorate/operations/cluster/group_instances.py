@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -19,6 +18,7 @@ from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.instances import describe_instances
 from quorate.operations.cluster.stopped_voters import NOT_RUNNING
+from quorate.operations.cluster.zone_ids import read_zone_ids
 
 _MAX_CALLS = 8
 
@@ -60,7 +60,7 @@ def cluster_instances(
                 autoscaling = all_pages(session.client("autoscaling", config=CALLS))
                 groups = threads.submit(_by_zone_name, autoscaling, cluster)
                 ec2 = session.client("ec2", config=CALLS)
-                zone_ids = threads.submit(_zone_ids, ec2)
+                zone_ids = threads.submit(read_zone_ids, ec2)
                 by_zone = groups.result()
         except Unknown as error:
             return [], [f"cannot read the Auto Scaling groups: {error}"]
@@ -94,16 +94,6 @@ def _by_zone_name(autoscaling: Any, cluster: str) -> dict[str, list[ClusterInsta
             instance = ClusterInstance(raw["InstanceId"], slot or "", pool or "", raw["LifecycleState"])
             by_zone[raw["AvailabilityZone"]].append(instance)
     return by_zone
-
-
-def _zone_ids(ec2: Any) -> dict[str, str]:
-    # A failure is tolerated, because the leader's list has the zone of every node that has joined.
-    with suppress(Unknown), translate_aws_errors("ec2 DescribeAvailabilityZones"):
-        return {
-            zone["ZoneName"]: zone["ZoneId"]
-            for zone in ec2.describe_availability_zones()["AvailabilityZones"]
-        }
-    return {}
 
 
 def _described(instance: ClusterInstance, zone: str, raw: Mapping[str, Any]) -> ClusterInstance:

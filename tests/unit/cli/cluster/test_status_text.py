@@ -92,7 +92,7 @@ def test_an_unhealthy_status_names_every_manager_whose_loss_breaks_the_quorum():
     first, second, third = healthy().report.managers
     state = healthy(managers=(first, second, replace(third, reachable=False)))
     lines = shown(state).splitlines()
-    assert lines[0] == f"shop: unhealthy: {third.name} is unreachable"
+    assert lines[0] == "shop: unhealthy: zone use1-az2 has no reachable manager"
     assert f"          use1-az2  {third.name} (unreachable)" in lines
     assert lines[-1].startswith("risk: ") and first.name in lines[-1] and second.name in lines[-1]
     assert status_document(state)["verdict"] == "unhealthy"
@@ -109,6 +109,18 @@ def test_an_error_that_fails_several_reads_is_shown_once():
         f"or check for outdated nodes: {error}",
         "cannot read the autoscaling report: denied",
     ]
+
+
+def test_a_zone_that_keeps_a_manager_is_not_named_as_lost():
+    *others, last = healthy(per_zone=3).report.managers
+    state = healthy(per_zone=3, managers=(*others, replace(last, reachable=False)))
+    assert shown(state).startswith(f"shop: unhealthy: {last.name} is unreachable\n")
+
+
+def test_stack_names_are_wrapped_instead_of_cut():
+    stacks = ("newsletter-production", "newsletter-staging", "quorate-ingress")
+    text = shown(healthy(services=ReportedServices({"running": 12, "finished": 4}, stacks)))
+    assert all(stack in text for stack in stacks) and max(map(len, text.splitlines())) <= 80
 
 
 def warned(*warnings):

@@ -87,7 +87,7 @@ def test_status_names_the_firing_alarms_of_its_own_cluster_with_their_runbooks(a
     ("arns", "step"),
     [
         ((), "Subscribe"),
-        (("Deleted",), "pulumi up --refresh"),
+        (("Deleted",), "quorate docs monitoring"),
         (("PendingConfirmation",), "within 48 hours"),
         (("PendingConfirmation", CONFIRMED), None),
     ],

@@ -2,8 +2,10 @@
 
 import json
 import time
+from contextlib import redirect_stderr, redirect_stdout
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import boto3
 import pytest
@@ -16,7 +18,7 @@ from quorate.contract.pool_rolls import ABANDONED_SECONDS, OLDER_COMMAND_SECONDS
 from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import Request
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster import stopped_voters
+from quorate.operations.cluster import databases, stopped_voters, zonal_data
 from quorate.operations.cluster.pools.roll_record import take_over
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.aws import Aws
@@ -213,6 +215,29 @@ def test_in_a_zone_outage_status_lacks_the_ec2_state_of_only_that_zones_manager(
     assert found.code == 0 and "cannot read the EC2 state of c1" in found.text
     cluster.terminate(voters[0])
     assert run("status").code == 1
+
+
+def test_a_zone_outage_is_described_once_and_with_zone_ids(cluster, voters, monkeypatch, tmp_path):
+    error = "ec2 DescribeInstances: AWS returned Unavailable: The server is overloaded."
+    database = databases.DatabaseState(
+        "db", "shop-db", True, "available", "17", "us-east-1a", "us-east-1b", 1
+    )
+    monkeypatch.setattr(databases, "read_databases", lambda _: SimpleNamespace(instances=[database]))
+    monkeypatch.setattr(zonal_data, "zonal_data", lambda _: [])
+    monkeypatch.setattr(databases, "database_state", lambda *_: database)
+    monkeypatch.setattr(stopped_voters, "describe_instances", Mock(side_effect=Unknown(error)))
+    troubles = (f"zone a: {error}", f"volumes: {error}")
+    cluster.report([replace(voters[0], reachable=False), *voters[1:]], troubles=troubles)
+
+    with (tmp_path / "output").open("w") as both, redirect_stdout(both), redirect_stderr(both):
+        assert main.run(["status", "--cluster", CLUSTER, "--region", REGION]) == 1
+
+    text = (tmp_path / "output").read_text()
+    assert text.startswith("shop: unhealthy: zone a has no reachable manager\n")
+    assert [text.count(fact) for fact in ("a1 is unreachable", "overloaded", "error on the leader")] == [
+        1
+    ] * 3
+    assert "available in use1-az" in text and "us-east-1" not in text
 
 
 def roll(began, renewed=None):

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -64,6 +65,11 @@ class ClusterState:
     zonal_data: Sequence[str] = ()
     data_unknown: str = ""
     efs_without_backup: Sequence[str] = ()
+    zone_ids: Mapping[str, str] = field(default_factory=dict)
+
+    def with_zone_ids(self, text: str) -> str:
+        """Replace the zone names in a text from AWS."""
+        return re.sub(r"[\w-]+", lambda word: self.zone_ids.get(word[0], word[0]), text)
 
     def name(self, instance: str) -> str:
         """Return a manager's hostname, or else the ID, which the command translates with the node list."""
@@ -116,7 +122,19 @@ class ClusterState:
     @property
     def trouble(self) -> str:
         """The problems with the managers, or an empty string."""
-        return "; ".join(filter(None, (self.stopped, self._reported_trouble)))
+        return "; ".join(filter(None, (self.stopped, self._reported_trouble())))
+
+    @property
+    def trouble_by_zone(self) -> str:
+        """Like `trouble`, but name a zone that has lost all its managers instead of each of them."""
+        managers = self.report.managers if self.report and not self.unknown else ()
+        stopped = {voter.name for voter in self.voters.stopped}
+        working = {manager.zone for manager in managers if manager.reachable and manager.name not in stopped}
+        lost = {
+            manager.name: manager.zone for manager in managers if manager.zone and manager.zone not in working
+        }
+        zones = [f"zone {zone} has no reachable manager" for zone in sorted(set(lost.values()))]
+        return "; ".join(filter(None, (self.stopped, *zones, self._reported_trouble(omitted=lost))))
 
     @property
     def warnings(self) -> list[ReportedWarning]:
@@ -129,19 +147,20 @@ class ClusterState:
         ]
         return [*found, abandonment_warning(self.abandoned_roll)] if self.abandoned_roll else found
 
-    @property
-    def _reported_trouble(self) -> str:
+    def _reported_trouble(self, omitted: Collection[str] = ()) -> str:
         if self.report is not None and self.report.writable is False:
             return NOT_WRITABLE
         found = self.tolerance
         if found is None or (found.meets_goal and not found.unreachable and not found.differences):
             return ""
+        if not (found.unreachable or found.differences):
+            return live.answer(found)
         missing = [
             f"{difference.zone} has {difference.found} of {difference.planned} managers"
             for difference in found.differences
         ]
-        missing += [f"{name} is unreachable" for name in found.unreachable]
-        return "; ".join(missing) or live.answer(found)
+        missing += [f"{name} is unreachable" for name in found.unreachable if name not in omitted]
+        return "; ".join(missing)
 
     @property
     def recent_complaints(self) -> dict[str, NodeReport]:

@@ -115,12 +115,16 @@ def _aws_warnings(state: ClusterState) -> _Found:
             f"{failure}. See `quorate docs troubleshooting a-zone-has-no-capacity`",
         )
     for trouble in state.report.troubles if state.report else ():
-        yield "leader-error", "leader", f"error on the leader: {trouble.rstrip('. ')}. {_LEADER_JOURNAL}"
+        yield "leader-error", "leader", describe_leader_error(trouble)
     if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):
         yield "backup", "backups", problem
     if volumes := state.efs_without_backup:
         step = "Set `efsBackups: true`, and run `quorate up`"
         yield "no-backup", "efs", f"volumes on EFS have no backup: {some(volumes)}. {step}"
+
+
+def describe_leader_error(error: str) -> str:
+    return f"error on the leader: {error.rstrip('. ')}. {_LEADER_JOURNAL}"
 
 
 def describe_group(group: GroupState) -> str:

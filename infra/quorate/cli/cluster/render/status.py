@@ -12,6 +12,7 @@ from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.problems import (
     Problem,
     describe_group,
+    describe_leader_error,
     find_problems,
     unschedulable_nodes,
 )
@@ -24,6 +25,7 @@ from quorate.cli.planner.render import formatting
 __all__ = ["COMPLAINT_SECONDS", "NOT_WRITABLE", "SHOWN_DECISIONS", "ClusterState", "shown", "status_document"]
 
 SHOWN_DECISIONS = 1
+_UNAVAILABLE = "AWS returned Unavailable"
 _SCREEN_LINES = 23  # and the prompt
 
 
@@ -40,20 +42,39 @@ def status_document(state: ClusterState) -> dict[str, Any]:
 def shown(state: ClusterState) -> str:
     """Format the state as text: the verdict, the summary, work in progress, and one line per problem."""
     problems = find_problems(state)
-    head = [*map(printable, _verdict(state, problems)), "", *summary_lines(state)]
+    lines = list(map(printable, _problem_lines(state, problems)))
+    head = [*map(printable, _verdict(state, lines)), "", *summary_lines(state)]
     notes = list(map(printable, _notes(state)))
     if not problems:
         notes = _fitting(notes, _SCREEN_LINES - _height(head) - 1)
-    lines = [printable(f"{problem.severity}: {problem.message}") for problem in problems]
     return "\n\n".join("\n".join(part).rstrip() for part in (head, notes, [*lines, *_risk(state)]) if part)
 
 
-def _verdict(state: ClusterState, problems: Sequence[Problem]) -> Iterator[str]:
+def _problem_lines(state: ClusterState, problems: Sequence[Problem]) -> Iterator[str]:
+    """Yield a line for each problem. The calls that fail because AWS is unavailable share one."""
+    for problem in problems:
+        if problem.code == "launch-failed":
+            yield f"{problem.severity}: {state.with_zone_ids(problem.message)}"
+        elif problem.code != "leader-error":
+            yield f"{problem.severity}: {problem.message}"
+    unavailable = []
+    for error in map(state.with_zone_ids, state.report.troubles if state.report else ()):
+        call, found, _ = error.partition(f": {_UNAVAILABLE}:")
+        if found:
+            unavailable.append(call)
+        else:
+            yield f"warning: {describe_leader_error(error)}"
+    if unavailable:
+        calls = "; ".join(dict.fromkeys(unavailable))
+        yield f"warning: {describe_leader_error(f'{calls}: {_UNAVAILABLE}')}"
+
+
+def _verdict(state: ClusterState, problems: Sequence[str]) -> Iterator[str]:
     report = state.report
     tolerance = state.tolerance
     age = rough_duration(state.age) if report else ""
     if state.stopped or (state.trouble and not state.unknown):
-        yield f"{state.cluster}: unhealthy: {state.trouble}"
+        yield f"{state.cluster}: unhealthy: {state.trouble_by_zone}"
     elif report is None or state.unknown:
         yield f"{state.cluster}: unknown: {f'the last report is {age} old' if report else 'no report'}"
     else:

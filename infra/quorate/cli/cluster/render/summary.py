@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from textwrap import shorten
+from textwrap import wrap
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
@@ -30,7 +30,9 @@ def summary_lines(state: ClusterState) -> Iterator[str]:
         "Pools": _pools(state),
         "Versions": _versions(state),
         "Services": _services(state),
-        "Databases": [f"{database.name}: {database}" for database in state.databases],
+        "Databases": [
+            f"{database.name}: {state.with_zone_ids(str(database))}" for database in state.databases
+        ],
         "One zone": _zonal_data(state),
         "Backups": list(backup_lines(state.backup, state.backup_unknown, state.now, rough_duration)),
         "Alarms": _alarms(state),
@@ -118,9 +120,8 @@ def _services(state: ClusterState) -> list[str]:
     line = ", ".join(f"{number} {phase}" for phase, number in services.states.items()) or "none"
     if services.stacks:
         noun = "stacks" if len(services.stacks) > 1 else "stack"
-        stacks = f"{noun} {some(services.stacks, 3)}"
-        line = shorten(f"{line}; {stacks}", max(WIDTH - _LABEL_WIDTH, len(line) + 20), placeholder=" ...")
-    return [line]
+        line += f"; {noun} {some(services.stacks, 3)}"
+    return wrap(line, WIDTH - _LABEL_WIDTH, break_long_words=False, break_on_hyphens=False)
 
 
 def _alarms(state: ClusterState) -> list[str]:

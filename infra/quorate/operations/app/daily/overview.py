@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.services import select_services
@@ -14,7 +14,7 @@ from quorate.operations.cluster.service_overview import ServiceRow, read_rows
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.paused_services import any_paused
-from quorate.swarm.state.services import ServiceTask
+from quorate.swarm.state.services import Raw, ServiceTask
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -32,6 +32,7 @@ class Overview:
     databases: Mapping[str, str]
     """The database that each service relays, which is empty for most."""
     is_stopped: bool = False
+    specs: Mapping[str, Raw] = field(default_factory=dict)
 
 
 def application_overview(
@@ -48,11 +49,12 @@ def read_overview(engine: StackEngine, application: Application, names: Sequence
         selected = select_services(application, services, names)
         selectors = [service.id for service in selected] if names else [application.stack]
         rows = read_rows(engine, selectors, time.time(), own)
-        mask = released_mask({service.name: service.spec for service in selected})
+        specs = {service.name: service.spec for service in selected}
+        mask = released_mask(specs)
         rows = [row for row in rows if row.stack == application.stack]
         rows = [replace(row, cause=mask(row.cause)) if row.cause else row for row in rows]
         tasks = engine.task_history({row.id for row in rows}, among=own)
         by_name = {row.name: [task for task in tasks if task.service == row.id] for row in rows}
         databases = {service.name: relayed_database(service.spec) for service in selected}
         is_stopped = any_paused(select_services(application, services))
-        return Overview(rows, by_name, engine.nodes(), databases, is_stopped)
+        return Overview(rows, by_name, engine.nodes(), databases, is_stopped, specs)

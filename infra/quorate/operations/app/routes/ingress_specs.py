@@ -11,7 +11,7 @@ from pathlib import Path
 from quorate.contract.labels import INGRESS_IN, LABEL_APP_PREFIX, LABEL_INGRESS, LABEL_LINGERS, LABEL_ZONE
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
-from quorate.contract.request_log import LOG_FORMAT
+from quorate.contract.request_log import LOG_FORMAT, ROUTER_SERVICE
 from quorate.operations.app.routes.labels import Route
 from quorate.operations.app.routes.router_config import (
     MAP_FILE,
@@ -27,7 +27,7 @@ from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
 INGRESS_STACK = "quorate-ingress"
-ROUTER = f"{INGRESS_STACK}_router"
+ROUTER = ROUTER_SERVICE
 PROXY = f"{INGRESS_STACK}_proxy"
 HEALTH = f"{INGRESS_STACK}_health"
 LABEL_DIGEST = f"{LABEL_APP_PREFIX}ingress"

@@ -22,6 +22,7 @@ from quorate.operations.app.routes.labels import Route, routes_of
 from quorate.operations.app.routes.visit import Response, read_response, redirect_fault
 from quorate.operations.cluster.ingress.certificates import balancer_dns_name
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.background import for_each
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.state.services import read_service
@@ -30,6 +31,7 @@ _RETRY_SECONDS = 15.0
 _NEW_INGRESS_SECONDS = 300.0
 """A load balancer takes about three minutes to use new targets."""
 _REQUEST_SECONDS = 30
+_SHORT_REQUEST_SECONDS = 5
 
 
 @dataclass(frozen=True)
@@ -103,6 +105,18 @@ def verify_routes(
     return checks
 
 
+def check_routes_once(routes: Sequence[Route], router_id: str, table: RequestTable) -> list[RouteCheck]:
+    """Request all routes at once, with a short timeout. `router_id` is empty without a router."""
+    if not router_id:
+        return [_unverified(route, "the router is not installed") for route in routes]
+    if shutil.which("curl") is None:
+        return [_unverified(route, "curl is not installed") for route in routes]
+    balancer = cache(partial(_balancer, table))
+    return for_each(
+        lambda route: _request_either_way(route, router_id, balancer, _SHORT_REQUEST_SECONDS), routes
+    )
+
+
 def _verify(
     leader: LeaderCalls,
     route: Route,
@@ -116,15 +130,8 @@ def _verify(
     limit = max(_RETRY_SECONDS, warm_up_seconds)
     for attempt, elapsed in enumerate(eager_polls(3.0)):
         leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
-        check = _request(route, router_id)
-        if check.state == "unverified" and balancer():
-            # The empty fields of HOST:PORT:NEW_HOST:NEW_PORT match any URL, and keep its port.
-            direct = _request(route, router_id, "--connect-to", f"::{balancer()}:")
-            if direct.state == "ok":
-                return replace(direct, state="unverified", load_balancer=balancer())
-            if direct.state == "failed":
-                check = direct
-        if check.state == "ok":
+        check = _request_either_way(route, router_id, balancer, _REQUEST_SECONDS)
+        if check.state == "ok" or check.load_balancer:
             return check
         if check.state == "failed" and failure is None:
             failure = check
@@ -134,6 +141,20 @@ def _verify(
         if attempt == 0:
             report(route.service, f"waiting up to {limit:.0f} s for {route.url}: {check.detail}")
     return failure or check
+
+
+def _request_either_way(
+    route: Route, router_id: str, balancer: Callable[[], str], seconds: int
+) -> RouteCheck:
+    """Request the route by its name. If that does not reach the router, connect to the load balancer."""
+    check = _request(route, router_id, seconds=seconds)
+    if check.state != "unverified" or not balancer():
+        return check
+    # The empty fields of HOST:PORT:NEW_HOST:NEW_PORT match any URL, and keep its port.
+    direct = _request(route, router_id, "--connect-to", f"::{balancer()}:", seconds=seconds)
+    if direct.state == "ok":
+        return replace(direct, state="unverified", load_balancer=balancer())
+    return direct if direct.state == "failed" else check
 
 
 def _balancer(table: RequestTable | None) -> str:
@@ -146,23 +167,25 @@ def _balancer(table: RequestTable | None) -> str:
     return ""
 
 
-def _curl(url: str, options: Sequence[str], cookie: str = "") -> subprocess.CompletedProcess[str]:
+def _curl(
+    url: str, options: Sequence[str], seconds: int, cookie: str = ""
+) -> subprocess.CompletedProcess[str]:
     command = [*lab_helper(), "curl", "--disable", "--silent", "--show-error", "--connect-timeout", "5"]
-    command += ["--max-time", str(_REQUEST_SECONDS), "--dump-header", "-", "--output", os.devnull]
+    command += ["--max-time", str(seconds), "--dump-header", "-", "--output", os.devnull]
     command += ["--globoff", "--header", "Quorate-Verify: 1", "--header", "@-", *options, url]
     header = f"Cookie: {cookie}" if cookie else ""
     return subprocess.run(command, input=header, capture_output=True, encoding="latin-1", check=False)
 
 
-def _request(route: Route, router_id: str, *options: str) -> RouteCheck:
-    deadline = time.monotonic() + _REQUEST_SECONDS
+def _request(route: Route, router_id: str, *options: str, seconds: int = _REQUEST_SECONDS) -> RouteCheck:
+    deadline = time.monotonic() + seconds
 
     def follow(url: str, cookie: str) -> Response | None:
         if time.monotonic() > deadline:
             return None
-        return read_response(_curl(url, options, cookie).stdout.split("\n"))
+        return read_response(_curl(url, options, seconds, cookie).stdout.split("\n"))
 
-    result = _curl(route.url, options)
+    result = _curl(route.url, options, seconds)
     statuses = re.findall(r"^HTTP/\S+ (\d{3})", result.stdout, re.MULTILINE)
     if f"quorate-router: {router_id}" in result.stdout.lower():
         status = int(statuses[-1])

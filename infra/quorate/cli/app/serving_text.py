@@ -1,0 +1,69 @@
+"""Format whether an application is serving, and its routes' recent requests."""
+
+from __future__ import annotations
+
+import math
+import sys
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.app.suggestions import for_application
+from quorate.cli.command import printable
+from quorate.cli.terminal import GREEN, RED, YELLOW, paint
+from quorate.operations.app.daily.recent_requests import PERIOD_SECONDS, RouteRequests
+from quorate.plurals import counted
+
+if TYPE_CHECKING:
+    from quorate.operations.app.application import Application
+    from quorate.operations.app.daily.serving import RouteState, Serving, Verdict
+
+_HEADLINES: dict[Verdict, tuple[str, int | None]] = {
+    "serving": ("{} is serving", GREEN),
+    "degraded": ("{} is serving, but requests have failed. See `quorate logs`", YELLOW),
+    "failing": ("{} is failing requests. See `quorate ps` and `quorate logs`", RED),
+    "not-serving": ("{} is not serving. See `quorate ps` and `quorate logs`", RED),
+    "stopped": ("{} is stopped. To start it, run `quorate start`", YELLOW),
+    "not-deployed": ("{} is not deployed. Run `quorate deploy`", YELLOW),
+    "no-routes": ("{} has no routes to check. `quorate ps` lists its services", None),
+    "unknown": ("Whether {} is serving is unknown", YELLOW),
+}
+
+
+def serving_lines(application: Application, serving: Serving) -> Iterator[str]:
+    """Yield the verdict, and a line for each route."""
+    template, style = _HEADLINES[serving.verdict]
+    headline = template.format(application.stack)
+    if serving.reason:
+        headline += f": {serving.reason}"
+    headline = printable(for_application(application, headline))
+    yield paint(headline, style, sys.stdout) if style else headline
+    rows = []
+    for route in serving.routes:
+        facts = [_response(route)]
+        if route.requests.total or not serving.requests_error:
+            facts.append(describe_requests(route.requests))
+        rows.append(("", route.requests.address, "; ".join(facts)))
+    yield from output.table(rows)
+    if serving.requests_error:
+        yield printable(f"  cannot count all requests: {serving.requests_error}")
+
+
+def describe_requests(count: RouteRequests) -> str:
+    period = "minute" if count.seconds >= PERIOD_SECONDS else f"{max(1, math.ceil(count.seconds))} s"
+    if not count.total:
+        return f"no request logged in the last {period}"
+    return f"{count.failed} of {counted(count.total, 'request')} failed in the last {period}"
+
+
+def _response(route: RouteState) -> str:
+    check = route.check
+    if not (route.ready or route.responds):
+        return "has no ready container"
+    if check.redirect:
+        return check.redirect
+    if check.load_balancer:
+        return f"responds with {check.status} at the load balancer, but not through its DNS name"
+    if check.status is None:
+        return f"cannot be verified from this machine ({check.detail})"
+    return f"responds with {check.status}"

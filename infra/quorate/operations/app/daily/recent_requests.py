@@ -1,0 +1,116 @@
+"""Count each route's recent requests, from the end of the routers' logs."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import closing
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from quorate.contract.request_log import ROUTER_SERVICE, LoggedRequest, read_answered_request
+from quorate.domains import covers
+from quorate.errors import Unknown
+from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, filter_query
+from quorate.operations.cluster.logs.lines import NANOSECONDS, LogLine
+from quorate.operations.cluster.logs.task_logs import first_request, stream_lines
+from quorate.plurals import counted
+from quorate.swarm.state.services import Raw, read_task, unix_time
+
+if TYPE_CHECKING:
+    from quorate.operations.app.routes import Route
+
+PERIOD_SECONDS = 60
+_LINES_PER_ROUTER = 500
+_SILENCE_SECONDS = 3.0
+
+
+@dataclass(frozen=True)
+class RouteRequests:
+    """The requests to one address in the last `seconds`. `service` is the name in the swarm."""
+
+    address: str
+    service: str
+    total: int
+    failed: int
+    seconds: float
+
+
+@dataclass(frozen=True)
+class RecentRequests:
+    """All applications' requests of the last `seconds`. `error` says why some or all are missing."""
+
+    requests: Sequence[LoggedRequest] = ()
+    seconds: float = PERIOD_SECONDS
+    error: str = ""
+
+    def by_route(self, routes: Sequence[Route]) -> list[RouteRequests]:
+        """Return one count for each route, in their order."""
+        by_service = defaultdict(list)
+        for route in sorted(routes, key=lambda route: (route.is_wildcard, -len(route.path))):
+            by_service[route.service].append(route)
+        total: Counter[Route] = Counter()
+        failed: Counter[Route] = Counter()
+        for request in self.requests:
+            if match := _first_match(request, by_service[request.service]):
+                total[match] += 1
+                failed[match] += request.has_failed
+        return [
+            RouteRequests(route.address, route.service, total[route], failed[route], self.seconds)
+            for route in routes
+        ]
+
+    def failing_routes(self, specs: Mapping[str, Raw]) -> list[RouteRequests]:
+        """Return the counts of these services' routes that have a failed request."""
+        if not any(request.has_failed and request.service in specs for request in self.requests):
+            return []
+        from quorate.operations.app.routes import routes_of  # noqa: PLC0415 - it would slow every `ps`
+
+        return [count for count in self.by_route(routes_of(specs)) if count.failed]
+
+
+def read_recent_requests(docker_host: str) -> RecentRequests:
+    """Read the running routers' logs in two round trips. A failure becomes the result's `error`."""
+    with closing(EngineApi(docker_host)) as api:
+        api.send_ahead(("/info", {}), ("/tasks", filter_query(service=[ROUTER_SERVICE])))
+        try:
+            now = unix_time(api.get("/info")["SystemTime"])
+            tasks = [read_task(raw) for raw in api.get("/tasks", service=[ROUTER_SERVICE])]
+        except NotFound:
+            tasks = []
+        except Unknown as error:
+            return RecentRequests(error=str(error))
+        paths = [f"/tasks/{task.id}" for task in tasks if task.state == "running" and task.stays]
+        if not paths:
+            return RecentRequests(error="no router is running")
+        return _read_logs(api, paths, int(now * NANOSECONDS))
+
+
+def _read_logs(api: EngineApi, paths: Sequence[str], now_ns: int) -> RecentRequests:
+    since_ns = now_ns - PERIOD_SECONDS * NANOSECONDS
+    api.send_ahead(*(first_request(path, _LINES_PER_ROUTER, since_ns) for path in paths))
+    logs: list[list[LogLine]] = []
+    error = ""
+    for path in paths:
+        try:
+            # As in `first_request`, one extra line shows whether the log has more.
+            logs.append(list(stream_lines(api, path, _LINES_PER_ROUTER + 1, since_ns, _SILENCE_SECONDS)))
+        except Unknown:
+            api.discard_sent()
+    if unread := len(paths) - len(logs):
+        error = f"{unread} of {counted(len(paths), 'router')} did not respond"
+    # Count only the period that every log covers.
+    starts = [log[-_LINES_PER_ROUTER].at_ns for log in logs if len(log) > _LINES_PER_ROUTER]
+    start_ns = max([since_ns, *starts])
+    lines = [line for log in logs for line in log if line.at_ns >= start_ns]
+    end_ns = max([now_ns, *(line.at_ns for line in lines)])
+    seconds = min(round((end_ns - start_ns) / NANOSECONDS, 3), PERIOD_SECONDS)
+    requests = [request for line in lines if (request := read_answered_request(line.text))]
+    return RecentRequests(requests, seconds, error)
+
+
+def _first_match(request: LoggedRequest, routes: Iterable[Route]) -> Route | None:
+    for route in routes:
+        if covers(route.host, request.host) and f"{request.path}/".startswith(f"{route.path}/"):
+            return route
+    return None

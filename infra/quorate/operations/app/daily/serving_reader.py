@@ -1,0 +1,96 @@
+"""Collect the evidence for `serving_verdict` in bounded time, whatever the state of the cluster."""
+
+from __future__ import annotations
+
+from concurrent.futures import Future, wait
+from contextlib import ExitStack, closing
+from dataclasses import dataclass
+
+from quorate.errors import QuorateError
+from quorate.operations.app.application import Application
+from quorate.operations.app.daily.overview import Overview, read_overview
+from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
+from quorate.operations.app.daily.serving import RouteState, Serving, serving_verdict
+from quorate.operations.app.routes import routes_of
+from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.verification import check_routes_once
+from quorate.operations.cluster.access.leader_engine import leader_engine
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.background import in_background
+from quorate.swarm.docker.batching import listing
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.stacks import LABEL_STACK
+
+_LEADER_SECONDS = 15.0
+
+
+@dataclass(frozen=True)
+class _Deployment:
+    overview: Overview
+    router_id: str
+    requests: Future[RecentRequests]
+
+
+class ServingReader:
+    """A reader that keeps its login until it fails. Use it with `contextlib.closing`."""
+
+    def __init__(self, table: RequestTable, application: Application) -> None:
+        self._table = table
+        self._application = application
+        self._login = ExitStack()
+        self._docker_host = ""
+        self._pending: Future[_Deployment | None] | None = None
+
+    def close(self) -> None:
+        """A read that is still under way logs out when it completes, or with this process."""
+        if self._pending:
+            self._pending.add_done_callback(lambda _: self._login.close())
+
+    def read(self) -> Serving:
+        """Return the application's state. A failure becomes the verdict `unknown`."""
+        if self._pending is None or self._pending.done():
+            self._pending = in_background(self._ask_leader)
+        if not wait([self._pending], _LEADER_SECONDS).done:
+            return Serving("unknown", f"no leader responded within {_LEADER_SECONDS:g} s")
+        try:
+            deployment = self._pending.result()
+        except (QuorateError, OSError) as error:
+            return Serving("unknown", str(error))
+        return self._check(deployment) if deployment else Serving("not-deployed")
+
+    def _ask_leader(self) -> _Deployment | None:
+        try:
+            if not self._docker_host:
+                tunnel = self._login.enter_context(leader_engine(self._table, patience=_LEADER_SECONDS))
+                self._docker_host = tunnel.docker_host
+            return _read_deployment(self._docker_host, self._application)
+        except QuorateError:
+            self._docker_host = ""
+            self._login.close()
+            raise
+
+    def _check(self, deployment: _Deployment) -> Serving:
+        overview = deployment.overview
+        if overview.is_stopped:
+            return Serving("stopped")
+        routes = sorted(routes_of(overview.specs))
+        if not routes:
+            return Serving("no-routes")
+        recent = deployment.requests.result()  # First, so that it does not count the requests below.
+        checks = check_routes_once(routes, deployment.router_id, self._table)
+        ready = {row.name: row.ready for row in overview.rows}
+        states = [
+            RouteState(check, requests, ready[check.service])
+            for check, requests in zip(checks, recent.by_route(routes), strict=True)
+        ]
+        return Serving(serving_verdict(states), routes=states, requests_error=recent.error)
+
+
+def _read_deployment(docker_host: str, application: Application) -> _Deployment | None:
+    requests = in_background(lambda: read_recent_requests(docker_host))
+    with closing(StackEngine(docker_host, _LEADER_SECONDS)) as engine, engine.snapshot(listing("services")):
+        services = engine.services()
+        if not any(service.labels.get(LABEL_STACK) == application.stack for service in services):
+            return None
+        router_id = next((service.id for service in services if service.name == ROUTER), "")
+        return _Deployment(read_overview(engine, application, ()), router_id, requests)

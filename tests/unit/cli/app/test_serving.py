@@ -1,0 +1,184 @@
+"""`quorate status` and `ps` report whether the application serves, and its failed requests."""
+
+import subprocess
+import threading
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.cli.cluster import status
+from quorate.cli.cluster.render.cluster_state import ClusterState
+from quorate.contract.items import REPORT_ITEM
+from quorate.errors import Failed
+from quorate.operations.app.daily import recent_requests, serving_reader
+from quorate.operations.app.routes import verification
+from quorate.operations.cluster.access import leader_engine
+from quorate.operations.cluster.access.engine_api import EngineApi, Silent
+
+from ....memory_swarm.cluster import IMAGE
+from ....memory_swarm.repository import open_repository
+
+OK = "200 1 -- shop_web GET example.com /"
+ERROR = "500 1 -- shop_web GET example.com /"
+
+
+@pytest.fixture
+def shop(tmp_path, monkeypatch):
+    monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path))
+    monkeypatch.setattr(
+        status, "_state", lambda table: ClusterState("memory", shop.swarm.now, table.report(), [])
+    )
+    with open_repository(tmp_path / "shop", monkeypatch) as shop:
+        shop.write({})
+        yield shop
+
+
+def create(shop, name, labels, replicas, script=""):
+    labels = {"com.docker.stack.namespace": name.partition("_")[0], "quorate.app.project": "ours", **labels}
+    container = {"Image": IMAGE, "Command": ["sh", "-c", f"{script} sleep 9999"]}
+    spec = {"Name": name, "Labels": labels, "TaskTemplate": {"ContainerSpec": container}}
+    shop.engine.create_service(spec | {"Mode": {"Replicated": {"Replicas": replicas}}})
+
+
+@pytest.fixture
+def serve(shop, monkeypatch):
+    def serve(*logged, response=200, replicas=1, hosts="example.com"):
+        """Both routers log these requests. Without a `response`, this machine cannot reach the site."""
+        create(shop, "shop_web", {"quorate.host": hosts, "quorate.port": "80"}, replicas)
+        script = "".join(f"echo quorate-request {line}; sleep 1;" for line in logged)
+        create(shop, "quorate-ingress_router", {}, 2, script)
+        shop.sleep(20)
+        head = f"HTTP/2 {response}\nquorate-router: {shop.swarm.service('quorate-ingress_router').id}\n\n"
+        result = (0, head, "") if response else (28, "", "timed out")
+        monkeypatch.setattr(verification, "_curl", lambda *_: subprocess.CompletedProcess([], *result))
+
+    return serve
+
+
+@pytest.mark.parametrize(
+    ("logged", "site", "verdict", "headline"),
+    [
+        ([], {}, "serving", "shop is serving\n  example.com  responds with 200; no request logged"),
+        ([OK, ERROR], {}, "degraded", "shop is serving, but requests have failed"),
+        ([ERROR], {"response": 500}, "not-serving", "shop is not serving"),
+        ([OK], {"response": 500}, "failing", "shop is failing requests"),
+        ([OK], {"response": None, "replicas": 0}, "not-serving", "shop is not serving"),
+        ([OK], {"response": None}, "unknown", "Whether shop is serving is unknown"),
+        ([], {"response": 400}, "unknown", "Whether shop is serving is unknown"),
+        ([ERROR], {"response": None}, "failing", "shop is failing requests"),
+    ],
+)
+def test_status_starts_with_the_application_and_keeps_its_exit_code(
+    shop, serve, *, logged, site, verdict, headline
+):
+    serve(*logged, **site)
+
+    assert shop.succeed("status").stdout.startswith(headline)
+    document = shop.succeed("status", "--json").document
+    assert document.pop("application")["verdict"] == verdict
+    assert document == shop.succeed("cluster", "status", "--json").document
+
+
+def test_an_application_without_services_or_routes_is_not_called_serving(shop):
+    assert shop.succeed("status").stdout.startswith("shop is not deployed")
+    create(shop, "shop_worker", {}, 1)
+    shop.sleep(10)
+    assert shop.succeed("status").stdout.startswith("shop has no routes")
+    assert "requests" not in shop.succeed("ps").output
+    shop.succeed("stop")
+    shop.table.write(REPORT_ITEM, document=replace(shop.table.report(), at=shop.swarm.now).to_json())
+    assert shop.succeed("status").stdout.startswith("shop is stopped")
+
+
+def test_each_route_gets_only_its_own_failures_of_the_last_minute(shop, serve):
+    serve(
+        "404 1 -- shop_web GET example.com /apix",
+        "503 1 CC shop_web GET example.com /client-left",
+        "500 1 -- blog_web GET example.com /",
+        "200 1 -- shop_web GET example.com /api",
+        "504 1 sH shop_web GET example.com /api/users",
+        "500 1 -- shop_web GET eu.example.com /",
+        hosts="example.com,example.com/api,*.example.com",
+    )
+
+    failing = shop.succeed("ps", "--json").document["failing_routes"]
+    counts = [(route["address"], route["failed"], route["total"]) for route in failing]
+    assert counts == [("example.com/api", 2, 4), ("*.example.com", 2, 2)]
+    note = "web: example.com/api: 2 of 4 requests failed in the last minute"
+    assert note in shop.succeed("ps").stdout
+    assert "2 of 4 requests failed in the last minute" in shop.succeed("status").stdout
+    shop.sleep(60)
+    assert "failed" not in shop.succeed("ps").stdout
+
+
+def test_a_busy_router_shortens_the_period(shop, serve, monkeypatch):
+    monkeypatch.setattr(recent_requests, "_LINES_PER_ROUTER", 2)
+    monkeypatch.setattr(recent_requests, "stream_lines", read := Mock(wraps=recent_requests.stream_lines))
+    serve(OK, OK, OK, ERROR)
+
+    (route,) = shop.succeed("ps", "--json").document["failing_routes"]
+
+    assert (route["failed"], route["total"]) == (2, 4) and route["seconds"] < 20
+    assert [call.args[2] for call in read.call_args_list] == [3, 3]
+
+
+def test_a_silent_router_is_reported_and_the_other_is_counted(shop, serve, monkeypatch):
+    serve(ERROR)
+    lost = next(task.id for task in shop.swarm.tasks if task.name.endswith("_router"))
+    stream = EngineApi.stream
+
+    def stream_unless_lost(api, path, *arguments):
+        if lost in path:
+            raise Silent("no data")
+        return stream(api, path, *arguments)
+
+    monkeypatch.setattr(EngineApi, "stream", stream_unless_lost)
+
+    for command in ("ps", "status"):
+        output = shop.succeed(command).output
+        assert "1 of 1 request failed" in output and "1 of 2 routers did not respond" in output
+
+
+@pytest.mark.parametrize("step", ["require_ssh", "_try_managers"])
+def test_without_ssh_or_permission_status_still_shows_the_cluster(shop, monkeypatch, step):
+    monkeypatch.setattr(leader_engine, step, Mock(side_effect=Failed("no access")))
+
+    cluster = shop.succeed("cluster", "status").stdout
+    assert shop.succeed("status").stdout == f"Whether shop is serving is unknown: no access\n\n{cluster}"
+
+
+def test_status_abandons_a_login_that_hangs(shop, monkeypatch):
+    finished = threading.Event()
+
+    def hang(*_):
+        finished.wait(60)
+        raise Failed("too late")
+
+    monkeypatch.setattr(leader_engine, "_try_managers", hang)
+    monkeypatch.setattr(serving_reader, "_LEADER_SECONDS", 0.05)
+
+    output = shop.succeed("status").stdout
+    finished.set()
+
+    assert output.startswith("Whether shop is serving is unknown: no leader responded")
+
+
+def test_status_does_not_log_in_when_no_leader_reports(shop, monkeypatch):
+    monkeypatch.setattr(leader_engine, "_try_managers", log_in := Mock())
+    shop.sleep(200)
+
+    result = shop.run("status")
+
+    assert (result.code, log_in.called) == (3, False)
+    assert result.stdout.startswith("Whether shop is serving is unknown")
+    assert result.stderr.startswith("quorate status: ")
+
+
+def test_watching_logs_in_once(shop, serve, monkeypatch):
+    serve()
+    monkeypatch.setattr(leader_engine, "_try_managers", log_in := Mock(return_value=shop.tunnel))
+    shop.on_sleep.append(Mock(side_effect=[None, KeyboardInterrupt]))
+
+    assert shop.run("status", "--watch").stdout.count("shop is serving") == 2
+    assert log_in.call_count == 1
