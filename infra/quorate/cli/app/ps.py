@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 import json
 import time
 from collections.abc import Mapping, Sequence
@@ -41,6 +42,11 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    with common.logging_in(arguments):
+        return _list_services(arguments)
+
+
+def _list_services(arguments: argparse.Namespace) -> int:
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.overview import read_overview

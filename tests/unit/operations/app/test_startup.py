@@ -36,7 +36,7 @@ def logins(shop, monkeypatch):
     return events
 
 
-@pytest.mark.parametrize("command", ["deploy"])
+@pytest.mark.parametrize("command", ["deploy", "ps"])
 def test_the_login_starts_before_most_modules_are_imported(shop, monkeypatch, command):
     shop.write({"web": service()})
     monkeypatch.setenv("AWS_DEFAULT_REGION", "us-east-1")
