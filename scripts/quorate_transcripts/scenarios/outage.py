@@ -14,7 +14,7 @@ _ACCOUNT = "us-east-1:123456789012"
 _SUBSCRIPTION = (
     f"--topic-arn arn:aws:sns:{_ACCOUNT}:shop-lab-alarms --notification-endpoint arn:aws:sqs:{_ACCOUNT}:pager"
 )
-_ZONES = unless("^shop-lab", "^The swarm", "^Databases")
+_ZONES = unless("^shop is", "^Whether", "^shop-lab", "^The swarm", "^Databases")
 _LAB_STEPS = r"^\$ |^  destroy|^The lab"
 _RESULT = unless("^shop: ", "^https")
 
@@ -29,7 +29,7 @@ OUTAGE: Scenario = (
     Run(f"aws sns subscribe --protocol sqs {_SUBSCRIPTION}"),
     Wait("quorate status | grep '^shop-lab: healthy'"),
     Show("status", "quorate status"),
-    Run("quorate status | grep 'db: available in us-east-1b'"),
+    Run("quorate status | grep 'db: available in use1-az1'"),
     Run(f'curl() {{ {CURL} --fail --max-time 5 "$@"; }}'),
     Show("picture", "quorate status", omit=_ZONES),
     Show("picture", f"curl --data 'Uploaded before the outage' {URL}/files"),

@@ -27,7 +27,9 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-_UP_DETAILS = unless("^Cluster", "^✓", "^shop: rel", "^https", "^warning", "^Next: run", "^$")
+_UP_DETAILS = unless("is ready", "^✓ (build|db|web)", "^shop[:_]", "^https", "^warning", "^  Before")
+# Every release repeats the warning about the example's password, which the tutorial shows.
+_KNOWN_WARNING = r"\[sample-secret|^  Plan its replacement|^  Before the first release"
 # The tutorial does not create the variables and the staging environment of the other pages.
 _DOWN_DETAILS = r"^\$ |^deleted|^  (variable|destroy)|^key |shop-staging"
 
@@ -41,18 +43,29 @@ _TUTORIAL: Scenario = (
 _RELEASES: Scenario = (
     Run(f"{PYTHON} '{_REQUESTS}' >../requests.txt &"),
     Wait("test -e ../started"),
-    Show("release", "sed -i 's/release 1/release 2/' app.py && quorate deploy", terminal=True),
-    Show("release", "sed -i '1a import stripe' app.py && quorate deploy", code=1, terminal=True),
+    Show(
+        "release",
+        "sed -i 's/release 1/release 2/' app.py && quorate deploy",
+        omit=_KNOWN_WARNING,
+        terminal=True,
+    ),
+    Show(
+        "release",
+        "sed -i '1a import stripe' app.py && quorate deploy",
+        code=1,
+        omit=_KNOWN_WARNING,
+        terminal=True,
+    ),
     Run("kill -USR1 $! && wait $!"),
     Show("release", "cat ../requests.txt"),
     Run("grep '^0 of' ../requests.txt"),
-    Show("failed-release", "quorate deploy", code=1, terminal=True),
+    Show("failed-release", "quorate deploy", code=1, omit=_KNOWN_WARNING, terminal=True),
     Run("sed -i '/import stripe/d; s/release 2/release 3/' app.py"),
-    Show("deploy", "quorate deploy", terminal=True),
+    Show("deploy", "quorate deploy", omit=_KNOWN_WARNING, terminal=True),
     Show("rollback", "quorate history"),
     Show("rollback", "quorate rollback", terminal=True),
     Run("cp compose.yaml ../compose.yaml && sed -i 's/data:/records:/' compose.yaml"),
-    Show("hazard", "quorate deploy --check", code=1),
+    Show("hazard", "quorate deploy --check", code=1, omit=_KNOWN_WARNING),
     Run("mv ../compose.yaml compose.yaml"),
 )
 _VARIABLES: Scenario = (
@@ -60,9 +73,9 @@ _VARIABLES: Scenario = (
     Show("variables", "quorate variables import production.env"),
     Show("variables", "openssl rand -hex 32 | quorate variables set SECRET_KEY"),
     Show("variables", "quorate variables list"),
-    Show("variables", "quorate deploy", terminal=True),
+    Show("variables", "quorate deploy", omit=_KNOWN_WARNING, terminal=True),
     Show("staging", "quorate variables import staging.env --env staging"),
-    Show("staging", "quorate deploy --env staging", terminal=True),
+    Show("staging", "quorate deploy --env staging", omit=_KNOWN_WARNING, terminal=True),
     Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
 )
 _COMMANDS: Scenario = (
