@@ -71,7 +71,7 @@ networks:
 configs:
   common:
     file: common.cfg
-    name: ingress-common-v2-${INGRESS_REVISION:-1}
+    name: ingress-common-v3-${INGRESS_REVISION:-1}
   proxy:
     file: proxy.cfg
     name: ingress-proxy-v4-${INGRESS_REVISION:-1}

@@ -20,7 +20,7 @@ PROXY_ADDRESS, ROUTER_ADDRESS = "127.0.1.1", "127.0.1.2"
 TASK_PORT = 8000
 SMALLER_LIMITS = (
     ("client 60s", "client 1s"),
-    ("ka-idle 50s", "ka-idle 1s"),
+    ("ka-idle 30s", "ka-idle 1s"),
     ("ka-intvl 10s", "ka-intvl 1s"),
     ("fd-hard-limit 65536", "fd-hard-limit 1024"),
 )
