@@ -61,6 +61,8 @@ def figures() -> Iterator[Figure]:
 
     yield rates("GET / one plain HAProxy", "GET", "plain GET", 0.4)
     yield rates("GET on a sticky route / the same", "sticky", "plain GET", 0.4)
+    yield rates("GET with `quorate.keepalive` / the same", "keepalive", "plain GET", 0.4)
+    yield rates("GET with both labels / the same", "both", "plain GET", 0.4)
     yield rates("POST / the same", "POST", "plain POST", 0.2)
     yield rates("The last of 300 routes / a single route", "last", "GET", 0.8)
     for method in ("GET", "POST"):
@@ -82,6 +84,10 @@ def _measure(rootfs: Path) -> dict[str, WrkResult]:
             results[f"{method} latency"] = load(method=method, connections=1, seconds=1)
     with _site(rootfs, [route(_HOST, "web", is_sticky=True)]) as load:
         results["sticky"] = load()
+    with _site(rootfs, [route(_HOST, "web", reuses_connections=True)]) as load:
+        results["keepalive"] = load()
+    with _site(rootfs, [route(_HOST, "web", is_sticky=True, reuses_connections=True)]) as load:
+        results["both"] = load()
     # The network of the routed services has about 250 addresses, so services have several hosts.
     others = [route(f"site{number}.example.com", f"site{number // 10}") for number in range(299)]
     with _site(rootfs, [*others, route(_HOST, "web")]) as load:

@@ -18,7 +18,10 @@ from quorate_lab.hosts.namespaces import inside
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
 
-ROUTES = [Route(f"{name}.test", name, TASK_PORT, "shop") for name in ("web", "serial")]
+ROUTES = [
+    Route("web.test", "web", TASK_PORT, "shop", reuses_connections=True),
+    Route("serial.test", "serial", TASK_PORT, "shop"),
+]
 
 
 class KeepAliveTask(BaseHTTPRequestHandler):
@@ -74,6 +77,12 @@ def proxy_only(haproxy_image, tmp_path_factory):
         yield pair
 
 
+@pytest.fixture(params=["router", "task"])
+def hop(request, pair, proxy_only):
+    """A site whose server is at the end of either kind of shared connection."""
+    return proxy_only if request.param == "router" else pair
+
+
 def start_proxy(pair):
     def responds():
         with suppress(ConnectionRefusedError):
@@ -102,11 +111,10 @@ def browser(pair, host):
 
 def warm_up(send):
     """Leave an idle connection at each hop that keeps one."""
-    for _ in range(10):
-        assert send().status == 200
+    assert any(int(send().headers["Requests"]) > 2 for _ in range(2000))
 
 
-def test_a_busy_route_keeps_no_connection_to_its_task(pair):
+def test_a_busy_route_keeps_no_connection_to_its_task_by_default(pair):
     """A kept one would block this server, and delay each body that is written after its headers by 40 ms."""
     with browser(pair, "serial.test") as send:
         assert {send(Connection="keep-alive").headers["Asked-For"] for _ in range(300)} == {"close"}
@@ -130,8 +138,8 @@ def test_bytes_after_one_visitors_response_never_reach_another(pair):
     ],
     ids=["post", "head", "body", "chunked", "upgrade"],
 )
-def test_only_a_plain_get_shares_a_connection_to_the_router(proxy_only, options):
-    with browser(proxy_only, "web.test") as send:
+def test_only_a_plain_get_shares_a_connection(hop, options):
+    with browser(hop, "web.test") as send:
         for _ in range(20):
             warm_up(send)
             response = send(**options)
@@ -139,13 +147,13 @@ def test_only_a_plain_get_shares_a_connection_to_the_router(proxy_only, options)
             assert response.headers["Asked-For"] == ("upgrade" if "Upgrade" in options else "close")
 
 
-def test_a_get_that_meets_a_closing_router_connection_is_repeated(proxy_only):
+def test_a_get_that_meets_a_closing_connection_is_repeated(hop):
     paths = [f"/stale/{number}" for number in range(30)]
-    with browser(proxy_only, "web.test") as send:
+    with browser(hop, "web.test") as send:
         for path in paths:
             warm_up(send)
             assert send(path).status == 200
-    assert max(map(proxy_only.received.count, paths)) > 1
+    assert max(map(hop.received.count, paths)) > 1
 
 
 def test_a_post_that_a_router_drops_is_not_repeated(proxy_only):

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
+from quorate.contract.labels import LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
 from quorate.domains import DOMAIN, canonical_name
 from quorate.durations import parse_duration
 from quorate.operations.deploy.findings import Finding
@@ -43,6 +43,7 @@ class Route:
     timeout: int = DEFAULT_TIMEOUT_SECONDS
     is_pending: bool = False
     is_sticky: bool = False
+    reuses_connections: bool = False
 
     @property
     def address(self) -> str:
@@ -106,9 +107,9 @@ def timeout_of(labels: Mapping[str, str]) -> int:
     return DEFAULT_TIMEOUT_SECONDS
 
 
-def parse_sticky(text: str) -> bool:
+def parse_switch(label: str, text: str) -> bool:
     if text not in {"true", "false"}:
-        raise ValueError(f'invalid {LABEL_STICKY} {text!r:.40}: expected "true" or "false"')
+        raise ValueError(f'invalid {label} {text!r:.40}: expected "true" or "false"')
     return text == "true"
 
 
@@ -129,11 +130,18 @@ def routes_of(specs: Mapping[str, Raw]) -> list[Route]:
             with suppress(KeyError, ValueError):
                 port = parse_port(labels[LABEL_PORT])
                 stack = labels.get(LABEL_STACK, name)
-                is_sticky = labels.get(LABEL_STICKY) == "true"
                 for host, path in map(split_address, parse_hosts(labels[LABEL_HOST])):
-                    routes.append(
-                        Route(host, name, port, stack, path, timeout_of(labels), is_sticky=is_sticky)
+                    route = Route(
+                        host,
+                        name,
+                        port,
+                        stack,
+                        path,
+                        timeout_of(labels),
+                        is_sticky=labels.get(LABEL_STICKY) == "true",
+                        reuses_connections=labels.get(LABEL_KEEPALIVE) == "true",
                     )
+                    routes.append(route)
     return routes
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.contract.labels import LABEL_HOST, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
+from quorate.contract.labels import LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
 from quorate.domains import covers
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import has_fixed_timeout, https_listener, ingress_obstacle
@@ -14,7 +14,7 @@ from quorate.operations.app.routes.labels import (
     Route,
     parse_hosts,
     parse_port,
-    parse_sticky,
+    parse_switch,
     parse_timeout,
     routes_of,
     split_address,
@@ -89,7 +89,7 @@ def _avoid_virtual_ips(draft: Draft) -> None:
 
 
 def _unused_labels(draft: Draft, name: str) -> Iterator[Finding]:
-    for label in sorted(draft.labels(name).keys() & {LABEL_STICKY, LABEL_TIMEOUT}):
+    for label in sorted(draft.labels(name).keys() & {LABEL_KEEPALIVE, LABEL_STICKY, LABEL_TIMEOUT}):
         cause = f"{label} has no effect on {name}, which has no {LABEL_PORT}"
         yield Finding("other", draft.application.service(name), cause)
 
@@ -102,8 +102,9 @@ def _validate(draft: Draft, name: str) -> None:
     parse_port(labels[LABEL_PORT])
     if LABEL_TIMEOUT in labels:
         parse_timeout(labels[LABEL_TIMEOUT])
-    if LABEL_STICKY in labels:
-        parse_sticky(labels[LABEL_STICKY])
+    for label in (LABEL_KEEPALIVE, LABEL_STICKY):
+        if label in labels:
+            parse_switch(label, labels[label])
     if LABEL_HOST in labels:
         labels[LABEL_HOST] = ",".join(parse_hosts(labels[LABEL_HOST]))
     networks = draft.document.get("networks") or {}

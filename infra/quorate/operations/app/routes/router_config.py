@@ -31,6 +31,7 @@ class _Backend:
     destinations: tuple[tuple[str, int], ...]
     timeout: int
     cookie: str
+    reuses_connections: bool
 
     @property
     def name(self) -> str:
@@ -103,6 +104,7 @@ def _rules(routes: Iterable[Route]) -> Iterator[_Rule]:
             destinations=tuple(sorted({(member.service, member.port) for member in group})),
             timeout=max(member.timeout for member in group),
             cookie=_cookie_name(group),
+            reuses_connections=all(member.reuses_connections for member in group),
         )
         is_optional = route.address in pending and any(_overlaps(other, route) for other in served)
         yield _Rule(route.address, rank, backend, is_optional)

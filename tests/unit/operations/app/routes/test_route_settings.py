@@ -134,6 +134,17 @@ def test_the_sticky_label_applies_from_the_start_of_its_release(site, value, has
     assert router_config(claimed_routes(claim_fields(new, old))) == router_config(new)
 
 
+def test_tasks_share_connections_only_while_every_running_release_asks_for_it(site):
+    plain = draft_routes(site.planned("shop", web=with_label("keepalive", "false")))
+    sharing = draft_routes(site.planned("shop", web=with_label("keepalive", "true")))
+    assert [route.reuses_connections for route in (*plain, *sharing)] == [False, True]
+    assert router_config(sharing) != router_config(plain)
+    for new, old in ((plain, sharing), (sharing, plain)):
+        assert router_config(claimed_routes(claim_fields(new, old))) == router_config(plain)
+    (finding,) = plan_routes(site.draft("shop", web=with_label("keepalive", "60s")))
+    assert finding.code == "invalid-route" and "quorate.keepalive '60s'" in finding.cause
+
+
 def test_the_cookies_key_outlives_a_change_of_routes_and_is_not_the_routers_public_id(site):
     keys = set()
     for stack in ("shop", "blog"):
