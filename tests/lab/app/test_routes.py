@@ -1,49 +1,29 @@
 """Routes and readiness on two real engines, behind a TLS listener."""
 
 import io
-import json
-import ssl
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
 from http.client import HTTPConnection
 
 import pytest
 
-from quorate.cli.app.common import open_leader
 from quorate.operations.app.routes import ensure_ingress, publish_routes, verify_routes
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 
-from ...routed_release import Releases
 from ..docker_cli import docker
 from ..https.stand_in_images import push_haproxy
-from ..https.trust import trust_certificate
-from ..ingress.ingress_lab import IngressSite, ingress_lab
 from .bare_server import server, server_rootfs
+from .two_nodes import TwoNodes
 
 pytestmark = pytest.mark.part("routes")
 
 IMAGE = f"{ADDRESS}/bare:1"
 SHOP = "shop.example.com"
-CONFIG = {
-    "managersSchedulable": True,
-    "zones": ["use1-az1"],
-    "workers": [{"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}],
-    "ingress": [
-        {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"},
-        {"name": "http", "port": 80, "target": 81},
-    ],
-}
 
 
-@dataclass
-class Site(Releases):
-    ingress: IngressSite
-    tls: ssl.SSLContext
-
+class Site(TwoNodes):
     def connect(self, host):
         return self.tls.wrap_socket(self.ingress.client.connect(host, 443, 20), server_hostname=host)
 
@@ -81,21 +61,12 @@ class Site(Releases):
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("routes")
-    config = {f"quorate:{key}": json.dumps(value) for key, value in CONFIG.items()}
-    with ingress_lab(config) as ingress, pytest.MonkeyPatch.context() as patch:
-        for name, value in ingress.lab.environment().items():
-            patch.setenv(name, value)
-        push_rootfs(ingress.witness.manager(), io.BytesIO(server_rootfs()), "bare", "1")
-        tls = ssl.create_default_context(cafile=trust_certificate(ingress.lab, folder)[1])
-        tls.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN
-        with open_leader(table := RequestTable("quorate-lab", None)) as leader:
-            site = Site(leader, table, folder, ingress, tls)
-            assert site.release("shop", web=server(IMAGE, "first")) == {"converged"}
-            assert site.verify("shop") == [(f"https://{SHOP}", "ok", 200)]
-            for port in (80, 443):
-                ingress.wait_healthy(port)
-            yield site
+    with Site.start(tmp_path_factory.mktemp("routes")) as site:
+        push_rootfs(site.ingress.witness.manager(), io.BytesIO(server_rootfs()), "bare", "1")
+        assert site.release("shop", web=server(IMAGE, "first")) == {"converged"}
+        assert site.verify("shop") == [(f"https://{SHOP}", "ok", 200)]
+        site.wait_healthy()
+        yield site
 
 
 def test_the_service_sees_the_clients_address_and_scheme(site):
