@@ -50,6 +50,7 @@ def services(version, hosts=HOST):
                 "labels": {
                     "quorate.port": str(keep_alive_server.PORT),
                     "quorate.host": hosts.format(kind=kind),
+                    "quorate.keepalive": "true" if kind == "closing" else "false",
                 },
                 "update_config": {"order": "start-first"},
             },
@@ -86,16 +87,16 @@ class Step:
         return {exchange.response.split()[0] for exchange in self.loads[kind].exchanges}
 
     def reuses(self, kind):
-        """Count the requests that were not the first on their connection to a task."""
+        """Count, by method, the requests that were not the first on their connection to a task."""
         served = [exchange for exchange in self.loads[kind].exchanges if not exchange.error]
-        return sum(int(exchange.response.split()[1]) > 0 for exchange in served)
+        return Counter(exchange.method for exchange in served if int(exchange.response.split()[1]))
 
     def report(self):
         for kind, load in self.loads.items():
             seconds = sorted(exchange.seconds for exchange in load.exchanges)
             resent = sum(exchange.is_resent for exchange in load.exchanges)
             print(
-                f"{self.name}, {kind}: {len(seconds)} requests, {self.reuses(kind)} reuses, "
+                f"{self.name}, {kind}: {len(seconds)} requests, {self.reuses(kind).total()} reuses, "
                 f"{resent} resent, median {seconds[len(seconds) // 2]:.3f} s, "
                 f"p99 {seconds[len(seconds) * 99 // 100]:.3f} s, slowest {seconds[-1]:.3f} s"
             )
@@ -198,8 +199,12 @@ def test_no_request_is_lost_through_an_upgrade_a_drain_and_releases(site):
     assert drain.replaced >= {PROXY, *SERVERS}
     for kind in KINDS:
         assert release.versions(kind) == {"first", "second"}
-        assert [step.name for step in steps if step.reuses(kind)] == []
-    # The proxies do reuse their connections to the routers, for the half of the requests that are GETs.
+    for step in steps:
+        assert not step.reuses("serial"), step.name
+        assert not step.reuses("closing")["POST"], step.name
+    for step in (drain, route_change, release):
+        assert step.reuses("closing")["GET"], step.name
+    # The proxies reuse their connections to the routers, for the half of the requests that are GETs.
     requests = sum(len(load.exchanges) for load in release.loads.values())
     print(f"release: {connections} connections to the routers for {requests} requests")
     assert 0.5 < connections / requests < 0.9
