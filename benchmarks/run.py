@@ -18,6 +18,7 @@ from functools import partial
 from pathlib import Path
 
 import data_transfer
+import database_relay
 import deploy
 import drains
 import following_pools
@@ -28,6 +29,7 @@ import logs
 import pools
 import release
 import request_path
+import requests_on_engines
 import restore
 import role_issuer
 import role_start
@@ -106,6 +108,8 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "requests": request_path.figures,
     "slow-link": slow_link.figures,
     "data": data_transfer.figures,
+    "full-load": requests_on_engines.figures,
+    "relay": database_relay.figures,
     "drains": drains.figures,
     "pools": pools.figures,
     "load-step": load_step.figures,
