@@ -94,3 +94,11 @@ def test_a_release_needs_few_processes_and_round_trips_for_its_first_write(shop,
     shop.given({"web": routed("2")})
 
     assert costs == [{"processes": 4, "round trips": 17}]
+
+
+def test_the_mfa_code_is_requested_before_the_login_starts(shop, logins, monkeypatch):
+    monkeypatch.setattr(f"{early_login.__module__}.prompt_for_mfa", lambda _: logins.append("prompt"))
+
+    shop.given({"web": service()})
+
+    assert logins == ["prompt", "open", "close"]

@@ -6,6 +6,7 @@ Docker CLI and SDK work as they do with a local engine.
 
 from __future__ import annotations
 
+import atexit
 import os
 import signal
 import socket
@@ -124,6 +125,14 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
             start_new_session=True,  # The Docker CLI may still need the connection after Ctrl-C.
         )
     assert ssh.stdin is not None and ssh.stdout is not None
+    abandoned = threading.Event()
+
+    @atexit.register
+    def abandon() -> None:
+        """A daemon thread runs no `finally` at exit, and ssh would continue its handshake."""
+        abandoned.set()
+        _disconnect(ssh)
+
     with ssh:
         try:
             output = []
@@ -131,18 +140,25 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
                 if line.strip() == READY:
                     break
                 output.append(line.strip())
+            if abandoned.is_set():
+                threading.Event().wait()  # The process is exiting. An error would start the next login.
             if not line:
                 logged = " ".join(log_path.read_text(errors="replace").split())
                 reason = logged[-_MAX_LOG_LENGTH:] or "no error message"
                 raise Unknown(f"ssh to {call.node.name} failed: {reason}")
             yield ssh, tuple(output)
         finally:
-            # Let ssh disconnect cleanly, so that the SSM agent terminates the session.
-            ssh.terminate()
-            with suppress(subprocess.TimeoutExpired):
-                ssh.wait(END_SECONDS)
-            with suppress(ProcessLookupError, PermissionError):
-                os.killpg(ssh.pid, signal.SIGKILL)
+            atexit.unregister(abandon)
+            _disconnect(ssh)
+
+
+def _disconnect(ssh: subprocess.Popen[str]) -> None:
+    # Let ssh disconnect cleanly, so that the SSM agent terminates the session.
+    ssh.terminate()
+    with suppress(subprocess.TimeoutExpired):
+        ssh.wait(END_SECONDS)
+    with suppress(ProcessLookupError, PermissionError):
+        os.killpg(ssh.pid, signal.SIGKILL)
 
 
 def _shared_ssh(call: SshCall) -> tuple[str, ...]:
