@@ -89,6 +89,8 @@ class ReleaseDisplay:
         for progress in services:
             name = progress.service
             row = self._rows.get(name)
+            if progress.state == "converged" and row and row.state == "running":
+                row.stays = False  # A scheduled job reports nothing after its wait.
             if progress.state == "converged" or (row and row.state == "failed"):
                 continue
             label = row.label if row else self._short_name(name)

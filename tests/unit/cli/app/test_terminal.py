@@ -202,3 +202,12 @@ def test_json_and_redirected_output_have_no_live_display(shop):
     assert redirected.getvalue().endswith("shop: released revision 1\n")
     assert "\x1b" not in redirected.getvalue() and SHOW_CURSOR not in shown.decode()
     assert json.loads(shown.splitlines()[-1])["outcome"] == "released"
+
+
+def test_a_scheduled_job_is_not_left_waiting_for_its_migration(shop):
+    job = service(deploy={"mode": "replicated-job", "labels": {"quorate.job.schedule": "0 3 * * *"}})
+    shop.write(with_migration(job, script="sleep 3"))
+
+    text = "\n".join(screen("deploy"))
+
+    assert "web is scheduled" in text and "waiting" not in text
