@@ -81,7 +81,10 @@ def _list_services(arguments: argparse.Namespace) -> int:
         rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
             print(for_application(application, line))
-        if overview.is_stopped:
+        if overview.is_partly_stopped:
+            stop, start = (common.suggest(arguments, name) for name in ("stop", "start"))
+            print(f"\n{application.stack} is only partly stopped. Run `{stop}` or `{start}`")
+        elif overview.is_stopped:
             print(
                 f"\n{application.stack} is stopped. To start it, run `{common.suggest(arguments, 'start')}`"
             )

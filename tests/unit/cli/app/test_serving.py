@@ -182,3 +182,30 @@ def test_watching_logs_in_once(shop, serve, monkeypatch):
 
     assert shop.run("status", "--watch").stdout.count("shop is serving") == 2
     assert log_in.call_count == 1
+
+
+def test_an_interrupted_stop_is_not_reported_as_complete(shop):
+    for name in ("shop_web", "shop_worker"):
+        create(shop, name, {}, 1)
+    shop.sleep(10)
+
+    def interrupt(_method, path):
+        if "/services/" in path and path.endswith("/update"):
+            raise KeyboardInterrupt
+
+    shop.after_call.append(interrupt)
+    assert shop.run("stop").code == 130
+    shop.sleep(20)
+
+    assert shop.succeed("status", "--json").document["application"]["verdict"] == "unknown"
+    for command in ("status", "ps"):
+        assert "is only partly stopped" in shop.succeed(command).stdout
+
+    shop.after_call.clear()
+    labels = {"com.docker.stack.namespace": "shop", "quorate.app.project": "ours"}
+    spec = {"Name": "shop_db", "Labels": labels, "TaskTemplate": {"ContainerSpec": {"Image": "postgres:17"}}}
+    shop.engine.create_service(spec | {"Mode": {"Replicated": {"Replicas": 1}}})
+    shop.sleep(10)
+    shop.succeed("stop")
+    output = shop.succeed("ps").stdout
+    assert "1/1" in output and "shop is stopped" in output

@@ -34,6 +34,20 @@ class Overview:
     is_stopped: bool = False
     specs: Mapping[str, Raw] = field(default_factory=dict)
 
+    @property
+    def is_partly_stopped(self) -> bool:
+        """Whether more than databases run in a stopped application, as after an interrupted stop or start."""
+        if not self.is_stopped:
+            return False
+        from quorate.operations.app.pause_rules import is_database  # noqa: PLC0415 - it would slow every `ps`
+
+        return any(
+            task.state == "running" and task.stays
+            for name, spec in self.specs.items()
+            if not is_database(spec)
+            for task in self.tasks.get(name, ())
+        )
+
 
 def application_overview(
     engine: StackEngine, application: Application, names: Sequence[str]

@@ -71,6 +71,8 @@ class ServingReader:
 
     def _check(self, deployment: _Deployment) -> Serving:
         overview = deployment.overview
+        if overview.is_partly_stopped:
+            return Serving("unknown", "it is only partly stopped. Run `quorate stop` or `quorate start`")
         if overview.is_stopped:
             return Serving("stopped")
         routes = sorted(routes_of(overview.specs))
