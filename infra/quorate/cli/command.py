@@ -212,14 +212,14 @@ def _watch_output() -> _StandardOutput:
     output = _StandardOutput(1, "w", closefd=False)
     codecs.register_error("quorate-escape", _escape_unencodable)
     handlers = {"strict": "backslashreplace", "surrogateescape": "quorate-escape"}
-    is_unbuffered = getattr(old, "write_through", False)
     sys.stdout = io.TextIOWrapper(
         io.BufferedWriter(output),
         encoding=old.encoding,
         # Escape characters that the terminal cannot encode instead of failing mid-output.
         errors=handlers.get(old.errors or "strict", old.errors),
-        line_buffering=bool(old.line_buffering) or is_unbuffered,
-        write_through=is_unbuffered,
+        # PYTHONUNBUFFERED turns line buffering off, which would leave lines in our buffer.
+        line_buffering=bool(old.line_buffering) or output.isatty(),
+        write_through=getattr(old, "write_through", False),
     )
     return output
 

@@ -1,5 +1,6 @@
-"""Standard output and standard error keep their order where Python's own streams do."""
+"""Standard output and standard error keep their order on a terminal."""
 
+import os
 import subprocess
 import sys
 
@@ -11,7 +12,7 @@ run_command("test", lambda _: print("first") or print("second", file=sys.stderr)
 
 
 def test_unbuffered_output_is_not_held_back_until_the_command_ends():
-    output = subprocess.check_output(
-        [sys.executable, "-u", "-c", PROGRAM], stderr=subprocess.STDOUT, text=True
-    )
-    assert output.split() == ["first", "second"]
+    screen, terminal = os.openpty()
+    with os.fdopen(screen) as lines, os.fdopen(terminal):
+        subprocess.run([sys.executable, "-u", "-c", PROGRAM], stdout=terminal, stderr=terminal, check=True)
+        assert [next(lines), next(lines)] == ["first\n", "second\n"]
