@@ -45,7 +45,9 @@ class RolloutOrder:
     @property
     def retained(self) -> list[SwarmService]:
         """The dropped services that stay until the release is verified."""
-        return [service for service in self._removable if service.name in self._removed_last]
+        services = [service for service in self._removable if service.name in self._removed_last]
+        # Routed ones go first, or a repeated command would route to them without their dependencies.
+        return sorted(services, key=lambda service: LABEL_PORT not in service.labels)
 
     def is_successor(self, name: str) -> bool:
         """Return whether a service is new in an application, and so may be a renamed one."""
