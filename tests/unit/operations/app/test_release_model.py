@@ -5,6 +5,7 @@ order and with its own interruptions.
 """
 
 import random
+from collections import Counter
 from dataclasses import dataclass, replace
 
 import pytest
@@ -68,6 +69,7 @@ class History:
         self.serving, self.count, self.version, self.earlier = Files(), 1, 1, []
         shop.given(self.serving.services())
         self.failures = site.watch()
+        self.due_again = Counter()
         shop.swarm.on_step.append(self.check_workers)
 
     def draw(self, **changes):
@@ -100,6 +102,9 @@ class History:
         print(f"\n=== {command} {files}, {ending} at a {moment}\n{result and result.output}")
         if result is None or result.code in {3, 130}:
             shop.sleep(0 if moment == "start" else self.random.choice([0, 10, 1200]))
+            if command == ("deploy",) and f"shop_{files.web}" not in shop.names("service"):
+                # A migration runs before each dependent that does not have its new image yet.
+                self.due_again["shop_migrate", f"{files.version} complete"] = 1
             result = shop.run(*command)
             print(f"=== repeated\n{result.output}")
         return result
@@ -182,7 +187,8 @@ class History:
         assert not [name for name in shop.names("config") if name.startswith("quorate-routes")]
         for name in ("shop_seed", "shop_migrate"):
             runs = [run for run in shop.runs(name) if run.endswith("complete")]
-            assert len(runs) == len(set(runs)), f"{name} has run again"
+            for run, times in Counter(runs).items():
+                assert times <= 1 + self.due_again[name, run], f"{name} has run again"
         assert all(name.startswith(("shop_", "shop-staging_")) for name in self.shared_names())
 
     def shared_names(self):
