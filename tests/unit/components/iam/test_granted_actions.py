@@ -120,7 +120,9 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
     needed.discard("dynamodb:Query")  # `query` is an attribute of a URL.
-    stack = deploy(durableVolumes=True, logs=True, monitoring=True, databases={"db": {"version": 16}})
+    stack = deploy(
+        durableVolumes=True, efs=True, logs=True, monitoring=True, databases={"db": {"version": 16}}
+    )
     databases = json.loads(stack.outputs["databasePolicy"])["Statement"]
     assert any("rds:DescribeDBInstances" in statement["Action"] for statement in databases)
     needed.remove("rds:DescribeDBInstances")
