@@ -6,6 +6,7 @@ import socketserver
 import subprocess
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -42,12 +43,12 @@ class Dns(socketserver.BaseRequestHandler):
 
 @pytest.fixture
 def server(tmp_path):
-    def probe(terms=DURING_A_RELEASE, check=None, hosts="shop.example.com", timeout=None):
+    def probe(terms=DURING_A_RELEASE, check=None, hosts="shop.example.com", timeout=None, programs="/bin"):
         labels = {"quorate.host": hosts, "quorate.port": str(server.server_address[1])}
         spec = {"Name": "shop_web", "Labels": labels, "TaskTemplate": {}}
         spec = with_terms(with_probe(spec, {"Healthcheck": {"Test": check}}), terms)
         command = [
-            word.replace("/.quorate/", "/bin/")
+            word.replace("/.quorate/", f"{programs}/")
             .replace("/dev/shm", str(tmp_path))
             .replace("127.0.0.11", f"127.0.0.1:{dns.server_address[1]}")
             for word in container_of(spec)["Healthcheck"]["Test"][1:]
@@ -125,6 +126,19 @@ def test_a_first_response_may_take_longer_than_the_checks_timeout(server):
     with pytest.raises(subprocess.TimeoutExpired):
         server.probe(timeout=1)
     eventually(lambda: server.probe() == "ready")
+    assert len(server.requests) == 1
+
+
+def test_a_probe_does_not_repeat_a_proof_that_ends_while_it_starts(server, tmp_path):
+    gate = tmp_path / "gate"
+    os.mkfifo(gate)
+    (tmp_path / "busybox").write_text(f'#!/bin/sh\n[ "$1" != mkdir ] || cat {gate}\nexec /bin/busybox "$@"\n')
+    (tmp_path / "busybox").chmod(0o755)
+    with ThreadPoolExecutor() as pool:
+        late = pool.submit(server.probe, programs=tmp_path)
+        with gate.open("w"):  # The late probe waits just before it takes the lock.
+            assert server.probe() == "ready"
+    assert late.result() == "ready"
     assert len(server.requests) == 1
 
 

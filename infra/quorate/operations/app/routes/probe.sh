@@ -82,6 +82,8 @@ request() {
 }
 
 prove() {
+    # An earlier probe may have finished its proof just before this one took the lock.
+    [ -e "$mark" ] && return
     connect || return
     if needs_response; then
         for address in $addresses; do request "$address" || return; done
