@@ -75,7 +75,8 @@ def _list_services(arguments: argparse.Namespace) -> int:
         ]
         document = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
         requests = {"failing_routes": list(map(asdict, failing)), "requests_error": recent.error}
-        print(json.dumps({**document, "stopped": overview.is_stopped, "services": listed, **requests}))
+        is_stopped = overview.is_stopped and not overview.is_partly_stopped
+        print(json.dumps({**document, "stopped": is_stopped, "services": listed, **requests}))
     else:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
         rows = [_with_failures(row, failing) for row in rows]

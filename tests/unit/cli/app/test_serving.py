@@ -198,6 +198,7 @@ def test_an_interrupted_stop_is_not_reported_as_complete(shop):
     shop.sleep(20)
 
     assert shop.succeed("status", "--json").document["application"]["verdict"] == "unknown"
+    assert not shop.succeed("ps", "--json").document["stopped"]
     for command in ("status", "ps"):
         assert "is only partly stopped" in shop.succeed(command).stdout
 
