@@ -44,6 +44,8 @@ class ReleaseDisplay:
 
     def __init__(self, short_name: Callable[[str], str]) -> None:
         self.activity = "checking"
+        self.footer: list[str] = []
+        """Warnings, shown while the user can still interrupt. The caller prints them in full afterwards."""
         self._short_name = short_name
         self._rows: dict[str, _Row] = {}
         self._console = terminal_console(sys.stderr)
@@ -121,9 +123,11 @@ class ReleaseDisplay:
         frame = self._frames[int(time.monotonic() * 8) % len(self._frames)]
         lines = _lines(rows, self._marks | {"running": frame})
         lines.append(Text(f"{frame} {printable(self.activity)}", "dim"))
+        lines += [Text(printable(line)) for line in self.footer]
         for line in lines:
             line.truncate(max(1, self._console.width - _MARGIN), overflow="crop")
-        return Text("\n").join(lines)
+        # The display could not erase lines that have scrolled off the screen.
+        return Text("\n").join(lines[: max(1, self._console.height - 1)])
 
 
 def _lines(rows: Sequence[_Row], marks: dict[str, str]) -> list[Text]:

@@ -126,8 +126,12 @@ class _Report:
         else:
             from quorate.cli.app._release_display import ReleaseDisplay
 
-            with ReleaseDisplay(self.application.short_name) as self.display:
-                yield
+            self.display = ReleaseDisplay(self.application.short_name)
+            try:
+                with self.display:
+                    yield
+            finally:
+                self._print(self.display.footer)
             if not self.state.target:  # A rollback reads no files, so it lacks their notes.
                 remember_notes(self.application, self.state.findings)
 
@@ -159,9 +163,13 @@ class _Report:
             findings = without_seen_notes(self.application, findings)
         changes = preview_lines(preview, rollback=bool(self.state.target)) if preview else ()
         self._print(_IMAGE_NOISE.sub("", line) for line in changes)
-        self._print(for_application(self.application, line) for line in finding_lines(findings, self.policy))
+        lines = [for_application(self.application, line) for line in finding_lines(findings, self.policy)]
         if lab_helper() and any(found.code in ("image-missing", "image-unchecked") for found in findings):
-            self._print([f"note: {LAB_IS_OFFLINE}"])
+            lines.append(f"note: {LAB_IS_OFFLINE}")
+        if self.display:
+            self.display.footer += lines
+        else:
+            self._print(lines)
         if preview and not any(map(self.policy.refuses, findings)):
             if self.state.is_stopped:
                 running = "databases" if self.state.target else "databases and migrations"

@@ -88,8 +88,9 @@ def test_a_failure_says_what_is_serving_then_the_cause_the_changes_and_the_next_
     shop.given(with_migration(service()), "--env", "staging")
     shop.write(with_migration(service("2", f"echo {line} >&2;exit 3"), version="2"))
 
-    *progress, state, cause, kept, step = screen("deploy", "--env", "staging", raises=Failed)
+    *progress, finding, state, cause, kept, step = screen("deploy", "--env", "staging", raises=Failed)
 
+    assert finding.endswith("stops-first]")
     assert "✓ migrate: the migration has completed" in progress
     assert progress[-4:] == [
         "✗ web: 0 of 1 task ready",
@@ -142,6 +143,16 @@ def test_a_note_is_shown_once_and_a_warning_every_time(shop, cache):
     record.unlink()
     record.mkdir()
     assert shown() == ["api", "web"]
+
+
+@pytest.mark.parametrize(("command", "raises"), [((), None), (("exit 3",), Failed)])
+def test_a_warning_stays_once_between_the_services_and_the_result(shop, command, raises):
+    shop.write({"web": service("1", *command, environment={"COLOR": "${UNSET_COLOR}"})})
+
+    text = "\n".join(screen("deploy", "--allow=variable-unset", raises=raises))
+
+    assert text.count("[variable-unset") == 1
+    assert text.index("task ready") < text.index("[variable-unset") < text.rindex("release")
 
 
 def test_a_failed_build_shows_its_warning_and_its_masked_log(shop, monkeypatch):
