@@ -9,7 +9,14 @@ PYTHON = "PYTHONPATH=$CHECKOUT/tests python -c"
 PROGRESS = r"^\S+Z  "
 """Matches the lines of a build and of a rollout."""
 UP_DETAILS = unless(
-    "^Cluster", "building", "pushing", "converged", "^note", "^  Run", "^shop: ", "^https", "^warning"
+    "is ready",
+    "^✓ (build|db|web)",
+    "^shop[:_]",
+    "^https",
+    "^warning",
+    "^  Before",
+    "password-short",
+    "^  Run",
 )
 
 # Recording needs no access to Docker Hub: the tests build these images from Debian's packages.

@@ -16,16 +16,15 @@ _SUBSCRIPTION = (
 )
 _ZONES = unless("^shop is", "^Whether", "^shop-lab", "^The swarm", "^Databases")
 _LAB_STEPS = r"^\$ |^  destroy|^The lab"
-_RESULT = unless("^shop: ", "^https")
 
 OUTAGE: Scenario = (
     COPY_EXAMPLE,
     Run("quorate init . --lab --size small"),
     PUSH_BASE_IMAGES,
-    Show("small-up", "quorate up", omit=UP_DETAILS),
+    Show("small-up", "quorate up", omit=UP_DETAILS, terminal=True),
     USE_LAB_AWS,
     Show("password", "openssl rand -hex 16 | quorate variables set DB_PASSWORD"),
-    Show("password", "quorate deploy", omit=_RESULT),
+    Show("password", "quorate deploy", terminal=True),
     Run(f"aws sns subscribe --protocol sqs {_SUBSCRIPTION}"),
     Wait("quorate status | grep '^shop-lab: healthy'"),
     Show("status", "quorate status"),
@@ -34,8 +33,8 @@ OUTAGE: Scenario = (
     Show("picture", "quorate status", omit=_ZONES),
     Show("picture", f"curl --data 'Uploaded before the outage' {URL}/files"),
     Show("picture", f"curl {URL}"),
-    Show("picture", "quorate lab zone down use1-az1    # the ID of us-east-1b"),
-    Wait("quorate status | grep 'is unreachable'"),
+    Show("picture", "quorate lab zone down use1-az1"),
+    Wait("quorate status | grep 'zone use1-az1 has no reachable manager'"),
     Wait(f"(for _ in 1 2 3 4 5 6 7 8; do curl {URL}/files/1 || exit; done)"),
     Show("picture", f"curl {URL}"),
     Show("picture", f"curl {URL}/files/1"),

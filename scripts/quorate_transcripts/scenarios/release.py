@@ -1,12 +1,12 @@
 """examples/app on one node: the local tutorial, releases, variables and the everyday commands."""
 
-from quorate_transcripts.scenarios.common import unless
 from quorate_transcripts.scenarios.example import (
     COPY_EXAMPLE,
     CURL,
     PROGRESS,
     PUSH_BASE_IMAGES,
     PYTHON,
+    UP_DETAILS,
     URL,
 )
 from quorate_transcripts.steps import Run, Scenario, Show, Wait
@@ -27,7 +27,6 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-_UP_DETAILS = unless("is ready", "^✓ (build|db|web)", "^shop[:_]", "^https", "^warning", "^  Before")
 # Every release repeats the warning about the example's password, which the tutorial shows.
 _KNOWN_WARNING = r"\[sample-secret|^  Plan its replacement|^  Before the first release"
 # The tutorial does not create the variables and the staging environment of the other pages.
@@ -37,7 +36,7 @@ _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
     Run("quorate init . --lab"),
     PUSH_BASE_IMAGES,
-    Show("local-up", "quorate up", omit=_UP_DETAILS, terminal=True),
+    Show("local-up", "quorate up", omit=UP_DETAILS, terminal=True),
     Show("local-request", f"{CURL} {URL}/"),
 )
 _RELEASES: Scenario = (
