@@ -297,7 +297,8 @@ class Lab(DaemonClient):
         if owning_project(self.directory) and process.port != DEFAULT_PORT:
             progress.note(
                 f"port {DEFAULT_PORT} is already in use: the Pulumi CLI cannot reach this lab, because "
-                f"Pulumi.{STACK}.yaml expects that port. Other commands are not affected"
+                f"Pulumi.{STACK}.yaml expects that port. Other commands are not affected. To use the Pulumi "
+                "CLI, free the port, such as by removing another lab, and start a new lab"
             )
 
     def _deploy(self, config: Mapping[str, str] | None, progress: ProgressListener) -> dict[str, Any]:
