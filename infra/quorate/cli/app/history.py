@@ -37,7 +37,10 @@ def run(argv: Sequence[str]) -> int:
     with common.open_leader(table) as leader:
         revisions, state = leader.ask(lambda engine: (read_revisions(engine, stack), engine.stack(stack)))
         log = leader.ask(lambda engine: read_log(engine, stack))
-    current = max((revision.number for revision in revisions if is_running(revision, state)), default=None)
+    running = [revision for revision in revisions if is_running(revision, state)]
+    # A failed release has the same services as a good one if it changed only a migration.
+    good = [revision for revision in running if revision.converged]
+    current = max((revision.number for revision in good or running), default=None)
     if arguments.json:
         listed = [revision_document(revision) | {"unverified": revision.unverified} for revision in revisions]
         print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))

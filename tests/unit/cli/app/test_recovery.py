@@ -22,6 +22,14 @@ def test_a_failed_migration_says_what_runs_and_what_may_be_applied(shop):
     assert result.stderr.endswith("stay applied. The services are still at revision 1\n")
 
 
+def test_a_release_of_only_a_failed_migration_does_not_become_current(shop):
+    shop.given(migrated("1"))
+
+    assert "still at revision 1" in shop.release(migrated("1", migrate=CRASH)).stderr
+
+    assert shop.succeed("history", "--json").document["current"] == 1
+
+
 def test_a_failed_rollback_prints_a_command_that_undoes_it(shop):
     shop.release({"web": service("1", CRASH)})
     shop.given({"web": service("2")})
