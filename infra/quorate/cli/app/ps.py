@@ -19,9 +19,11 @@ from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
+    from quorate.operations.app.application import Application
     from quorate.operations.app.daily.recent_requests import RouteRequests
     from quorate.operations.app.daily.usage import ServiceUsage
     from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
+    from quorate.operations.cluster.request_table import RequestTable
     from quorate.operations.cluster.service_overview import ServiceRow
 
 DESCRIPTION = """\
@@ -82,14 +84,19 @@ def _list_services(arguments: argparse.Namespace) -> int:
         rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
             print(for_application(application, line))
-        if overview.is_partly_stopped:
-            stop, start = (common.suggest(arguments, name) for name in ("stop", "start"))
-            print(f"\n{application.stack} is only partly stopped. Run `{stop}` or `{start}`")
-        elif overview.is_stopped:
-            print(
-                f"\n{application.stack} is stopped. To start it, run `{common.suggest(arguments, 'start')}`"
-            )
+        if overview.is_stopped:
+            print(f"\n{_stopped_line(table, application, is_partial=overview.is_partly_stopped)}")
     return EXIT_SUCCESS
+
+
+def _stopped_line(table: RequestTable, application: Application, *, is_partial: bool) -> str:
+    from quorate.operations.app.daily._stop_reason import stop_reason
+
+    state = "only partly stopped" if is_partial else "stopped"
+    if reason := stop_reason(table, application):
+        return f"{application.stack} is {state}: {reason}"
+    step = "Run `quorate stop` or `quorate start`" if is_partial else "To start it, run `quorate start`"
+    return for_application(application, f"{application.stack} is {state}. {step}")
 
 
 def _columns(usage: Mapping[str, ServiceUsage]) -> dict[str, dict[str, str]]:

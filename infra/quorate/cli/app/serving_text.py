@@ -23,7 +23,7 @@ _HEADLINES: dict[Verdict, tuple[str, int | None]] = {
     "degraded": ("{} is serving, but requests have failed. See `quorate logs`", YELLOW),
     "failing": ("{} is failing requests. See `quorate ps` and `quorate logs`", RED),
     "not-serving": ("{} is not serving. See `quorate ps` and `quorate logs`", RED),
-    "stopped": ("{} is stopped. To start it, run `quorate start`", YELLOW),
+    "stopped": ("{} is stopped", YELLOW),
     "not-deployed": ("{} is not deployed. Run `quorate deploy`", YELLOW),
     "no-routes": ("{} has no routes to check. `quorate ps` lists its services", None),
     "unknown": ("Whether {} is serving is unknown", YELLOW),
@@ -36,6 +36,8 @@ def serving_lines(application: Application, serving: Serving) -> Iterator[str]:
     headline = template.format(application.stack)
     if serving.reason:
         headline += f": {serving.reason}"
+    elif serving.verdict == "stopped":
+        headline += ". To start it, run `quorate start`"
     headline = printable(for_application(application, headline))
     yield paint(headline, style, sys.stdout) if style else headline
     rows = []

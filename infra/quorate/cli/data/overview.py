@@ -78,8 +78,12 @@ def _warnings(arguments: argparse.Namespace, stack: StackInstances) -> Iterator[
     record = stack.record
     yield from (finding.message for finding in stack.data.disagreements(stack.running))
     if record.switch:
-        finish = common.suggest(arguments, "data", "restore", record.switch.incoming)
-        yield f"the switch to copy {record.switch.incoming} is unfinished. To finish it: {finish}"
+        copy = record.switch.incoming
+        finish = common.suggest(arguments, "data", "restore", copy)
+        if record.switch.is_renamed:
+            yield f"copy {copy} is now the live data, but the restart is unfinished. To finish it: {finish}"
+        else:
+            yield f"the switch to copy {copy} is unfinished. To finish it: {finish}"
     if record.pending:
         yield "a release or a restore that changes the data is unfinished. Repeat its command"
 

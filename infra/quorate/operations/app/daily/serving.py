@@ -41,7 +41,7 @@ class RouteState:
 
 @dataclass(frozen=True)
 class Serving:
-    """An application's state. `reason` explains `unknown`, and `requests_error` any missing counts."""
+    """An application's state. `reason` explains the verdict, and `requests_error` any missing counts."""
 
     verdict: Verdict
     reason: str = ""

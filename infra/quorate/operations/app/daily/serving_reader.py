@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
+from quorate.operations.app.daily._stop_reason import stop_reason
 from quorate.operations.app.daily.overview import Overview, read_overview
 from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
 from quorate.operations.app.daily.serving import RouteState, Serving, serving_verdict
@@ -29,6 +30,7 @@ class _Deployment:
     overview: Overview
     router_id: str
     requests: Future[RecentRequests]
+    stop_reason: str
 
 
 class ServingReader:
@@ -63,7 +65,7 @@ class ServingReader:
             if not self._docker_host:
                 tunnel = self._login.enter_context(leader_engine(self._table, patience=_LEADER_SECONDS))
                 self._docker_host = tunnel.docker_host
-            return _read_deployment(self._docker_host, self._application)
+            return _read_deployment(self._docker_host, self._table, self._application)
         except QuorateError:
             self._docker_host = ""
             self._login.close()
@@ -72,9 +74,10 @@ class ServingReader:
     def _check(self, deployment: _Deployment) -> Serving:
         overview = deployment.overview
         if overview.is_partly_stopped:
-            return Serving("unknown", "it is only partly stopped. Run `quorate stop` or `quorate start`")
+            reason = "it is only partly stopped. Run `quorate stop` or `quorate start`"
+            return Serving("unknown", deployment.stop_reason or reason)
         if overview.is_stopped:
-            return Serving("stopped")
+            return Serving("stopped", deployment.stop_reason)
         routes = sorted(routes_of(overview.specs))
         if not routes:
             return Serving("no-routes")
@@ -88,11 +91,13 @@ class ServingReader:
         return Serving(serving_verdict(states), routes=states, requests_error=recent.error)
 
 
-def _read_deployment(docker_host: str, application: Application) -> _Deployment | None:
+def _read_deployment(docker_host: str, table: RequestTable, application: Application) -> _Deployment | None:
     requests = in_background(lambda: read_recent_requests(docker_host))
     with closing(StackEngine(docker_host, _LEADER_SECONDS)) as engine, engine.snapshot(listing("services")):
         services = engine.services()
         if not any(service.labels.get(LABEL_STACK) == application.stack for service in services):
             return None
         router_id = next((service.id for service in services if service.name == ROUTER), "")
-        return _Deployment(read_overview(engine, application, ()), router_id, requests)
+        overview = read_overview(engine, application, ())
+    reason = stop_reason(table, application) if overview.is_stopped else ""
+    return _Deployment(overview, router_id, requests, reason)

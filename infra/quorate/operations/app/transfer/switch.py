@@ -33,6 +33,7 @@ class Outcome:
 
 def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
     """Requires the lock, and a plan that was made under it."""
+    migration = migration_advice(session)
     switch = plan.resumed or _prepare(session, plan)
     finish = session.suggest("data", "restore", switch.incoming)
     undo = session.suggest("data", "restore", switch.kept.name)
@@ -50,14 +51,14 @@ def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
                 f"run {session.suggest('start')}"
             )
     outcome.kept = switch.kept.name
-    session.close_tasks()  # A durable volume serves one task at a time.
-    if switch.starts:
-        with advising(
-            f"The data is replaced. {migration_advice(session)}. Verify the site with "
-            f"{session.suggest('start')}, or return to the earlier data with {undo}"
-        ):
+    with advising(
+        f"The data is replaced, and {session.stack} may be stopped. {migration}. Start and verify it with "
+        f"{session.suggest('start')}, or return to the earlier data with {undo}"
+    ):
+        session.close_tasks()  # A durable volume serves one task at a time.
+        if switch.starts:
             outcome.urls = _start(session)
-        outcome.started = True
+            outcome.started = True
 
 
 def _prepare(session: DataSession, plan: Plan) -> Switch:
