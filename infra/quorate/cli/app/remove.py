@@ -34,6 +34,7 @@ def run(argv: Sequence[str]) -> int:
 
     from quorate.operations.app.daily.stack_change import named_volumes
     from quorate.operations.app.data import Specs, StackData
+    from quorate.operations.app.database.identity import relayed_database
     from quorate.operations.app.routes import publish_routes
     from quorate.swarm.retry import Deadline
 
@@ -61,6 +62,8 @@ def run(argv: Sequence[str]) -> int:
                 report(f"Services to remove from {stack}: {names}" if names else f"{stack} has no services")
                 if volumes:
                     report(printable(f"Volumes to keep: {', '.join(volumes)}"))
+                if instances := sorted(set(map(relayed_database, state.specs.values())) - {""}):
+                    report(printable(f"RDS instances to keep, which AWS bills: {', '.join(instances)}"))
                 if not arguments.check:
                     if services and not arguments.yes:
                         _confirm(stack, table.cluster)

@@ -62,7 +62,8 @@ def test_a_service_becomes_a_relay_and_only_its_setup_has_the_master_password(sh
 def test_every_way_to_other_data_is_refused(shop, removed):
     shop.given(services())
     if removed:
-        shop.succeed("remove", "--yes")
+        removal = shop.succeed("remove", "--yes")
+        assert f"RDS instances to keep, which AWS bills: {MAIN.name}\n" in removal.stdout
 
     renamed = {"postgres": services("")["db"]}
     wrapped = {"db": services("")["db"] | {"command": ["docker-entrypoint.sh", "postgres"]}}
