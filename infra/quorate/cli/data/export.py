@@ -40,7 +40,7 @@ def run(argv: Sequence[str]) -> int:
     document: dict[str, object] = {"directory": str(directory), "files": [], "left_out": []}
     with shared.open_session(arguments, document) as session:
         check_destination(directory, selection.stores(session))
-        shared.report_left_out(session, session.left_out, document)
+        shared.report_left_out(session.left_out, document)
         if arguments.check:
             session.require_no_switch()
             for store in selection.stores(session):
@@ -52,7 +52,7 @@ def run(argv: Sequence[str]) -> int:
             session.require_no_switch()
             with advising("The export is incomplete, and repeating the command starts it again"):
                 manifest = write_export(session, selection.stores(session), directory)
-        shared.report_left_out(session, manifest.left_out, document)
+        shared.report_left_out(manifest.left_out, document)
         document["files"] = [asdict(exported) for exported in manifest.files]
         files = ", ".join(f"{exported.file} ({format_size(exported.size)})" for exported in manifest.files)
         shared.report(arguments, f"Exported {session.stack} to {directory}: {files}")

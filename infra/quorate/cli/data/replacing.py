@@ -30,7 +30,7 @@ def run_plan(
             {"kind": kind_of(entry.store.data), "name": entry.store.name, "source": entry.origin}
             for entry in agreed.replacements
         ]
-        report_left_out(session, [*agreed.left_out, *session.left_out], document)
+        report_left_out([*agreed.left_out, *session.left_out], document)
         hazards = _hazards(session, agreed, arguments)
         policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
         report_findings(session.application, hazards, policy)
@@ -42,7 +42,7 @@ def run_plan(
             plan = make_plan(session)
             if plan.terms != agreed.terms or _hazards(session, plan, arguments) != hazards:
                 raise Failed(f"{session.stack} has changed meanwhile. Run the command again to review it")
-            report_left_out(session, [*plan.read_left_out(), *session.left_out], document)
+            report_left_out([*plan.read_left_out(), *session.left_out], document)
             if arguments.check:
                 check_sources(plan)
                 return EXIT_SUCCESS

@@ -71,11 +71,10 @@ def report(arguments: argparse.Namespace, line: str) -> None:
     print(printable(line), file=sys.stderr if arguments.json else sys.stdout, flush=True)
 
 
-def report_left_out(session: DataSession, left_out: Iterable[LeftOut], document: dict[str, Any]) -> None:
+def report_left_out(left_out: Iterable[LeftOut], document: dict[str, Any]) -> None:
     """Print the entries that the document lacks, and add them to it."""
     reported = document["left_out"]
     for entry in left_out:
         if all((known["name"], known["reason"]) != (entry.name, entry.reason) for known in reported):
             reported.append(asdict(entry))
-            message = for_application(session.application, entry.message)
-            print(printable(f"warning: {message}"), file=sys.stderr)
+            print(printable(f"warning: {entry.message}"), file=sys.stderr)

@@ -128,7 +128,9 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
     replaced = [replacement.store for replacement in replacements]
     missing = [describe(store) for store in selected if store not in replaced]
     if not replaced or (missing and selection != Selection()):
-        raise Failed(f"{stack} has no {' and no '.join(missing)}{_explain(source.left_out)}. Check --from")
+        # A command in an error gets the destination's --env, so this has no remedies.
+        reasons = "".join(f". {entry.name} is left out: {entry.reason}" for entry in source.left_out)
+        raise Failed(f"{stack} has no {' and no '.join(missing)}{reasons}. Check --from")
     return Plan(replacements, f"before the copy from {stack}", starts, request, left_out=left_out)
 
 

@@ -109,6 +109,9 @@ class DataSession:
         """Return the stack to copy from, which `locked` then locks too. It may be another project's."""
         if self.source is None:
             application = replace(self.application, name=stack, env="")
+            sibling = replace(self.application, env=stack.removeprefix(f"{self.application.name}-"))
+            if sibling.stack == stack:
+                application = sibling
             self.source = DataSession(application, self.table, self._leader, self.say, self._timeout)
             self.source._is_own = False
             self.source.read()

@@ -70,7 +70,7 @@ Source = Path | Server | Store
 
 @dataclass(frozen=True)
 class LeftOut:
-    """Data that no store covers. `remedy` says how to dump it."""
+    """Data that no store covers. `remedy` says how to dump it, in the environment that has it."""
 
     name: str
     reason: str

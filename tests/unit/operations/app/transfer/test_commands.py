@@ -27,6 +27,7 @@ SERVING = {(200, "1")}
 STAGING = "shop-staging"
 IMPORT = ("data", "import", "../export", "--yes")
 COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
+WITHOUT_LOGIN = {"legacy": {"image": "postgres:17"}}
 
 
 @pytest.fixture
@@ -395,3 +396,23 @@ def test_a_copy_is_refused_if_its_source_lacks_a_requested_part(shop, stacks):
     stacks.write("staging", STAGING)
 
     assert "volume reports" in refusal(shop, *COPY, "--database=db", "--volume=reports")
+
+
+@pytest.mark.parametrize(
+    ("stack", "source", "target"), [("shop", (), ("--env", "staging")), (STAGING, ("--env", "staging"), ())]
+)
+def test_a_remedy_dumps_the_source_and_not_the_destination(shop, stacks, stack, source, target):
+    worker = service(volumes=["reports:/reports"])
+    shop.given(SERVICES | {"worker": worker}, *target, volumes=VOLUMES | {"reports": EFS})
+    shop.given(SERVICES | WITHOUT_LOGIN, *source, volumes=VOLUMES)
+    stacks.write("staging", STAGING)
+    shop.succeed("data", "export", "../second", *source)
+    remedy = " ".join(["quorate exec", *source, "legacy -- pg_dump"])
+
+    for command in (("copy", "--from", stack), ("import", "../second")):
+        result = shop.succeed("data", *command, *target, "--check", "--json")
+
+        assert_left_out(result, "legacy")
+        assert remedy in result.stderr
+        assert remedy in result.document["left_out"][0]["remedy"]
+    assert "quorate exec" not in refusal(shop, "data", "copy", "--from", stack, *target, "--volume=reports")

@@ -23,14 +23,15 @@ _LOGIN_VARIABLES = {"POSTGRES_PASSWORD", "POSTGRES_PASSWORD_FILE", "POSTGRES_HOS
 def stores(context: Context) -> Found:
     found = []
     left_out = []
+    option = f" --env {context.application.env}" if context.application.env else ""
     for data in context.data:
         if not data.is_database:
             continue
         service = min(data.services)
         name = context.application.short_name(service)
         variables = variables_of(context.specs[service])
+        remedy = f"Dump it with `quorate exec{option} {name} -- pg_dump -U USER -Fc DATABASE >FILE`"
         if data.storage is Storage.CONTAINER and _LOGIN_VARIABLES.isdisjoint(variables):
-            remedy = f"Dump it with `quorate exec {name} -- pg_dump -U USER -Fc DATABASE >FILE`"
             left_out.append(LeftOut(name, "its service has no POSTGRES_PASSWORD", remedy))
             continue
         store = PostgresStore(
@@ -39,6 +40,7 @@ def stores(context: Context) -> Found:
             connect=partial(_connect, context, data, name),
             allocated_bytes=partial(_allocated_bytes, context, data),
             say=partial(context.say, name),
+            dump_remedy=remedy,
         )
         found.append(store)
     return Found(found, left_out)

@@ -51,6 +51,7 @@ class PostgresStore:
     connect: Callable[[], Client]
     allocated_bytes: Callable[[], int]
     say: Callable[[str], None]
+    dump_remedy: str
 
     @cached_property
     def client(self) -> Client:
@@ -67,9 +68,8 @@ class PostgresStore:
         ignored = {self.client.live, *_NOT_THE_USERS}
         if self.client.sql(_HAS_OWN_TABLES, MAINTENANCE) == "f":
             ignored.add(MAINTENANCE)
-        remedy = f"Dump it with `quorate exec {self.name} -- pg_dump -U USER -Fc DATABASE >FILE`"
         return [
-            LeftOut(f"{self.name}/{name}", "this database is not POSTGRES_DB", remedy)
+            LeftOut(f"{self.name}/{name}", "this database is not POSTGRES_DB", self.dump_remedy)
             for name in self.client.databases()
             if name not in ignored and not name.startswith((self._prefix, _PARTIAL))
         ]

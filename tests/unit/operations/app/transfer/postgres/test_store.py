@@ -76,7 +76,7 @@ class Postgres:
         client = Client("db", local_shell(self.variables | login | {"QUORATE_CONTAINER": "true"}))
         self.said.clear()
         return PostgresStore(
-            database("shop_db", ""), "db", lambda: client, lambda: allocated, self.said.append
+            database("shop_db", ""), "db", lambda: client, lambda: allocated, self.said.append, "Dump it"
         )
 
 
