@@ -416,3 +416,19 @@ def test_a_remedy_dumps_the_source_and_not_the_destination(shop, stacks, stack, 
         assert remedy in result.stderr
         assert remedy in result.document["left_out"][0]["remedy"]
     assert "quorate exec" not in refusal(shop, "data", "copy", "--from", stack, *target, "--volume=reports")
+
+
+@pytest.mark.parametrize("variables", [{}, {"PGDATA": "/var/lib/postgresql/data/17"}])
+def test_an_export_names_a_volume_around_that_of_postgresql(shop, site, monkeypatch, variables):
+    Stacks(shop, monkeypatch).write("old")
+    db = SERVICES["db"] | {
+        "environment": SERVICES["db"]["environment"] | variables,
+        "volumes": ["home:/var/lib/postgresql", "data:/var/lib/postgresql/data"],
+    }
+    pinned = {name: {"x-quorate": {"storage": "pinned"}} for name in ("home", "data")}
+    shop.given(SERVICES | {"db": db}, "--allow=not-pinned", volumes=VOLUMES | pinned)
+
+    document = shop.succeed("data", "export", "../export", "--json").document
+
+    assert [entry["name"] for entry in document["files"]] == ["db", "uploads"]
+    assert "home" in [entry["name"] for entry in document["left_out"]]

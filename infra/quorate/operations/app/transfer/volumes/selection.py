@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Iterable, Iterator
 
@@ -12,6 +13,7 @@ from quorate.operations.app.transfer.volumes.places import Locator, home_of, vol
 from quorate.operations.app.transfer.volumes.store import VolumeStore
 from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of
 from quorate.swarm.data.record import Data, Storage, User, user_of
+from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
 from quorate.swarm.state.volumes import local_mount
 
@@ -58,13 +60,19 @@ def _unnamed_mounts(context: Context) -> Iterator[LeftOut]:
 
 
 def _is_postgres_directory(context: Context, user: User) -> bool:
+    """If several mounts could hold the data directory, all are named, because the others have other data."""
     if all(data.key != (Storage.CONTAINER, user.service) for data in context.data):
         return False
-    variables = container_of(context.specs[user.service]).get("Env") or ()
-    for variable in variables:
+    spec = context.specs[user.service]
+    paths = (posixpath.normpath(mount["Target"]) for mount in mounts_of(spec))
+    return [path for path in paths if _may_hold_pgdata(spec, path)] == [user.path]
+
+
+def _may_hold_pgdata(spec: Raw, path: str) -> bool:
+    for variable in container_of(spec).get("Env") or ():
         if variable.startswith("PGDATA="):
-            return f"{variable}/".startswith(f"PGDATA={user.path}/")
-    return bool(_DEFAULT_PGDATA.fullmatch(user.path))
+            return f"{variable}/".startswith(f"PGDATA={path}/")
+    return bool(_DEFAULT_PGDATA.fullmatch(path))
 
 
 def _database_files(context: Context, users: Iterable[User], name: str) -> LeftOut | None:
