@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from quorate.errors import Failed, UsageError
@@ -89,8 +89,8 @@ def plan_import(session: DataSession, path: Path, selection: Selection) -> Plan:
     request = _digest(path.resolve(), status.st_size, status.st_mtime_ns, selection)
     cause = f"before the import of {path.resolve().name}"[:_LONGEST_CAUSE]
     left_out = manifest.left_out if manifest else ()
-    plan = Plan(replacements, cause, not session.is_stopped, request, left_out=left_out)
-    return _repeat(session, request) or plan
+    plan = Plan(replacements, cause, not session.is_stopped, request)
+    return replace(_repeat(session, request) or plan, left_out=left_out)
 
 
 def plan_server_import(session: DataSession, server: Server, database: str | None) -> Plan:

@@ -432,3 +432,12 @@ def test_an_export_names_a_volume_around_that_of_postgresql(shop, site, monkeypa
 
     assert [entry["name"] for entry in document["files"]] == ["db", "uploads"]
     assert "home" in [entry["name"] for entry in document["left_out"]]
+
+
+def test_a_repeated_import_still_names_what_its_export_lacks(shop, stacks):
+    stacks.left_out["shop_db"] = [LeftOut("queue", "it is not POSTGRES_DB", "Dump it")]
+    shop.succeed("data", "export", "../second")
+    command = ("data", "import", "../second", "--yes", "--json")
+    assert stacks.kill_after(1, *command, step="rename")
+
+    assert_left_out(shop.succeed(*command), "queue")
