@@ -79,7 +79,7 @@ def pack(directory: Path, note: Callable[[str], None], *options: str) -> Iterato
         raise VolumeError(f"tar ended with status {tar.returncode}")
     if changed:
         note(
-            f"warning: files changed while they were read, and may be incomplete ({changed}). "
+            f"warning: files changed while they were read, and may be incomplete ({changed:.500}). "
             "For an exact copy, stop their writers first"
         )
 

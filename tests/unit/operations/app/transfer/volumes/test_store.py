@@ -250,3 +250,13 @@ def test_an_export_fails_unless_exactly_its_bytes_have_arrived(store, monkeypatc
 
     with pytest.raises(Failed, match="has not confirmed"):
         store.export(ignore, ignore)
+
+
+def test_an_export_warns_about_a_changed_file_with_a_long_path(store, live, notes):
+    path = live.joinpath(*["書" * 80] * 4)
+    path.parent.mkdir(parents=True)
+    path.write_bytes(NOISE * 40)
+
+    store.export(lambda _: path.write_bytes(b""), ignore)
+
+    assert ["may be incomplete" in note for note in notes] == [True]
