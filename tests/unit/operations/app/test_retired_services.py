@@ -12,12 +12,13 @@ def application(version):
     return {f"cache{version}": service(), f"web{version}": web}
 
 
+@pytest.mark.parametrize("removed", ["shop_web1", "shop_cache1"])
 @pytest.mark.parametrize("command", [("deploy",), ("rollback", 1)])
-def test_no_request_reaches_an_old_service_whose_dependency_is_removed(shop, site, command):
+def test_no_request_reaches_an_old_service_whose_dependency_is_removed(shop, site, command, removed):
     shop.given(application("1"))
     failures = site.watch()
     shop.write(application("2"))
-    run_until(shop, lambda: ("remove", "service", "shop_cache1") in shop.swarm.writes, "kill", "deploy")
+    run_until(shop, lambda: ("remove", "service", removed) in shop.swarm.writes, "kill", "deploy")
     shop.sleep(120)
 
     shop.succeed(*command)

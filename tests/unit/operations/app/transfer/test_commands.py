@@ -273,7 +273,7 @@ def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, st
         ("removed", "replicated"),
         pytest.param("held", "replicated-job", marks=pytest.mark.slow),
         pytest.param("held", "global-job", marks=pytest.mark.slow),
-        pytest.param("removed", "global", marks=pytest.mark.slow),
+        ("removed", "global"),
     ],
 )
 def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate, mode):
@@ -441,3 +441,12 @@ def test_a_repeated_import_still_names_what_its_export_lacks(shop, stacks):
     assert stacks.kill_after(1, *command, step="rename")
 
     assert_left_out(shop.succeed(*command), "queue")
+
+
+def test_a_copy_names_a_part_that_its_destination_lacks(shop, stacks):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", STAGING)
+    worker = service(volumes=["reports:/reports"])
+    shop.given(SERVICES | {"worker": worker}, volumes=VOLUMES | {"reports": EFS})
+
+    assert_left_out(shop.succeed(*COPY, "--check", "--json"), "reports")
