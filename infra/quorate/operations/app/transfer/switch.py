@@ -51,10 +51,13 @@ def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
                 f"run {session.suggest('start')}"
             )
     outcome.kept = switch.kept.name
-    with advising(
-        f"The data is replaced, and {session.stack} may be stopped. {migration}. Start and verify it with "
-        f"{session.suggest('start')}, or return to the earlier data with {undo}"
-    ):
+    advice = f"The data is replaced, and {session.stack} stays stopped. To return to the earlier data: {undo}"
+    if switch.starts:
+        advice = (
+            f"The data is replaced, and {session.stack} may be stopped. {migration}. Start and verify it "
+            f"with {session.suggest('start')}, or return to the earlier data with {undo}"
+        )
+    with advising(advice):
         session.close_tasks()  # A durable volume serves one task at a time.
         if switch.starts:
             outcome.urls = _start(session)

@@ -28,10 +28,22 @@ def stacks(shop, site, monkeypatch):
     return stacks
 
 
-def test_an_interrupt_between_the_switch_and_the_start_says_how_to_start(shop, site, stacks, monkeypatch):
-    def interrupt(_session):
-        raise KeyboardInterrupt
+def interrupt(_session):
+    raise KeyboardInterrupt
 
+
+def test_an_interrupted_copy_does_not_suggest_starting_on_another_stacks_data(shop, stacks, monkeypatch):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", "shop-staging")
+    monkeypatch.setattr(DataSession, "close_tasks", interrupt)
+
+    result = shop.run("data", "copy", "--from=shop", "--env=staging", "--yes")
+
+    assert "The data is replaced, and shop-staging stays stopped" in result.stderr
+    assert "quorate start" not in result.stderr.splitlines()[-1]
+
+
+def test_an_interrupt_between_the_switch_and_the_start_says_how_to_start(shop, site, stacks, monkeypatch):
     monkeypatch.setattr(DataSession, "close_tasks", interrupt)
 
     result = shop.run(*IMPORT)
