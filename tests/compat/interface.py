@@ -32,8 +32,13 @@ PRINTED = {
     "cli.cluster.render.problems": "Problem",
     "cli.cluster.render.versions": "NodeVersions",
     "contract.published_ports": "ProxyBackend",
+    "operations.app.daily.recent_requests": "RouteRequests",
+    "operations.app.daily.serving": "RouteState Serving",
+    "operations.app.data_overview": "DataRow",
     "operations.app.overlay.decisions": "Decisions ServiceDecisions",
     "operations.app.routes.verification": "RouteCheck",
+    "operations.app.transfer.exports": "ExportedFile",
+    "operations.app.transfer.stores": "LeftOut",
     "operations.cluster.alarms": "AlarmState",
     "operations.cluster.drill.prediction": "Prediction ServiceEffect",
     "operations.cluster.image_ages": "ImageAge",
@@ -211,7 +216,12 @@ def json_documents():
     found = {at: keys for file in files for at, keys in json_keys(file).items()}
     for module, names in PRINTED.items():
         for path in (f"quorate.{module}:{name}" for name in names.split()):
-            found[path] = {field.name for field in dataclasses.fields(resolve_name(path))}
+            kind = resolve_name(path)
+            for owner in filter(dataclasses.is_dataclass, kind.__mro__):  # A base may be in another module.
+                own = {field.name for field in dataclasses.fields(owner)} & inspect.get_annotations(
+                    owner
+                ).keys()
+                found[f"{owner.__module__}:{owner.__name__}"] = own
     return found
 
 

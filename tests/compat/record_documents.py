@@ -48,6 +48,8 @@ FORMATS = {
     "quorate.contract.volume_grants:Grants.from_json": "Grants",
     "quorate.contract.volume_grants:Mounts.from_json": "Mounts",
     "quorate.contract.volume_requests:VolumeRequest.from_json": "VolumeRequest",
+    "quorate.operations.app.transfer.exports:Manifest.from_json": "Manifest",
+    "quorate.swarm.data.record:DataRecord.from_json": "DataRecord",
     "quorate.swarm.state.deployments:read_entries": "LogEntry",
     "quorate.swarm.state.homes:read_home": "Home",
 }
@@ -75,6 +77,8 @@ def example(kind, numbers, *, complete):
             and (complete or field.default is field.default_factory is dataclasses.MISSING)
         ]
         return kind(**{name: example(hints[name], numbers, complete=complete) for name in names})
+    if origin is typing.Literal:
+        return arguments[-1]
     parts = [example(part, numbers, complete=complete) for part in arguments if part not in (..., type(None))]
     if origin in (types.UnionType, typing.Union):
         return parts[0]

@@ -42,8 +42,10 @@ def record(shop):
     items = {DATABASES_ITEM: ManagedDatabases((INSTANCE,)).to_json(), FILE_SYSTEM_ITEM: "fs-1.test"}
     provision(shop, items)
     shop.given(SERVICES, volumes={"uploads": {"x-quorate": {"storage": "efs"}}})
+    parameters = shop.ssm.get_parameters_by_path(Path="/quorate", Recursive=True)["Parameters"]
     return {
         "items": items,
+        "parameters": [{key: found[key] for key in ("Name", "Type", "Value")} for found in parameters],
         "files": {file.name: file.read_text() for file in sorted(shop.folder.glob("*.yaml"))},
         "objects": shop.swarm.objects,
         "services": [found.spec for found in shop.swarm.services.values()],

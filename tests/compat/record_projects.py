@@ -1,8 +1,8 @@
 """Records what a release's own `init` and `deploy` do with some typical projects:
 
-    .venv/bin/python -m tests.compat.record_projects COMMIT > tests/compat/projects/VERSION.json
+    .venv/bin/python -m tests.compat.record_projects [COMMIT] > tests/compat/projects/VERSION.json
 
-It runs in a copy of that commit, with that commit's in-memory swarm. Never edit a recording.
+With COMMIT, it runs in a copy of that commit, with that commit's in-memory swarm. Never edit a recording.
 """
 
 import json

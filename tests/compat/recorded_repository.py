@@ -11,6 +11,8 @@ from ..unit.operations.app.projects import write
 def recorded_repository(stored, folder, monkeypatch):
     with open_repository(folder, monkeypatch) as shop:
         write(shop.folder, stored["files"])
+        for parameter in stored.get("parameters", ()):
+            shop.ssm.put_parameter(**parameter)
         shop.swarm.objects, shop.swarm.indexes = stored["objects"], count(10_000)  # after the recorded IDs
         shop.sleep(3600)
         for spec in stored["services"]:

@@ -26,8 +26,6 @@ def shop(recording, tmp_path, monkeypatch):
     """The repository and the cluster as the release left them."""
     stored = recording["releases"]
     with recorded_repository(stored, tmp_path / "shop", monkeypatch) as shop:
-        for parameter in stored["parameters"]:
-            shop.ssm.put_parameter(**parameter)
         yield shop
 
 

@@ -34,8 +34,19 @@ CONFIG = {
     "backup": True,
     "crossZone": True,
     "databases": {
-        "db": {"version": 17, "parameters": {"max_connections": 50}},
-        "staging": {"version": 15, "class": "db.t4g.small", "size": 30, "maxSize": 60, "multiAz": False},
+        "db": {
+            "version": 17,
+            "parameters": {"max_connections": 50},
+            "maintenanceWindow": "sun:04:00-sun:05:00",
+        },
+        "staging": {
+            "version": 15,
+            "class": "db.t4g.small",
+            "size": 30,
+            "maxSize": 60,
+            "multiAz": False,
+            "protect": False,
+        },
     },
     "durableVolumes": {"retention": "7d"},
     "ecr": True,

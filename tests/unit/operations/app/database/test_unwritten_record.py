@@ -1,9 +1,6 @@
 """The CI role of Quorate 0.5.0 may read a stack's record, but not write it."""
 
-from contextlib import contextmanager
-
 import pytest
-from botocore.exceptions import ClientError
 
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.data.store import RecordStore
@@ -12,21 +9,11 @@ from quorate.swarm.state.migrations import is_migration
 
 from .....memory_swarm.cluster import service
 from .managed_databases import CONSENT, _databases, assert_refused, hosts, services
+from .old_role import old_role
 
 __all__ = ["_databases"]
 
 slow = pytest.mark.slow
-
-
-@contextmanager
-def old_role(shop):
-    def refuse(**_):
-        raise ClientError({"Error": {"Code": "AccessDeniedException"}}, "PutParameter")
-
-    event = "provide-client-params.ssm.PutParameter"
-    shop.ssm.meta.events.register(event, refuse)
-    yield
-    shop.ssm.meta.events.unregister(event, refuse)
 
 
 def configs(shop):
