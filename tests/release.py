@@ -35,7 +35,7 @@ STAGES = {
         "lab/cluster/test_manager_data.py",
     ),
     "recovery": long_tests(
-        "lab/cluster/test_upgrade_application.py",
+        "lab/database/test_upgrade_with_data.py",
         "lab/cluster/test_restore.py",
         "lab/cluster/test_restore_data.py",
         "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",

@@ -10,7 +10,7 @@ from .. import debian_13
 from .operator_user import CLUSTER, REPOSITORY
 from .released_agents import install_released_agent
 
-COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be", "0.4.0": "3ecbcc02"}
+COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be", "0.4.0": "3ecbcc02", "0.5.0": "14cafe79"}
 PULUMI_UP = """
 import json, pathlib, sys
 from quorate_lab.pulumi_engine import Run
@@ -28,13 +28,18 @@ class ReleasedCheckout:
         self.directory = extract_release(self.commit, directory, tree="")
         (directory / ".venv").symlink_to(REPOSITORY / ".venv")
 
+    @property
+    def variables(self):
+        """The environment variables with which a command and its subprocesses import this release."""
+        return {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
+
     def install_agent(self, image):
         install_released_agent(image, self.commit)
 
     def provision(self, lab, config):
         known = {key: value for key, value in config.items() if key not in self.unknown_keys}
         stdin = json.dumps([known, str(lab.directory / "state.json"), lab.endpoint, lab.daemon.nonce])
-        environment = os.environ | {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
+        environment = os.environ | self.variables
         return json.loads(self._run([sys.executable, "-c", PULUMI_UP], environment, stdin))
 
     def cluster(self, operator, *arguments):

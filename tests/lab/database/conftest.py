@@ -35,22 +35,28 @@ class Uploads:
     acknowledged: list = field(default_factory=list)
     """The start, end, path and text of each."""
     failed_at: list = field(default_factory=list)
+    errors: list = field(default_factory=list)
+
+    def ends_since(self, moment):
+        return [end for start, end, *_ in self.acknowledged if start > moment]
+
+    def wait_for(self, in_a_row):
+        now = time.monotonic()
+        eventually(lambda: len(self.ends_since(max([now, *self.failed_at]))) >= in_a_row)
 
     def assert_resume(self, event, in_a_row):
         """Writes must resume in time, and then succeed `in_a_row`, which shows that no replica hangs."""
         now = time.monotonic()
-
-        def ends_since(moment):
-            return [end for start, end, *_ in self.acknowledged if start > moment]
-
-        eventually(lambda: len(ends_since(max([now, *self.failed_at]))) >= in_a_row)
-        first, last = min(ends_since(now)) - now, max([now, *self.failed_at]) - now
+        self.wait_for(in_a_row)
+        first, last = min(self.ends_since(now)) - now, max([now, *self.failed_at]) - now
         print(f"after {event}, writes resumed in {first:.1f} s, and the last failed at {last:.1f} s")
         assert first < RESUME_SECONDS
 
 
 class Shop(Developer):
     """The example application. `upload` and `download` are its API."""
+
+    request_seconds = 5
 
     def create(self, *options, **keys):
         self.quorate("init", ".", "--lab", "--size=small", "--domain=example.com", *options)
@@ -86,7 +92,8 @@ class Shop(Developer):
         context = ssl._create_unverified_context()
         with closing(http.client.HTTPConnection(HOST)) as connection:
             plain = inside(
-                client.netns, lambda: socket.create_connection((secrets.choice(addresses), 443), 5)
+                client.netns,
+                lambda: socket.create_connection((secrets.choice(addresses), 443), self.request_seconds),
             )
             connection.sock = context.wrap_socket(plain, server_hostname=HOST)
             connection.request(method, path, body, dict(headers))
@@ -113,6 +120,7 @@ class Shop(Developer):
                     path = self.upload(text)
                 except (AssertionError, OSError, http.client.HTTPException) as error:
                     uploads.failed_at.append(time.monotonic())
+                    uploads.errors.append(repr(error))
                     print(f"{time.strftime('%X')} an upload failed: {error!r:.120}")
                 else:
                     acknowledged.append((start, time.monotonic(), path, text))

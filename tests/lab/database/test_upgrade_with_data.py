@@ -1,0 +1,207 @@
+"""A 0.5.0 cluster with RDS, EFS and stored variables is upgraded as the manual says, under steady writes.
+
+Each upload inserts a row and writes a file, and its download needs both. The lab's engine stands in for the
+Pulumi CLI, so the project has no `.venv` to update. The AMIs are registered without Packer.
+"""
+
+import json
+import re
+from contextlib import contextmanager, redirect_stdout
+from dataclasses import dataclass, field, replace
+
+import pytest
+
+from quorate import __version__
+from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
+from quorate_lab.clients import REGION
+
+from ..app.conftest import Developer
+from ..cluster.conftest import Witness
+from ..cluster.operator_user import operator_of
+from ..cluster.released_checkout import ReleasedCheckout
+from ..example_stacks import running_tasks
+from ..patching.patched_cluster import PatchedCluster
+from ..waiting import eventually
+from .conftest import Shop
+
+pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(2400)]
+
+RELEASE = "0.5.0"
+CLUSTER = "shop-lab"
+PASSWORD = "stored-$ecret-7Qx"
+NODES = 3
+REPLICAS = 2
+LOST_CONNECTION = "Error code: 503"
+"""The application's own response after a database error. HAProxy's 503 has another text."""
+
+
+@dataclass
+class Site(Shop):
+    written: set = field(default_factory=set)
+    """The path and text of every acknowledged upload."""
+    request_seconds = 30
+
+    def document(self, *arguments):
+        return json.loads(self.quorate(*arguments, "--json").stdout)
+
+    def edit_source(self, old, new):
+        source = (self.root / "app.py").read_text()
+        assert old in source
+        self.write({"app.py": source.replace(old, new)})
+
+    def greeting(self):
+        return self.download("/").splitlines()[0]
+
+    def agents(self):
+        return [node["agent"] for node in self.document("cluster", "nodes")["nodes"]]
+
+    def instances(self):
+        return {host.instance_id for host in self.lab.hosts()}
+
+    def task_ids(self, *services):
+        tasks = [task for service in services for task in running_tasks(self.engine, service)]
+        assert tasks
+        return {task["ID"] for task in tasks if task["DesiredState"] == "running"}
+
+    def outside_project(self, keys):
+        """Return a user with these access keys. In the project, commands would take the lab's own."""
+        environment = self.environment | self.lab.environment() | keys | {"QUORATE_CLUSTER": CLUSTER}
+        return Developer(self.lab, self.root.parent, environment)
+
+    @contextmanager
+    def user_with(self, policy):
+        with operator_of(Witness(self.lab), policy) as operator:
+            yield self.outside_project(operator.keys)
+
+    def publish_image(self, content=lambda image: None):
+        image = PatchedCluster(self.lab).build("manager", content)
+        user = self.outside_project({})
+        user.write({"ami.json": {"schema": 1, "role": "manager", "amis": {REGION: image}}})
+        user.quorate("image", "publish", "ami.json", "--cluster", CLUSTER)
+
+    def stored(self):
+        """Return the path and text of each upload with a row and a file. Downloads would take minutes."""
+        with redirect_stdout(None):  # Keep thousands of lines out of the report.
+            rows = set(self.sql("SELECT id FROM files").split())
+            listing = self.quorate("exec", "web", "--", "grep", "-r", ".", "uploads").stdout
+        files = re.findall(r"uploads/(\d+):(.+)", listing)
+        return {(f"/files/{number}", text) for number, text in files if number in rows}
+
+    @contextmanager
+    def writing(self):
+        """Yield the errors of steady uploads. Afterwards, check the uploads of this and earlier blocks."""
+        with self.steady_uploads() as uploads:
+            yield uploads.errors
+            uploads.wait_for(in_a_row=20)
+        self.written |= {(path, text) for *_, path, text in uploads.acknowledged}
+        assert self.written - self.stored() == set()
+
+
+def test_a_0_5_0_site_keeps_every_write_through_upgrade_rollback_and_restore(shop, scratch):
+    site = Site(shop.lab, shop.root, shop.environment)
+    release = ReleasedCheckout(RELEASE, scratch / "release")
+    old = replace(site, environment=site.environment | release.variables)
+    create_cluster(old, release)
+    backup = release_twice_and_back_up(old)
+
+    policies = update_stack(site)
+    replace_nodes(site, policies["operatorPolicy"])
+    update_ingress(site)
+    release_and_roll_back(site)
+    restore(site, backup, policies["recoveryPolicy"])
+    repeat_release(site)
+
+
+def create_cluster(old, release):
+    assert RELEASE in old.quorate("--version").stdout
+    old.create(
+        image="resolve:ssm:/quorate/images/manager",
+        databases={"db": {"version": 15, "multiAz": False}},
+        deregistrationDelay=10,
+    )
+    old.publish_image(release.install_agent)
+    old.quorate("up", "--no-deploy", "--timeout=5m")
+
+
+def release_twice_and_back_up(old):
+    # A second idle connection is rarely used, so its loss could fail a request in any later step.
+    old.edit_source("ThreadedConnectionPool(2,", "ThreadedConnectionPool(1,")
+    old.quorate("variables", "set", "DB_PASSWORD", stdin=PASSWORD)
+    old.quorate("variables", "set", "GREETING=First")
+    old.quorate("up")
+    old.edit_source("release 1", "release 2")
+    old.quorate("variables", "set", "GREETING=Second")
+    old.quorate("deploy")
+    assert eventually(old.greeting) == "Second from release 2"
+    assert old.agents() == [RELEASE] * NODES
+    return old.document("cluster", "backup")["backup"]["id"]
+
+
+def update_stack(site):
+    """Return the new policies, by the names of their outputs."""
+
+    def running():
+        tasks = site.task_ids("shop_web", "shop_db", PROXY, ROUTER)
+        return site.instances(), tasks, site.sql("SELECT pg_postmaster_start_time()")
+
+    with site.writing() as errors:
+        before = running()
+        update = site.document("up", "--no-deploy")
+        outputs = site.quorate("lab", "deploy", "--outputs").stdout
+        assert running() == before
+    assert errors == []
+    assert {change.split()[0] for change in update["changes"]} == {"create", "update"}
+    return dict(re.findall(r"^(\w+Policy): (.+)", outputs, re.MULTILINE))
+
+
+def replace_nodes(site, policy):
+    before = site.instances()
+    with site.writing() as errors, site.user_with(policy) as operator:
+        site.publish_image()
+        operator.quorate("cluster", "upgrade", "--check")
+        operator.quorate("cluster", "upgrade")
+    # The manual says that replacing a node closes the database connections of its relay.
+    assert [error for error in errors if LOST_CONNECTION not in error] == []
+    assert len(errors) <= NODES * REPLICAS
+    assert not site.instances() & before
+    assert site.agents() == [__version__] * NODES
+
+
+def update_ingress(site):
+    application = site.task_ids("shop_web", "shop_db")
+    ingress = site.task_ids(PROXY, ROUTER)
+    with site.writing() as errors:
+        assert site.document("up")["changes"] == []
+    assert errors == []
+    assert not site.task_ids(PROXY, ROUTER) & ingress
+    assert site.task_ids("shop_web", "shop_db") == application
+
+
+def release_and_roll_back(site):
+    site.edit_source("release 2", "release 3")
+    with site.writing() as errors:
+        site.quorate("deploy")
+        assert site.greeting() == "Second from release 3"
+        site.quorate("rollback", "1")
+        assert site.greeting() == "First from release 1"
+    assert errors == []
+
+
+def restore(site, backup, policy):
+    """Uploads fail from the loss of the managers until the site is back."""
+    with site.writing(), site.user_with(policy) as operator:
+        site.lab.aws.client("ec2").terminate_instances(InstanceIds=sorted(site.instances()))
+        eventually(lambda: operator.quorate("cluster", "restore", backup, "--check"), pause=10)
+        output = operator.quorate("cluster", "restore", backup, "--yes", "--json").stdout
+        assert json.loads(output)["held"] == []
+        assert "not compared with a data record" not in output
+    assert site.greeting() == "Second from release 2"
+
+
+def repeat_release(site):
+    with site.writing() as errors:
+        site.quorate("deploy")
+    assert errors == []
+    assert site.greeting() == "Second from release 3"
+    assert site.document("variables", "list")["names"] == ["DB_PASSWORD", "GREETING"]
+    assert site.quorate("exec", "web", "--", "sh", "-c", 'echo "$PGPASSWORD"').stdout == f"{PASSWORD}\n"
