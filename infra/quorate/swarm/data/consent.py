@@ -162,15 +162,21 @@ def _leaves_volume(
     kept = kept or next((new for new in wanted if _continues(old, new)), None)
     if kept and kept in arrivals and not _continues(old, kept):
         return Departure(old, kept, _other_storage(old, kept))
-    for new in wanted:
-        for user in new.users:
-            if kept and user.service in kept.services:
-                continue
-            is_remounted = old.state is State.IN_USE and _has_same_mount(old, user)
-            is_similar = _replaces_writer(old, kept, user) if kept else _resembles(old, user)
-            if is_remounted or (new in arrivals and user.writes and is_similar):
-                return Departure(old, new, _other_volume(code, old, new, user))
+    mounts = [(new, user) for new in wanted for user in new.users]
+    for new, user in sorted(mounts, key=lambda mount: _likeness(old, mount[1]), reverse=True):
+        if kept and user.service in kept.services:
+            continue
+        is_remounted = old.state is State.IN_USE and _has_same_mount(old, user)
+        is_similar = _replaces_writer(old, kept, user) if kept else _resembles(old, user)
+        if is_remounted or (new in arrivals and user.writes and is_similar):
+            return Departure(old, new, _other_volume(code, old, new, user))
     return None
+
+
+def _likeness(old: Data, user: User) -> tuple[bool, bool, bool]:
+    """Rank a mount as the successor of `old`, because several volumes can be renamed at once."""
+    has_same_path = any(former.path == user.path for former in old.users)
+    return _has_same_mount(old, user), user.service in old.services, has_same_path
 
 
 def _has_same_mount(old: Data, user: User) -> bool:

@@ -31,6 +31,28 @@ def test_only_a_plausible_successor_needs_consent(old, wanted, is_refused):
     assert not needs_consent(released(record, [old], wanted), wanted, wanted)
 
 
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (["web:/a", "web:/b"], ["web:/a", "web:/b"]),
+        (["web:/a", "web:/b"], ["app:/a", "app:/b"]),
+        (["web:/a", "worker:/a"], ["web:/a", "worker:/a"]),
+        (["web:/a", "worker:/b"], ["web:/c", "worker:/d"]),
+    ],
+)
+def test_each_of_two_renamed_volumes_is_paired_with_its_own_successor(before, after):
+    def volumes(prefix, mounts):
+        for number, mount in enumerate(mounts):
+            service, path = mount.split(":")
+            yield Data(Storage.PINNED, f"{prefix}{number}", (User(service, "(built)", path),))
+
+    old = tuple(volumes("old", before))
+
+    departures = needs_consent(DataRecord(old), old, tuple(volumes("new", after)))
+
+    assert {found.old.name: found.new.name for found in departures} == {"old0": "new0", "old1": "new1"}
+
+
 def test_a_half_created_stack_has_not_left_its_volume():
     wanted = (volume("web"), volume("worker"))
     record = DataRecord(wanted[:1], pending=wanted)
