@@ -55,6 +55,7 @@ pytest.register_assert_rewrite(
     "tests.lab.cluster.host_calls",
     "tests.lab.cluster.pinned_shop",
     "tests.lab.cluster.pool_cluster",
+    "tests.lab.cluster.shop",
     "tests.lab.project_steps",
     "tests.unit.agent.model.upgrade_steps",
     "tests.unit.agent.steward.drain.fake_cluster",

@@ -333,7 +333,8 @@ class Orchestrator:
         for slot in wanted:
             if not self._updatable(service, slots[slot]):
                 self._create(service, slot)
-        if not service.update and self._dirty_slots(service):
+        # `Updater.Run` also replaces tasks that are found dirty after an update has completed.
+        if (not service.update or service.update == "completed") and self._dirty_slots(service):
             service.update, service.update_message = "updating", "update in progress"
 
     def _updatable(self, service, tasks):

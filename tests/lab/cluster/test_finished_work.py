@@ -1,5 +1,7 @@
 """Renewals, node updates and leader changes run no finished task again, and evict no running one."""
 
+import time
+
 import pytest
 
 from quorate.operations.deploy.follow import convergence
@@ -83,6 +85,33 @@ def test_ecr_login_renewals_and_a_leader_change_rerun_no_finished_or_periodic_ta
     outlive_tokens()
 
     assert runs() == expected
+
+
+def test_a_migration_with_earlier_runs_is_not_repeated_when_its_node_reconnects(cluster):
+    image = cluster.lab.image()
+    web = sleeping(image) | {"depends_on": {"schema": {"condition": "service_completed_successfully"}}}
+    releases = [f"schema-{number}" for number in range(4)]
+    for release in releases:
+        cluster.deploy({"schema": recording(image, release), "web": web})
+    time.sleep(45)  # The steward polls every 30 seconds.
+    (worker,) = [host for host in cluster.lab.hosts() if host.role == "worker"]
+
+    def reports():
+        tasks = cluster.ask("/tasks", service=[f"{STACK}_schema"])
+        return {task["ID"]: task["UpdatedAt"] for task in tasks}
+
+    tasks = reports().keys()
+    for attempt in range(3):  # The order of the reports is random.
+        before = reports()
+        cluster.lab.exec(worker.name, ["ss", "-K", "dport", "=", "2377"]).check_returncode()
+        eventually(lambda before=before: not before.items() & reports().items())
+        # Like an election, this makes Swarm compare the slot with its service.
+        update = ("service", "update", "--detach", "--no-resolve-image", f"--label-add=attempt={attempt}")
+        cluster.docker(cluster.manager(), *update, f"{STACK}_schema")
+        time.sleep(3)
+
+    assert [cluster.runs()[release] for release in releases] == [1] * len(releases)
+    assert reports().keys() <= tasks
 
 
 def test_repeatedly_deployed_jobs_with_reservations_evict_no_running_task(cluster):

@@ -28,6 +28,7 @@ from .conftest import Witness, folder
 from .deploying import Deployer, end_of, read_until
 from .ecr_services import Ecr
 from .operator_user import operator_of
+from .task_recorder import TaskRecorder
 
 pytestmark = pytest.mark.part("everyday")
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
@@ -54,7 +55,8 @@ def cluster():
 @pytest.fixture
 def deployer(cluster, tmp_path):
     found = Deployer(cluster[0], tmp_path, cluster[1])
-    yield found
+    with TaskRecorder(found.user.shared.manager()) as found.recorder:
+        yield found
     found.clean()
 
 
@@ -94,8 +96,8 @@ def run(deployer, *arguments, code=0):
 
 
 def tasks(deployer, name):
-    """Return a service's tasks, the oldest first."""
-    found = deployer.ask("/tasks", label=["com.docker.stack.namespace=shop"])
+    """Return a service's tasks, including removed ones, the oldest first."""
+    found = deployer.recorder.tasks()
     ids = [raw["ID"] for raw in deployer.ask("/services") if raw["Spec"]["Name"] == f"shop_{name}"]
     return sorted((task for task in found if task["ServiceID"] in ids), key=lambda task: task["CreatedAt"])
 
@@ -263,7 +265,7 @@ def test_the_migration_of_a_failed_deployment_does_not_start_when_its_image_arri
 
     ecr.image(name)
     time.sleep(45)  # The steward renews tokens every 20 seconds.
-    assert (runs(deployer), deployer.running()) == ([], [])
+    assert (deployer.ask("/tasks", service=["shop_migrate"]), deployer.running()) == ([], [])
 
     assert run(deployer, late)["migration_reasons"] == {"shop_migrate": "its last run did not succeed"}
 

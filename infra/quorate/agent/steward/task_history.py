@@ -1,9 +1,9 @@
-"""Removes the older tasks of a finished slot once Swarm would mistake one of them for the newest.
+"""Removes the older tasks of a finished slot before Swarm can mistake one of them for the newest.
 
 Swarm decides from a slot's most recently reported task whether the slot has finished. A node reports all its
 tasks again, in any order, whenever it reconnects, as it does after an election. If an earlier attempt or run
 comes last, the service's next update or the next election runs the work again (`UpdatableTasksInSlot` in
-SwarmKit's restart.go).
+SwarmKit's restart.go). That can follow the report within milliseconds, so the steward does not wait for one.
 """
 
 from __future__ import annotations
@@ -18,8 +18,9 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward import apply
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.reruns import finished_slots
-from quorate.swarm.state.service_state import slot_name
+from quorate.swarm.state.service_state import Phase, slot_name
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 _QUIET_SECONDS = 30.0
@@ -30,7 +31,12 @@ _RECONNECT_SECONDS = 120.0
 def misleading_tasks(
     service: SwarmService, tasks: Sequence[ServiceTask], updated: Mapping[str, float]
 ) -> Iterator[ServiceTask]:
-    """Yield a finished slot's older tasks if any was updated last. `updated` has Unix times by task ID."""
+    """Yield the older tasks of each finished slot. `updated` has Unix times by task ID.
+
+    A failed slot keeps them until one is updated last: their logs explain the failure, and a new leader
+    counts the used attempts from them. A migration without retries needs them for neither.
+    """
+    is_failure_final = is_migration(service) and service.restart_condition == "none"
     for slot in finished_slots(service, tasks):
         older = [
             task
@@ -41,7 +47,8 @@ def misleading_tasks(
             and task.wanted == "shutdown"
             and not task.alive
         ]
-        if any(updated[task.id] > updated[slot.task.id] for task in older):
+        is_out_of_order = any(updated[task.id] > updated[slot.task.id] for task in older)
+        if slot.phase is Phase.FINISHED or is_failure_final or is_out_of_order:
             yield from older
 
 

@@ -1,33 +1,63 @@
-"""The steward deletes only the tasks that would make Swarm run finished work again."""
+"""The steward deletes only the tasks that could make Swarm run finished work again."""
 
-import time
-from pathlib import Path
+import pytest
 
-from quorate.agent.journal import Journal
-from quorate.agent.steward import apply
-from quorate.agent.steward.task_history import TaskHistory
+from quorate.swarm.state.migrations import LABEL_MIGRATION
 
 from ....memory_swarm.cluster import IMAGE, MemoryCluster
+from ....memory_swarm.steward import Steward
+
+NEVER = {"Condition": "none"}
+ONE_RETRY = {"Condition": "on-failure", "MaxAttempts": 1}
+MIGRATION = {LABEL_MIGRATION: "{}"}
 
 
-def run_once(cluster, name, script):
-    container = {"Image": IMAGE, "Args": ["sh", "-c", script]}
-    template = {"ContainerSpec": container, "RestartPolicy": {"Condition": "on-failure", "MaxAttempts": 1}}
-    cluster.engine.write_service(cluster.engine.service(name), {"Name": name, "TaskTemplate": template}, "")
-    cluster.sleep(20)
-
-
-def test_only_an_earlier_attempt_that_was_reported_last_is_removed(tmp_path, monkeypatch):
+@pytest.fixture
+def cluster(tmp_path, monkeypatch):
     cluster = MemoryCluster(tmp_path, monkeypatch)
-    for name in ("reordered", "ordered"):
-        run_once(cluster, name, "echo first")
-        run_once(cluster, name, "echo second")
-    misleading, removed = cluster.swarm.tasks[0], []
-    misleading.reported = cluster.swarm.now
-    monkeypatch.setattr(apply, "remove_task", lambda _address, _root, task: removed.append(task))
+    cluster.steward = Steward(cluster, monkeypatch)
+    return cluster
 
-    TaskHistory(
-        cluster.engine, cluster.engine, "", Path(), Journal("test", quiet=True), time.monotonic
-    ).step()
 
-    assert (len(cluster.swarm.tasks), removed) == (4, [misleading.id])
+def run(cluster, script, policy, labels):
+    container = {"Image": IMAGE, "Args": ["sh", "-c", script]}
+    template = {"ContainerSpec": container, "RestartPolicy": policy}
+    spec = {"Name": "once", "Labels": labels, "TaskTemplate": template}
+    spec["UpdateConfig"] = {"FailureAction": "continue"}
+    cluster.engine.write_service(cluster.engine.service("once"), spec, "")
+    cluster.steward.pass_time(60)
+
+
+def report_oldest_task_last(cluster):
+    cluster.swarm.tasks[0].reported = cluster.swarm.now
+
+
+@pytest.mark.parametrize(
+    ("script", "policy", "labels"),
+    [("echo second", NEVER, MIGRATION), ("exit 1", NEVER, MIGRATION), ("echo second", ONE_RETRY, {})],
+    ids=["completed migration", "failed migration", "completed service"],
+)
+def test_an_election_right_after_a_node_reconnects_reruns_nothing(cluster, script, policy, labels):
+    run(cluster, "echo first", policy, labels)
+    run(cluster, script, policy, labels)
+
+    report_oldest_task_last(cluster)
+    cluster.steward.change_leader()
+    cluster.swarm.advance(1)  # Swarm acts before the new steward does.
+    cluster.steward.pass_time(60)
+
+    _, second = cluster.swarm.history
+    assert cluster.swarm.tasks == [second]
+
+
+@pytest.mark.parametrize("policy", [NEVER, ONE_RETRY])
+def test_a_failed_service_keeps_its_earlier_tasks_until_one_is_reported_last(cluster, policy):
+    run(cluster, "echo first", policy, {})
+    run(cluster, "exit 1", policy, {})
+    tasks = list(cluster.swarm.history)
+    assert cluster.swarm.tasks == tasks
+
+    report_oldest_task_last(cluster)
+    cluster.steward.pass_time(60)
+
+    assert cluster.swarm.tasks == tasks[-1:]
