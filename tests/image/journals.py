@@ -6,7 +6,9 @@ from contextlib import contextmanager
 from quorate.errors import Failed
 from quorate.operations.image.build_paths import BuildPaths
 
-JOURNAL = "journalctl --no-pager --no-hostname --output short-precise --lines 5000"
+_READ = "journalctl --no-pager --no-hostname --output short-precise"
+JOURNAL = f"{_READ} --lines 1000 --unit 'quorate-*'; {_READ} --lines 4000"
+"""Quorate's units come first, because one goroutine dump of the engine can fill the rest."""
 _fleets = []
 
 

@@ -15,10 +15,11 @@ from quorate_lab.hosts.names import LAB_VARIABLE
 from quorate_lab.vms.fleet import Fleet, Vm
 
 ENGINE_PORT = 2375
+ENGINE_THREADS = {"systemd/system/docker.service.d/lab.conf": "[Service]\nEnvironment=GOMAXPROCS=4\n"}
+"""A file under /run. With one thread, the engine and its gossip stall whenever it starts a program."""
 ENGINE_FILES = {
     "systemd/system/docker.socket.d/lab.conf": f"[Socket]\nListenStream=0.0.0.0:{ENGINE_PORT}\n",
-    # With one thread, the engine and its gossip stall whenever it starts a program.
-    "systemd/system/docker.service.d/lab.conf": "[Service]\nEnvironment=GOMAXPROCS=4\n",
+    **ENGINE_THREADS,
 }
 """Files under /run that expose a VM's engine to the simulated VPC. Security groups keep other VMs out."""
 

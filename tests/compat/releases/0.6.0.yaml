@@ -493,11 +493,11 @@ constants: {quorate.agent.backup.__main__: POLL_SECONDS WORK, quorate.agent.back
   quorate_lab.pulumi_engine.run: SECRET, quorate_lab.pulumi_engine.run_record: RECOVERY_HINT SIGNAL_SECONDS, quorate_lab.pulumi_engine.state: SCHEMA,
   quorate_lab.session_plugin: CHUNK DELAY_VARIABLE RATE_VARIABLE STREAM VARIABLE VERSION, quorate_lab.status: AUTOLOCK
     CERTIFICATE, quorate_lab.switchboard: INTERRUPTION_SECONDS RESPONSE_SECONDS, quorate_lab.vms.console: COMMAND_SECONDS
-    FILES GREETING_SECONDS RETRY_SECONDS UNIT, quorate_lab.vms.engine_socket: ENGINE_FILES ENGINE_PORT, quorate_lab.vms.fleet: AWS_PORT
-    ENVIRONMENT LAB_FILES log, quorate_lab.vms.nfs: SETTINGS, quorate_lab.vms.qemu: COMMAND_LINE EMULATED_CPU EMULATED_KERNEL
-    REBOOT_ON_PANIC SLOW_CLOCK, quorate_lab.vms.ramdisk: FOLDER ORDER, quorate_lab.vms.traffic: ARP AWS DHCP EVERY_PROTOCOL
-    FORCED_BUFFER GROUP HEAD ICMP IPV4 IPV6 LINK_PROTOCOLS NEIGHBOURS PACKET SAMPLES STATISTICS SWARM TRANSPORTS
-    UNREACHABLE, quorate_lab.vms.vm_fabric: DHCP_SERVER FIRST_PORT NTP_EPOCH TIME_ADDRESS UNFILTERED}
+    FILES GREETING_SECONDS RETRY_SECONDS UNIT, quorate_lab.vms.engine_socket: ENGINE_FILES ENGINE_PORT ENGINE_THREADS,
+  quorate_lab.vms.fleet: AWS_PORT ENVIRONMENT LAB_FILES log, quorate_lab.vms.nfs: SETTINGS, quorate_lab.vms.qemu: COMMAND_LINE
+    EMULATED_CPU EMULATED_KERNEL REBOOT_ON_PANIC SLOW_CLOCK, quorate_lab.vms.ramdisk: FOLDER ORDER, quorate_lab.vms.traffic: ARP
+    AWS DHCP EVERY_PROTOCOL FORCED_BUFFER GROUP HEAD ICMP IPV4 IPV6 LINK_PROTOCOLS NEIGHBOURS PACKET SAMPLES STATISTICS
+    SWARM TRANSPORTS UNREACHABLE, quorate_lab.vms.vm_fabric: DHCP_SERVER FIRST_PORT NTP_EPOCH TIME_ADDRESS UNFILTERED}
 flags:
   quorate.cli.app.deploy:parser: {? '' : --allow --check --delete-volumes --env --json --no-rollback --rerun --timeout
       --verbose --version --with-registry-auth}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import socket
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
@@ -24,6 +25,7 @@ from quorate_lab.cloud.metadata_service import MetadataService
 from quorate_lab.cloud.views import InstanceView
 from quorate_lab.hosts.names import Names
 from quorate_lab.pulumi_engine import Run
+from quorate_lab.vms.engine_socket import ENGINE_THREADS
 from quorate_lab.vms.fleet import Fleet, Vm
 from quorate_lab.vms.qemu import VmSpec
 from quorate_lab.vms.traffic import Flow
@@ -38,6 +40,14 @@ CONFIG = {
 }
 PATIENCE = float(os.environ.get("QUORATE_VM_PATIENCE", "1500"))
 """The timeout for a VM to boot on a busy machine without KVM. It is not a performance target."""
+LIST_NODES = r"""
+use Socket;
+socket(ENGINE, AF_UNIX, SOCK_STREAM, 0);
+connect(ENGINE, pack_sockaddr_un("/run/docker.sock")) or exit 1;
+syswrite(ENGINE, "GET /nodes HTTP/1.0\r\n\r\n");
+print <ENGINE>;
+"""
+"""A Perl program. Polling with the Docker CLI or Python would use most of an emulated CPU."""
 
 
 @dataclass(frozen=True)
@@ -87,7 +97,7 @@ def wait_for(condition: Callable[[], Any], what: str, seconds: float = PATIENCE)
         if result:
             return result
         assert time.monotonic() < deadline, f"{what}: not within {seconds:.0f} s"
-        time.sleep(2)
+        time.sleep(4)  # Each poll costs the VMs CPU time.
 
 
 BOOTS: dict[str, VmSpec] = {}
@@ -97,7 +107,11 @@ BOOTS: dict[str, VmSpec] = {}
 def image_of(view: InstanceView) -> VmSpec:
     if view.group in BOOTS:
         return BOOTS[view.group]
-    return boot_of("manager" if "manager" in (view.role_name or "") else "worker")
+    spec = boot_of("manager" if "manager" in (view.role_name or "") else "worker")
+    if spec.accelerator != "tcg":
+        return spec
+    # An emulated node can need a minute to start its agents. In real time, its promotion would time out.
+    return replace(spec, slow_clock=True, files=ENGINE_THREADS)
 
 
 def boot_of(role: str) -> VmSpec:
@@ -146,18 +160,27 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
 
 def nodes(vm: Vm) -> dict[str, dict[str, str]]:
     """Return the swarm's nodes by address, or an empty dictionary if this VM's engine cannot list them."""
-    template = "{{.Status.Addr}} {{.ID}} {{.Status.State}} {{.Spec.Availability}} {{.Spec.Role}}"
-    manager = "{{with .ManagerStatus}} {{.Reachability}} {{.Leader}}{{end}}"
-    command = f"ids=$(docker node ls -q) && docker node inspect $ids --format '{template}{manager}'"
     try:
-        code, text = vm.qemu.console.attempt(command, timeout=300)
+        code, response = vm.qemu.console.attempt(f"perl -e '{LIST_NODES}'", timeout=300)
     except Failed:  # The VM has no shell yet.
         return {}
-    if code != 0:
+    head, _, body = response.partition("\n\n")
+    if code != 0 or not head.startswith("HTTP/1.0 200"):
         return {}
-    fields = ("address", "id", "state", "availability", "role", "reachability", "leader")
-    rows = [dict(zip(fields, line.split(), strict=False)) for line in text.splitlines() if line.strip()]
-    return {row["address"]: row for row in rows}
+    return {row["address"]: row for row in map(_node_row, json.loads(body))}
+
+
+def _node_row(node: dict[str, Any]) -> dict[str, str]:
+    manager = node.get("ManagerStatus") or {}
+    return {
+        "address": node["Status"].get("Addr", ""),
+        "id": node["ID"],
+        "state": node["Status"]["State"],
+        "availability": node["Spec"]["Availability"],
+        "role": node["Spec"]["Role"],
+        "reachability": manager.get("Reachability", ""),
+        "leader": "true" if manager.get("Leader") else "false",
+    }
 
 
 def whole(vm: Vm, members: int = 3) -> dict[str, dict[str, str]]:
@@ -188,7 +211,7 @@ def swarm(site: Site) -> Site:
     wait_for(lambda: len(site.managers()) == 3, "three VMs switched on", 120)
     founder = wait_for(lambda: next((vm for vm in site.managers() if nodes(vm)), None), "a swarm")
     # Without KVM, a VM can get no CPU time for seconds, which must not mark its node as down.
-    slower = "docker swarm update --dispatcher-heartbeat 60s"
+    slower = "docker swarm update --dispatcher-heartbeat 20s"
     wait_for(lambda: founder.qemu.console.attempt(slower, 300)[0] == 0, "a patient swarm")
     wait_for(lambda: whole(founder), "a swarm of three managers")
     cables = ((vm.plug.address, vm.traffic) for vm in site.managers())

@@ -97,7 +97,7 @@ def test_the_steward_probes_the_other_managers_from_inside_its_systemd_sandbox(s
         troubles = json.loads(shell.run("cat /run/quorate/steward.json"))["troubles"]
         return not any("voter" in trouble for trouble in troubles)
 
-    assert wait_for(probes_succeed, "successful probes", 120)
+    assert wait_for(probes_succeed, "successful probes", 360)
 
 
 def test_a_node_listens_only_on_the_expected_ports(swarm: Site) -> None:

@@ -1,6 +1,5 @@
 """The watchdog works from inside its unit's sandbox, on the image's kernel and engine."""
 
-import time
 from functools import partial
 from itertools import pairwise
 
@@ -8,6 +7,8 @@ from .conftest import leader, nodes, wait_for
 from .frozen_engine import follower_killed, has_blocked_write, is_frozen
 
 MAX_GAP_SECONDS = 30
+UPTIME = "cut -d. -f1 /proc/uptime"
+"""Prints the seconds on which the VM's timers run. Its date jumps whenever it is synchronized."""
 OVERRIDE = "/run/systemd/system/quorate-watchdog.service.d"
 
 
@@ -23,15 +24,15 @@ def test_writes_continue_when_an_unresponsive_manager_is_removed_from_the_swarm(
     survivor = leader(swarm)
     shell = survivor.qemu.console
     write = "echo data | timeout 20 docker config create small-$RANDOM -"
-    loop = f"while sleep 2; do {write} && date +%s >>/run/writes; done"
+    loop = f"while sleep 2; do {write} && {UPTIME} >>/run/writes; done"
     shell.run(f"echo '{loop}' >/run/writer && systemd-run --unit writer bash /run/writer")
     wait_for(lambda: shell.attempt("test -s /run/writes")[0] == 0, "the first write")
 
     with follower_killed(swarm, survivor) as victim:
         terminate(swarm, victim)
-        wait_for(lambda: (rows := nodes(survivor)) and victim.plug.address not in rows, "the removal", 300)
-        time.sleep(1.5 * MAX_GAP_SECONDS)
-        times = list(map(int, shell.run("cat /run/writes; date +%s; systemctl stop writer").split()))
+        wait_for(lambda: (rows := nodes(survivor)) and victim.plug.address not in rows, "the removal")
+        shell.run(f"sleep {1.5 * MAX_GAP_SECONDS}")
+        times = list(map(int, shell.run(f"cat /run/writes; {UPTIME}; systemctl stop writer").split()))
 
         gap = max(end - start for start, end in pairwise(times))
         print(f"longest gap between {len(times)} writes: {gap} s")
@@ -49,11 +50,11 @@ def test_the_watchdog_dumps_the_goroutines_of_a_frozen_engine_and_restarts_it(sw
     shell.run("systemctl daemon-reload && systemctl restart quorate-watchdog", 300)
 
     with follower_killed(swarm, survivor) as victim:
-        wait_for(partial(has_blocked_write, shell), "a full send buffer", 300)
+        wait_for(partial(has_blocked_write, shell), "a full send buffer")
         terminate(swarm, victim)
-        wait_for(partial(is_frozen, shell), "a frozen engine", 300)
+        wait_for(partial(is_frozen, shell), "a frozen engine")
 
-        wait_for(lambda: "restarting Docker" in journal(shell), "the restart", 600)
+        wait_for(lambda: "restarting Docker" in journal(shell), "the restart")
         shell.run(f"rm -r {OVERRIDE} && systemctl daemon-reload", 300)
         wait_for(lambda: shell.attempt("cat /run/docker.pid")[1] != engine and nodes(survivor), "a leader")
 

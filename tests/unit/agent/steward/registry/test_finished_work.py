@@ -244,10 +244,10 @@ def test_the_steward_refuses_to_update_a_service_that_has_a_finished_task(update
 
 @pytest.mark.parametrize(
     ("newest", "updated", "removed"),
-    [("complete", [9, 1, 5], 2), ("complete", [1, 2, 5], 2), ("running", [9, 1, 5], 0)],
+    [("complete", [9, 1, 5], 2), ("complete", [1, 2, 5], 0), ("running", [9, 1, 5], 0)],
     ids=["reported out of order", "in order", "not finished"],
 )
-def test_a_replicas_older_tasks_are_removed_only_once_it_has_finished(newest, updated, removed):
+def test_a_finished_replicas_older_tasks_are_removed_only_if_swarm_would_rerun_it(newest, updated, removed):
     app = service(ON_FAILURE, replicas=2)
     tasks = [task(app, "rejected", age=90), task(app, "failed", age=80), task(app, newest)]
     other_slot = task(app, "failed", slot=2, age=99)
