@@ -242,7 +242,7 @@ def test_restarts_and_scaled_counts_are_not_releases(shop):
     shop.run("cluster", "deploy", "shop", "--revision", str(former), "--cluster", CLUSTER)
     assert shop.run("exec", "web", "--task", "2", "--", "sh", "-c", "echo $VERSION") == b"1\n"
     assert shop.tasks("db") == after["db"]
-    assert shop.tasks("migrate") <= before["migrate"]
+    assert set() < shop.tasks("migrate") <= before["migrate"]
     web["deploy"]["replicas"] = 3
     shop.deploy()
     assert len(shop.tasks("web")) == 3

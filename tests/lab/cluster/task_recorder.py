@@ -1,8 +1,9 @@
-"""Remembers a swarm's tasks, because the steward removes a one-shot service's earlier runs."""
+"""Remembers a swarm's tasks, because the steward removes a migration's earlier runs."""
 
 import threading
 
 from .. import engine_api
+from ..waiting import eventually
 
 
 class TaskRecorder:
@@ -26,7 +27,8 @@ class TaskRecorder:
     def tasks(self):
         """Return the last known state of every task so far."""
         with self._lock:
-            self._tasks |= {task["ID"]: task for task in engine_api.ask(self._engine, "/tasks")}
+            (listed,) = eventually(lambda: [engine_api.ask(self._engine, "/tasks")])
+            self._tasks |= {task["ID"]: task for task in listed}
             return list(self._tasks.values())
 
     def _poll(self):

@@ -126,7 +126,7 @@ def test_a_stack_survives_a_broken_migration_and_rolls_back(cluster, tmp_path):
     outputs.append(shell.follow(rollback, "shop_migrate is a migration, and will not run again"))
     assert "release 1" in shell.run(FETCH)
     assert (tasks("shop_db"), columns()) == (database, ["created", "total"])
-    assert tasks("shop_migrate") <= migrations
+    assert set() < tasks("shop_migrate") <= migrations
 
     stored = cluster.aws("secretsmanager").get_secret_value(SecretId="shop/db")["SecretString"]
     assert json.loads(stored)["password"] not in "".join(outputs)

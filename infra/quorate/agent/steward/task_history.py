@@ -3,7 +3,7 @@
 Swarm decides from a slot's most recently reported task whether the slot has finished. A node reports all its
 tasks again, in any order, whenever it reconnects, as it does after an election. If an earlier attempt or run
 comes last, the service's next update or the next election runs the work again (`UpdatableTasksInSlot` in
-SwarmKit's restart.go). That can follow the report within milliseconds, so the steward does not wait for one.
+SwarmKit's restart.go).
 """
 
 from __future__ import annotations
@@ -31,12 +31,11 @@ _RECONNECT_SECONDS = 120.0
 def misleading_tasks(
     service: SwarmService, tasks: Sequence[ServiceTask], updated: Mapping[str, float]
 ) -> Iterator[ServiceTask]:
-    """Yield the older tasks of each finished slot. `updated` has Unix times by task ID.
+    """Yield the older tasks that a finished slot must lose. `updated` has Unix times by task ID.
 
-    A failed slot keeps them until one is updated last: their logs explain the failure, and a new leader
-    counts the used attempts from them. A migration without retries needs them for neither.
+    Swarm can act on a report before the steward sees it, so a migration loses them at once. Any other service
+    may be a server with data in anonymous volumes, and keeps them until one is updated last.
     """
-    is_failure_final = is_migration(service) and service.restart_condition == "none"
     for slot in finished_slots(service, tasks):
         older = [
             task
@@ -48,7 +47,9 @@ def misleading_tasks(
             and not task.alive
         ]
         is_out_of_order = any(updated[task.id] > updated[slot.task.id] for task in older)
-        if slot.phase is Phase.FINISHED or is_failure_final or is_out_of_order:
+        # A new leader counts a failed slot's attempts from its tasks.
+        counts_attempts = slot.phase is Phase.FAILED and service.restart_condition != "none"
+        if is_out_of_order or (is_migration(service) and not counts_attempts):
             yield from older
 
 

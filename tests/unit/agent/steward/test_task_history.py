@@ -33,13 +33,13 @@ def report_oldest_task_last(cluster):
 
 
 @pytest.mark.parametrize(
-    ("script", "policy", "labels"),
-    [("echo second", NEVER, MIGRATION), ("exit 1", NEVER, MIGRATION), ("echo second", ONE_RETRY, {})],
-    ids=["completed migration", "failed migration", "completed service"],
+    ("script", "policy"),
+    [("echo second", NEVER), ("exit 1", NEVER), ("echo second", ONE_RETRY)],
+    ids=["completed", "failed", "completed with a retry left"],
 )
-def test_an_election_right_after_a_node_reconnects_reruns_nothing(cluster, script, policy, labels):
-    run(cluster, "echo first", policy, labels)
-    run(cluster, script, policy, labels)
+def test_an_election_right_after_a_node_reconnects_reruns_no_migration(cluster, script, policy):
+    run(cluster, "echo first", policy, MIGRATION)
+    run(cluster, script, policy, MIGRATION)
 
     report_oldest_task_last(cluster)
     cluster.steward.change_leader()
@@ -51,9 +51,10 @@ def test_an_election_right_after_a_node_reconnects_reruns_nothing(cluster, scrip
 
 
 @pytest.mark.parametrize("policy", [NEVER, ONE_RETRY])
-def test_a_failed_service_keeps_its_earlier_tasks_until_one_is_reported_last(cluster, policy):
+@pytest.mark.parametrize("script", ["echo second", "exit 1"])
+def test_another_service_keeps_its_earlier_tasks_until_one_is_reported_last(cluster, script, policy):
     run(cluster, "echo first", policy, {})
-    run(cluster, "exit 1", policy, {})
+    run(cluster, script, policy, {})
     tasks = list(cluster.swarm.history)
     assert cluster.swarm.tasks == tasks
 
