@@ -40,6 +40,8 @@ CONFIG = {
 }
 PATIENCE = float(os.environ.get("QUORATE_VM_PATIENCE", "1500"))
 """The timeout for a VM to boot on a busy machine without KVM. It is not a performance target."""
+FREQUENT_TIME_SYNC = {"systemd/timesyncd.conf.d/lab.conf": "[Time]\nPollIntervalMinSec=16\n"}
+"""Keeps the dates of VMs with slow clocks close together. The claim expires by its date."""
 LIST_NODES = r"""
 use Socket;
 socket(ENGINE, AF_UNIX, SOCK_STREAM, 0);
@@ -111,7 +113,7 @@ def image_of(view: InstanceView) -> VmSpec:
     if spec.accelerator != "tcg":
         return spec
     # An emulated node can need a minute to start its agents. In real time, its promotion would time out.
-    return replace(spec, slow_clock=True, files=ENGINE_THREADS)
+    return replace(spec, slow_clock=True, files=ENGINE_THREADS | FREQUENT_TIME_SYNC, niceness=0)
 
 
 def boot_of(role: str) -> VmSpec:
@@ -161,7 +163,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
 def nodes(vm: Vm) -> dict[str, dict[str, str]]:
     """Return the swarm's nodes by address, or an empty dictionary if this VM's engine cannot list them."""
     try:
-        code, response = vm.qemu.console.attempt(f"perl -e '{LIST_NODES}'", timeout=300)
+        code, response = vm.qemu.console.attempt(f"LC_ALL=C perl -e '{LIST_NODES}'", timeout=300)
     except Failed:  # The VM has no shell yet.
         return {}
     head, _, body = response.partition("\n\n")

@@ -157,9 +157,9 @@ def test_only_host_network_containers_can_reach_the_metadata_service(swarm: Site
     shell = swarm.managers()[0].qemu.console
     connect = "nc -w 20 169.254.169.254 80"
     request = "printf 'GET /latest/meta-data/ HTTP/1.0\\r\\n\\r\\n'"
-    bridged = shell.attempt(f'docker run --rm {image} sh -c "{request} | {connect}"')
+    bridged = shell.attempt(f'docker run --rm {image} sh -c "{request} | {connect}"', 600)
     assert "HTTP/" not in bridged[1]
-    hosted = shell.run(f'docker run --rm --network host {image} sh -c "{request} | {connect}"')
+    hosted = shell.run(f'docker run --rm --network host {image} sh -c "{request} | {connect}"', 600)
     assert "401" in hosted
 
 
@@ -185,7 +185,7 @@ def test_a_published_port_works_on_every_node_and_a_virtual_ip_balances(swarm: S
     get = f"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc -w 60 web {PORT} | tail -n 1"
     requests = f"for i in 1 2 3 4 5 6; do {get}; done"
     output = shell.run(
-        f'docker run --rm --network mesh {image} sh -c "nslookup web | tail -n 3; {requests}"', 300
+        f'docker run --rm --network mesh {image} sh -c "nslookup web | tail -n 3; {requests}"', 900
     )
     assert len(set(re.findall(r"^[0-9a-f]{12}$", output, re.MULTILINE))) == 2, output
     mode = shell.run("docker service inspect web --format '{{.Endpoint.Spec.Mode}}'")
@@ -315,7 +315,7 @@ def both_tasks_responded(site: Site, url: str, responders: set[str]) -> bool:
 def fetch_page(site: Site, url: str) -> str:
     def get_page() -> str:
         try:
-            with urllib.request.urlopen(url, timeout=5) as output:
+            with urllib.request.urlopen(url, timeout=15) as output:
                 return str(output.read().decode().strip())
         except OSError:
             return ""
