@@ -54,6 +54,7 @@ PARTS = {
     "roles": "an IAM role per service, through refreshes, drains and a lost quorum",
     "runbooks": "the documented runbooks, executed as written",
     "safety": "data protection, isolated membership repair and the replacement limit",
+    "session-plugin": "logins through the real Session Manager plugin (needs micromamba)",
     "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
     "simulator": "the lab's own cloud, provider, Pulumi engine, hosts and load balancers",
     "up": "`quorate up` killed at each step, external DNS, a trial's growth, and deployments from CI",
