@@ -23,7 +23,7 @@ from contextlib import suppress
 VARIABLE = "AWS_SSM_START_SESSION_RESPONSE"
 STREAM = "tcp://127.0.0.1:"
 CHUNK = 65536
-VERSION = "1.2.764.0"
+VERSION = "1.2.835.0"
 """The release of AWS's plugin whose arguments this one accepts."""
 DELAY_VARIABLE = "QUORATE_LAB_SESSION_RTT_MS"
 RATE_VARIABLE = "QUORATE_LAB_SESSION_BYTES_PER_SECOND"

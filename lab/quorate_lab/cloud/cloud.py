@@ -136,6 +136,7 @@ class Cloud:
         from quorate_lab.cloud import moto_backends
         from quorate_lab.cloud.instance_reader import InstanceReader
         from quorate_lab.cloud.judge import RolePolicyJudge
+        from quorate_lab.cloud.judge.account_state import AccountState
         from quorate_lab.cloud.reconciler import Reconciler
         from quorate_lab.cloud.request_pipeline import RequestPipeline
 
@@ -143,7 +144,8 @@ class Cloud:
         self._reconciler = Reconciler(self._lock, self.timing, self._publish)
         application = moto_backends.create(self.timing, self._closed_zones, self.ebs)
         if self._judges_roles:
-            self.judge = RolePolicyJudge()
+            account = AccountState(lambda session: self._issued.principal(self.sessions.started_by(session)))
+            self.judge = RolePolicyJudge(account)
         self._pipeline = RequestPipeline(
             moto=application,
             lock=self._lock,

@@ -1,4 +1,4 @@
-"""Implement the login calls SendSSHPublicKey and StartSession.
+"""Implement SendSSHPublicKey, and the calls that start, list, resume and terminate sessions.
 
 Sources: the EC2 Instance Connect and Systems Manager API references. A key stays in instance metadata for 60
 seconds. StartSession returns TargetNotConnected unless the instance's role allows all five SSM agent actions.
@@ -24,6 +24,9 @@ from quorate_lab.cloud.views import InstanceView
 
 SEND_KEY = "ec2-instance-connect:SendSSHPublicKey"
 START_SESSION = "ssm:StartSession"
+RESUME_SESSION = "ssm:ResumeSession"
+TERMINATE_SESSION = "ssm:TerminateSession"
+DESCRIBE_SESSIONS = "ssm:DescribeSessions"
 AGENT_CALLS = (
     "ssm:UpdateInstanceInformation",
     "ssmmessages:CreateControlChannel",
@@ -42,6 +45,21 @@ class SsmAgents(Protocol):
     def stream_url(self, instance_id: str) -> str | None:
         """Return the Session Manager stream URL for an instance, or None if it cannot reach AWS."""
 
+    def is_open(self, token: str) -> bool:
+        """Return whether the session that redeemed this token is still connected to its host."""
+
+    def end(self, token: str) -> None:
+        """Disconnect the session that redeemed this token from its client and its host."""
+
+
+@dataclass(frozen=True)
+class _Session:
+    target: str
+    access_key_id: str
+    token: str
+    stream_url: str
+    agents: SsmAgents
+
 
 @dataclass(frozen=True)
 class _SentKey:
@@ -52,7 +70,7 @@ class _SentKey:
 
 
 class Sessions:
-    """Tracks the SSH keys sent to instances, and the sessions that are started but not yet connected."""
+    """Tracks the SSH keys sent to instances, and all sessions."""
 
     def __init__(
         self, instance: Callable[[str], InstanceView | None], judge: Callable[[], Judge], clock: Clock
@@ -65,15 +83,23 @@ class Sessions:
         self._lock = Lock()
         self._keys: list[_SentKey] = []
         self._started: dict[str, tuple[str, int]] = {}
+        self._sessions: dict[str, _Session] = {}
 
     def answer(self, call: Call) -> Answer | None:
-        """Respond to SendSSHPublicKey or StartSession, or return None for other calls.
+        """Respond to a call about keys or sessions, or return None for others. Needs the cloud's lock."""
+        handler = {
+            SEND_KEY: self._send_key,
+            START_SESSION: self._start,
+            RESUME_SESSION: self._resume,
+            TERMINATE_SESSION: self._terminate,
+            DESCRIBE_SESSIONS: self._describe,
+        }.get(call.name)
+        return handler(call) if handler else None
 
-        Needs the cloud's lock.
-        """
-        if call.name == SEND_KEY:
-            return self._send_key(call)
-        return self._start(call) if call.name == START_SESSION else None
+    def started_by(self, session_id: str) -> str:
+        """Return the access key that started a session, or an empty string. Needs the cloud's lock."""
+        session = self._sessions.get(session_id)
+        return session.access_key_id if session else ""
 
     def active_keys(self, instance_id: str, user: str) -> str | None:
         """Return the metadata value that lists a user's active SSH keys, or None if there are none."""
@@ -118,12 +144,44 @@ class Sessions:
         if not port.isdecimal() or not 0 < int(port) < 65536:
             return calls.error(call, "InvalidParameters", "portNumber is no port.")
         stream = self.agents.stream_url(target) if self.agents and self._agent_is_allowed(target) else None
-        if stream is None:
+        if self.agents is None or stream is None:
             return calls.error(call, "TargetNotConnected", f"{target} is not connected.")
         token = token_urlsafe(48)
         with self._lock:
             self._started[token] = (target, int(port))
-        return _json({"SessionId": f"lab-{token_hex(8)}", "TokenValue": token, "StreamUrl": stream})
+        session_id = f"lab-{token_hex(8)}"
+        self._sessions[session_id] = _Session(target, call.access_key_id, token, stream, self.agents)
+        return _json({"SessionId": session_id, "TokenValue": token, "StreamUrl": stream})
+
+    def _resume(self, call: Call) -> Answer:
+        """Only AWS's plugin resumes, through a relay that still holds the connection for this token."""
+        session_id = str(call.parameters.get("SessionId"))
+        session = self._sessions.get(session_id)
+        if session is None or not self._is_active(session):
+            return calls.error(call, "DoesNotExistException", f"{session_id} is not an active session.")
+        return _json({"SessionId": session_id, "TokenValue": session.token, "StreamUrl": session.stream_url})
+
+    def _terminate(self, call: Call) -> Answer:
+        session_id = str(call.parameters.get("SessionId"))
+        session = self._sessions.get(session_id)
+        if session and self.redeem(session.token) is None:
+            session.agents.end(session.token)
+        return _json({"SessionId": session_id})
+
+    def _describe(self, call: Call) -> Answer:
+        if call.parameters.get("Filters"):
+            return calls.error(call, "InvalidFilterKey", "The lab does not filter sessions.")
+        wants_active = call.parameters.get("State") == "Active"
+        sessions = [
+            {"SessionId": session_id, "Target": session.target}
+            for session_id, session in self._sessions.items()
+            if self._is_active(session) == wants_active
+        ]
+        return _json({"Sessions": sessions})
+
+    def _is_active(self, session: _Session) -> bool:
+        with self._lock:
+            return session.token in self._started or session.agents.is_open(session.token)
 
     def _agent_is_allowed(self, instance_id: str) -> bool:
         view = self._instance(instance_id)

@@ -1,7 +1,8 @@
 """Relay sessions between the lab's session-manager-plugin and a host's loopback port.
 
 This simulates Session Manager's data channel and the SSM agent. If a host loses power or is partitioned, its
-sessions hang without closing, and clients must detect the failure.
+sessions hang without closing, and clients must detect the failure. If a client disappears, its session stays
+connected to the host until sshd closes it or it is terminated.
 """
 
 from __future__ import annotations
@@ -39,6 +40,7 @@ class SessionChannels:
         self._log = say
         self._listener: socket.socket | None = None
         self._starting = threading.Lock()
+        self._sockets_by_token: dict[str, list[socket.socket]] = {}
 
     def stream_url(self, instance_id: str) -> str | None:
         """Return the Session Manager URL for a host, or None if it is off or partitioned. Not thread-safe."""
@@ -51,6 +53,16 @@ class SessionChannels:
             ).start()
         return f"tcp://127.0.0.1:{self._listener.getsockname()[1]}"
 
+    def is_open(self, token: str) -> bool:
+        """Return whether the session that redeemed this token is still connected to its host."""
+        return token in self._sockets_by_token
+
+    def end(self, token: str) -> None:
+        """Disconnect the session that redeemed this token from its client and its host."""
+        for side in self._sockets_by_token.pop(token, ()):
+            with suppress(OSError):
+                side.shutdown(socket.SHUT_RDWR)
+
     def _accept(self, listener: socket.socket) -> None:
         while True:
             plugin, _ = listener.accept()
@@ -59,19 +71,32 @@ class SessionChannels:
     def _serve(self, plugin: socket.socket) -> None:
         with plugin, suppress(OSError):
             with plugin.makefile("rb", buffering=0) as lines:
-                session = self._redeem(lines.readline(LONGEST_TOKEN).decode(errors="replace").strip())
-            if session is None or (host := self._reachable(session[0])) is None:
-                return
+                token = lines.readline(LONGEST_TOKEN).decode(errors="replace").strip()
+            sockets = [plugin]
+            if self._sockets_by_token.setdefault(token, sockets) is not sockets:
+                return  # Another client has used this token.
             try:
-                node = self._connect(host, session[1])
-            except (Failed, OSError) as error:
-                self._log(f"{session[0]}: cannot open a session: {error}")
-                return
-            with node, suppress(OSError):
-                self._relay(plugin, node, session[0])
-            while self._reachable(session[0]) is None and plugin.recv(CHUNK):
-                pass
-            plugin.shutdown(socket.SHUT_RDWR)
+                self._run_session(token, sockets)
+            finally:
+                self.end(token)
+
+    def _run_session(self, token: str, sockets: list[socket.socket]) -> None:
+        (plugin,) = sockets
+        session = self._redeem(token)
+        if session is None or (host := self._reachable(session[0])) is None:
+            return
+        instance_id, port = session
+        try:
+            node = self._connect(host, port)
+        except (Failed, OSError) as error:
+            self._log(f"{instance_id}: cannot open a session: {error}")
+            return
+        with node, suppress(OSError):
+            sockets.append(node)
+            if self.is_open(token):
+                self._relay(plugin, node, instance_id)
+        while self._reachable(instance_id) is None and plugin.recv(CHUNK):
+            pass
 
     def _connect(self, host: Any, port: int) -> socket.socket:
         with self._starting:
@@ -79,16 +104,18 @@ class SessionChannels:
         return sshd.connect(host, port)
 
     def _relay(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
-        """Copy a Session Manager session's data both ways, until one side closes or the host is lost."""
+        """Copy a Session Manager session's data both ways, until the host closes it or is lost."""
         for side in (plugin, node):
             side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
         def copy(source: socket.socket, target: socket.socket) -> None:
             with suppress(OSError):
-                while (chunk := source.recv(CHUNK)) and self._reachable(instance_id) is not None:
-                    target.sendall(chunk)
-            with suppress(OSError):
-                node.shutdown(socket.SHUT_RDWR)
+                while chunk := source.recv(CHUNK):
+                    if self._reachable(instance_id) is None:
+                        node.shutdown(socket.SHUT_RDWR)
+                        return
+                    with suppress(OSError):  # The host must not notice that its client is gone.
+                        target.sendall(chunk)
 
         threading.Thread(target=copy, args=(plugin, node), name="session", daemon=True).start()
         copy(node, plugin)

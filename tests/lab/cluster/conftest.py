@@ -110,6 +110,11 @@ class Witness:
             i for r in response["Reservations"] for i in r["Instances"] if i["State"]["Name"] == "running"
         ]
 
+    def sessions(self) -> set[str]:
+        """Return the IDs of the open Session Manager sessions."""
+        response = self.aws("ssm").describe_sessions(State="Active")
+        return {session["SessionId"] for session in response["Sessions"]}
+
     def push_image(self) -> str:
         """Pushes a busybox image to the lab's registry; returns the name by which engines pull it."""
         engine = self.manager()

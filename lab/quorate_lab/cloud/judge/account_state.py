@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -15,6 +15,7 @@ from moto.kms.models import kms_backends
 from moto.ssm.models import ssm_backends
 
 from quorate_lab.cloud.moto_backends import ACCOUNT, PARTITION
+from quorate_lab.cloud.principals import Principal
 
 
 @dataclass(frozen=True)
@@ -65,6 +66,21 @@ class AccountState:
 
     id = ACCOUNT
     partition = PARTITION
+
+    def __init__(self, session_starter: Callable[[str], Principal] = lambda _: Principal("")) -> None:
+        self._session_starter = session_starter
+
+    def session_owner(self, session_id: str) -> str:
+        """Return the `aws:userid` that started a Session Manager session. The lab uses ARNs as these IDs."""
+        principal = self._session_starter(session_id)
+        if principal.is_role:
+            return self.role_session_arn(principal)
+        user = self.user(principal.access_key_id)
+        return user.arn if user else self.id
+
+    def role_session_arn(self, principal: Principal) -> str:
+        """Return the ARN of an instance's or an assumed role's session."""
+        return f"arn:{self.partition}:sts::{self.id}:assumed-role/{principal.name}"
 
     def role(self, name: str) -> StoredRole | None:
         """Return an IAM role with all its policies, or None if it does not exist."""

@@ -43,14 +43,16 @@ class RolePolicyJudge:
         if role is None:
             return _denial(
                 f"role {principal.role_name}",
-                self._session(principal),
+                self._account.role_session_arn(principal),
                 call,
                 AccessRequest(call.name, None),
                 EvaluationResult(EvalDecision.IMPLICIT, "no such role"),
             )
         scope = f"{self._account.partition}:ec2:{call.region}:{self._account.id}"
         instance = f"arn:{scope}:instance/{principal.instance_id}" if principal.is_instance else None
-        caller = CallerIdentity(role.arn, self._session(principal), self._account.id, instance)
+        caller = CallerIdentity(
+            role.arn, self._account.role_session_arn(principal), self._account.id, instance
+        )
         # A session's calls from the hosts' network are routed like those of the instance that requested it.
         origin = principal.instance_id or principal.assumed_on
         endpoint = endpoint_of(call, origin) if origin else None
@@ -80,6 +82,7 @@ class RolePolicyJudge:
             "aws:principalarn": (caller.role_arn,),
             "aws:principalaccount": (caller.account,),
             "aws:principaltype": (kind,),
+            "aws:userid": (caller.session_arn,),
             "aws:requestedregion": (call.region,),
             # The lab uses plain HTTP, but AWS uses TLS, which a policy may require.
             "aws:securetransport": ("true",),
@@ -98,9 +101,6 @@ class RolePolicyJudge:
             if not result.allowed:
                 return _denial(name, caller.session_arn, call, request, result)
         return None
-
-    def _session(self, principal: Principal) -> str:
-        return f"arn:{self._account.partition}:sts::{self._account.id}:assumed-role/{principal.name}"
 
     def _evaluate(
         self, role: StoredRole, caller: CallerIdentity, call: Call, request: AccessRequest

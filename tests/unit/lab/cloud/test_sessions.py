@@ -6,6 +6,7 @@ import json
 import socket
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 import pytest
@@ -29,6 +30,9 @@ class Connected:
 
     def stream_url(self, instance_id: str) -> str:
         return "tcp://127.0.0.1:1"
+
+    def is_open(self, token):
+        return False
 
 
 @dataclass
@@ -129,3 +133,14 @@ def test_an_ssm_session_needs_each_of_the_five_ssm_agent_actions(account: Accoun
 def test_an_ssm_session_token_can_be_redeemed_only_once(account: Account) -> None:
     token, sessions = account.start(account.ours)["TokenValue"], account.aws.cloud.sessions
     assert [sessions.redeem(token), sessions.redeem(token)] == [(account.ours, 22), None]
+
+
+def test_the_operator_policy_allows_resuming_and_terminating_only_own_sessions(account):
+    ssm = account.operator.client("ssm")
+    own = account.start(account.ours)
+    other = account.aws.client("ssm").start_session(Target=account.ours, DocumentName="AWS-StartSSHSession")
+    for call in (ssm.resume_session, ssm.terminate_session):
+        assert code_of(partial(call, SessionId=other["SessionId"])) == "AccessDeniedException"
+        call(SessionId=own["SessionId"])
+    assert account.aws.cloud.sessions.redeem(own["TokenValue"]) is None
+    assert code_of(partial(ssm.resume_session, SessionId=own["SessionId"])) == "DoesNotExistException"

@@ -8,9 +8,18 @@ from __future__ import annotations
 
 from quorate_lab.cloud.judge.access_request import AccessRequest
 from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
-from quorate_lab.cloud.sessions import AGENT_CALLS, SEND_KEY, START_SESSION
+from quorate_lab.cloud.sessions import (
+    AGENT_CALLS,
+    DESCRIBE_SESSIONS,
+    RESUME_SESSION,
+    SEND_KEY,
+    START_SESSION,
+    TERMINATE_SESSION,
+)
 
-CALLS = frozenset({SEND_KEY, START_SESSION, *AGENT_CALLS})
+CALLS = frozenset(
+    {SEND_KEY, START_SESSION, RESUME_SESSION, TERMINATE_SESSION, DESCRIBE_SESSIONS, *AGENT_CALLS}
+)
 DEFAULT_DOCUMENT = "SSM-SessionManagerRunShell"
 
 
@@ -26,6 +35,10 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
             document = document.replace(f":{call.account.id}:", "::")
         target = on_instance(call, call.text("Target"), "ssm", [])
         return [target, call.needs(call.name, document, known=_tag_keys("ssm"))]
+    if call.name in (RESUME_SESSION, TERMINATE_SESSION):
+        session_id = call.text("SessionId") or ""
+        owner = [("ssm:resourceTag/aws:ssmmessages:session-id", call.account.session_owner(session_id))]
+        return [call.needs(call.name, call.arn("ssm", f"session/{session_id}"), owner)]
     return [call.needs(call.name, "*")]
 
 
