@@ -41,7 +41,8 @@ def leader_socket(cluster: str) -> Iterator[str]:
         request = {"Target": instance, "DocumentName": "AWS-StartSSHSession"}
         ssm = session.client("ssm")
         variable = "AWS_SSM_START_SESSION_RESPONSE"
-        os.environ[variable] = json.dumps(ssm.start_session(**request))
+        started = ssm.start_session(**request)
+        os.environ[variable] = json.dumps(started)
         plugin = [
             variable,
             session.region_name,
@@ -78,6 +79,7 @@ def leader_socket(cluster: str) -> Iterator[str]:
         threading.Thread(target=serve, daemon=True).start()
         yield f"{folder}/docker.sock"
         login.terminate()
+        ssm.terminate_session(SessionId=started["SessionId"])
 
 
 if __name__ == "__main__":

@@ -140,6 +140,7 @@ MOVED_MODULES: dict[str, str | tuple[str, ...]] = {
         "quorate.operations.image.packer",
         "quorate.operations.image.variables",
     ),
+    "quorate.operations.image.packer_credentials": "quorate.operations.delegated_credentials",
     "quorate.operations.image.places": "quorate.operations.image.build_paths",
     "quorate.operations.image.programs": "quorate.operations.programs",
     "quorate.placement.model": "quorate.placement.inputs",

@@ -33,7 +33,7 @@ UNCOUNTED = {
     *("ecr:InitiateLayerUpload", "ecr:UploadLayerPart", "ecr:CompleteLayerUpload", "ecr:PutImage"),
     *("ecr:BatchCheckLayerAvailability", "ecr:TagResource"),
     # Used by AWS's Session Manager plugin, which the lab replaces.
-    *("ssmmessages:OpenDataChannel", "ssm:ResumeSession", "ssm:TerminateSession"),
+    *("ssmmessages:OpenDataChannel", "ssm:ResumeSession"),
     # Needed only if a variable names an outside host.
     "ec2:DescribeSecurityGroupRules",
     # Needed only for expired revisions, and if the first lookup of the nodes fails.

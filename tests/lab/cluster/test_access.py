@@ -72,6 +72,32 @@ def test_an_operator_can_open_a_shell_on_a_node_and_reach_the_leader_engine(
     eventually(at_the_leader)
 
 
+def test_the_login_of_a_lost_client_lasts_until_its_session_is_terminated(shared, operator, home):
+    worker = a_worker(shared)
+    earlier = shared.sessions()
+
+    def is_logged_in():
+        return "lost-client" in shared.lab.exec(worker, ["sh", "-c", "cat /proc/[0-9]*/cmdline"]).stdout
+
+    with subprocess.Popen(
+        [*COMMAND, "shell", "--cluster", CLUSTER, worker, "--", "sh -c 'echo; read line' lost-client"],
+        env={**operator.environment, "TMPDIR": str(home)},
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        start_new_session=True,
+    ) as client:
+        assert client.stdout.readline()
+        os.killpg(client.pid, signal.SIGKILL)
+    assert operator.cluster("shell", worker, "--", "true").returncode == 0
+    (abandoned,) = shared.sessions() - earlier
+    assert is_logged_in()
+
+    operator.aws("ssm").terminate_session(SessionId=abandoned)
+
+    assert shared.sessions() <= earlier
+    eventually(lambda: not is_logged_in(), seconds=30)  # sshd's own check takes a minute.
+
+
 @pytest.mark.part("account")
 def test_the_docker_subcommand_passes_stdin_and_exit_codes_and_reaches_any_node(
     shared: Witness, operator: Operator

@@ -24,7 +24,7 @@ VERSIONS = {
     "packer": "Packer v1.6.6",
     "ssh": "OpenSSH_9.2p1",
     "docker": "Docker version 28.2.2",
-    "session-manager-plugin": "1.2.650.0",
+    "session-manager-plugin": "1.2.835.0",
     "python3": "Python 3.11.2",
 }
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-import os
+import signal
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -34,10 +34,12 @@ def run(argv: Sequence[str]) -> int:
 
 
 def proxy(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.session_manager import start_session
-    from quorate.operations.cluster.access.ssh import require_ssh
+    from quorate.operations.cluster.access.session_manager import open_session
+    from quorate.operations.cluster.access.ssh import require_ssh, run_attached
     from quorate.operations.cluster.access.ssh_proxy import stored_public_key
 
     require_ssh()
-    plugin = start_session(table.session, access.find_node(table, arguments.node), stored_public_key())
-    os.execvpe(plugin.argv[0], plugin.argv, plugin.environment)  # noqa: S606 - no shell is wanted
+    node = access.find_node(table, arguments.node)
+    with open_session(table.session, node, stored_public_key()) as plugin:
+        # ssh sends SIGHUP when it exits. This process must survive that to terminate the session.
+        return run_attached(plugin.argv, plugin.environment, (signal.SIGHUP, signal.SIGINT, signal.SIGTERM))

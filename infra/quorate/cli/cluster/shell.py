@@ -41,6 +41,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def shell(table: RequestTable, arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.access.session_manager import login_advice
     from quorate.operations.cluster.access.ssh import SSH_FAILED, require_ssh, run_attached, ssh_call
 
     require_ssh()
@@ -49,5 +50,8 @@ def shell(table: RequestTable, arguments: argparse.Namespace) -> int:
         terminal = "-t" if sys.stdin.isatty() and sys.stdout.isatty() else "-T"
         code = run_attached(call.argv([terminal], " ".join(arguments.words)), call.environment)
     if code == SSH_FAILED:
-        raise Unknown(f"ssh to {node.name} failed or was disconnected. Check `quorate cluster status`")
+        raise Unknown(
+            f"ssh to {node.name} failed or was disconnected. Check `quorate cluster status`. "
+            f"{login_advice(table.session.region_name)}"
+        )
     return code

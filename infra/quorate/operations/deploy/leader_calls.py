@@ -9,6 +9,7 @@ from http import HTTPStatus
 from typing import Protocol, TypeVar
 
 from quorate.errors import Unknown
+from quorate.operations.cluster.access.session_manager import LoginError
 from quorate.operations.cluster.verify.background import in_background
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.pipelining import Request
@@ -87,6 +88,8 @@ class LeaderCalls:
                     break
                 if CONCURRENT_WRITE not in str(error):
                     self.close()
+        if isinstance(last_error, LoginError):
+            raise LoginError(f"{last_error}. Run the same command again to resume") from last_error
         raise Unknown(
             f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers "
             "with `quorate cluster status`, then run the same command again to resume"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 
 import boto3
 from botocore.exceptions import BotoCoreError
@@ -97,6 +98,11 @@ def _check_tools() -> Iterator[Check]:
         if tool is tools.PULUMI and check.status is Status.OK:
             yield tools.check_tool(tools.PULUMI_INSTALL)
             yield tools.check_pulumi_login()
+        elif tool.name == tools.CURRENT_PLUGIN.name and check.status is Status.OK:
+            yield check
+            if (current := tools.check_tool(tools.CURRENT_PLUGIN)).status is not Status.OK:
+                # `quorate up` stops at a warning that has the plugin's own name.
+                yield replace(current, name=f"{tool.name} version")
         else:
             yield check
 

@@ -44,6 +44,14 @@ PYTHON = Tool(
     "create the project's .venv",
     "Install Python 3.11 or later, and put it first on PATH or set PULUMI_PYTHON_CMD",
 )
+CURRENT_PLUGIN = Tool(
+    session_manager.PLUGIN,
+    "--version",
+    session_manager.RECOMMENDED_VERSION,
+    "resume long sessions reliably",
+    f"Upgrade it: {session_manager.INSTALL_PLUGIN}",
+    Status.WARNING,
+)
 TOOLS = (
     PULUMI,
     Tool("packer", "version", packer.OLDEST, "build images", packer.INSTALL),

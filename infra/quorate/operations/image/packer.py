@@ -13,7 +13,7 @@ from importlib import metadata
 from pathlib import Path
 
 from quorate.errors import Failed
-from quorate.operations.image.packer_credentials import delegate_credentials
+from quorate.operations.delegated_credentials import delegate_credentials
 from quorate.operations.image.variables import read_variables, variable_files
 from quorate.operations.programs import failure_in, output_of, run_logged
 from quorate.resources import resource_path

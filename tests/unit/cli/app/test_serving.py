@@ -161,7 +161,7 @@ def test_status_abandons_a_login_that_hangs(shop, monkeypatch):
     output = shop.succeed("status").stdout
     finished.set()
 
-    assert output.startswith("Whether shop is serving is unknown: no leader responded")
+    assert output.startswith("Whether shop is serving is unknown: the login did not complete")
 
 
 def test_status_does_not_log_in_when_no_leader_reports(shop, monkeypatch):

@@ -35,6 +35,18 @@ def test_up_reports_everything_that_is_missing_and_creates_nothing(operator, cap
     assert (operator.writes(), operator.pulumi_calls()) == ({}, [])
 
 
+@pytest.mark.parametrize(("version", "status"), [("1.2.497.0", "failed"), ("1.2.814.0", "warning")])
+def test_up_refuses_an_old_plugin_only_if_it_cannot_log_in(operator, capsys, version, status):
+    plugin = Path("../session-manager-plugin")
+    plugin.write_text(f"#!/bin/sh\necho {version}\n")
+    plugin.chmod(0o755)
+    Path("compose.quorate.yaml").write_text("x-quorate: {cluster: shop-trial, stack: shop, project: a}")
+    with pytest.raises(Failed):  # Docker is missing.
+        up.run(["--check"])
+    (line,) = (line for line in capsys.readouterr().out.splitlines() if version in line)
+    assert line.startswith(status)
+
+
 def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, capsys):
     publish(operator)
     Path("../packer").unlink()

@@ -11,6 +11,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from quorate.errors import Unknown
+from quorate.operations.cluster.access.session_manager import LoginError
 from quorate.operations.deploy import leader_calls
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.client import EngineRefused
@@ -73,6 +74,17 @@ def test_a_deploy_fails_with_an_unknown_outcome_if_no_leader_is_elected_in_time(
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.0)
     with pytest.raises(Unknown, match="no leader has responded"):
         call_leader(["a", "b"], [NO_RESPONSE, "answer"], [])
+
+
+def test_a_deploy_that_cannot_log_in_again_does_not_report_a_lost_leader(monkeypatch):
+    leaders = ["a", LoginError("could not log in")]
+
+    class UntilLastLogin:
+        passed = property(lambda _: not leaders)
+
+    monkeypatch.setattr(leader_calls, "Deadline", lambda _: UntilLastLogin())
+    with pytest.raises(Unknown, match=r"^could not log in\. Run the same command again"):
+        call_leader(leaders, [NO_RESPONSE], [])
 
 
 def test_the_first_call_gets_the_error_or_the_connection_of_an_early_login() -> None:

@@ -53,7 +53,10 @@ class ServingReader:
         if self._pending is None or self._pending.done():
             self._pending = in_background(self._ask_leader)
         if not wait([self._pending], _LEADER_SECONDS).done:
-            return Serving("unknown", f"no leader responded within {_LEADER_SECONDS:g} s")
+            if self._docker_host:
+                return Serving("unknown", f"no leader responded within {_LEADER_SECONDS:g} s")
+            reason = f"the login did not complete within {_LEADER_SECONDS:g} s. `quorate ps` shows why"
+            return Serving("unknown", reason)
         try:
             deployment = self._pending.result()
         except (QuorateError, OSError) as error:

@@ -21,6 +21,7 @@ from boto3.session import Session
 
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.access.session_manager import LoginError, login_advice
 from quorate.operations.cluster.access.ssh import SshCall, ssh_call
 
 READY = "quorate-ready"
@@ -103,12 +104,14 @@ def engine_tunnel(session: Session, node: RunningNode, first_command: str = "tru
                 f"{call.folder.parent}: the path is too long for a socket. Set TMPDIR to a shorter path"
             )
         path = call.folder / "docker.sock"
-        with _connection(call, first_command) as (ssh, output), _listening(path, call):
+        with _connection(call, first_command, session.region_name) as (ssh, output), _listening(path, call):
             yield EngineTunnel(node, f"unix://{path}", output, ssh, _shared_ssh(call))
 
 
 @contextmanager
-def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.Popen[str], tuple[str, ...]]]:
+def _connection(
+    call: SshCall, first_command: str, region: str
+) -> Iterator[tuple[subprocess.Popen[str], tuple[str, ...]]]:
     """Open the shared SSH connection, and yield it with the output of the first command."""
     # `cat` exits when this process does, even if it is killed, which closes the connection.
     command = f"{first_command} 2>&1; echo {READY}; exec cat"
@@ -144,8 +147,8 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
                 threading.Event().wait()  # The process is exiting. An error would start the next login.
             if not line:
                 logged = " ".join(log_path.read_text(errors="replace").split())
-                reason = logged[-_MAX_LOG_LENGTH:] or "no error message"
-                raise Unknown(f"ssh to {call.node.name} failed: {reason}")
+                reason = logged[-_MAX_LOG_LENGTH:].rstrip(".") or "no error message"
+                raise LoginError(f"ssh to {call.node.name} failed: {reason}. {login_advice(region)}")
             yield ssh, tuple(output)
         finally:
             atexit.unregister(abandon)
@@ -153,7 +156,7 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
 
 
 def _disconnect(ssh: subprocess.Popen[str]) -> None:
-    # Let ssh disconnect cleanly, so that the SSM agent terminates the session.
+    # Let ssh disconnect cleanly, which ends the login even if TerminateSession fails.
     ssh.terminate()
     with suppress(subprocess.TimeoutExpired):
         ssh.wait(END_SECONDS)

@@ -12,6 +12,7 @@ from contextlib import ExitStack, contextmanager
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
 from quorate.operations.cluster.access.find_nodes import managers_leader_first
+from quorate.operations.cluster.access.session_manager import LoginError
 from quorate.operations.cluster.access.ssh import require_ssh
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
@@ -38,33 +39,40 @@ def require_docker() -> None:
 def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[EngineTunnel]:
     """Yield a tunnel to the current leader's engine. Call this again after the leader changes.
 
-    All managers are retried for `patience` seconds. Raises Unknown if there is no leader or AWS does not
-    respond, and Failed if a program or permission is missing.
+    All managers are retried for `patience` seconds. Raises Unknown if there is no leader, the login fails or
+    AWS does not respond, and Failed if a program or permission is missing.
     """
     require_ssh()
     with ExitStack() as stack:
         for _ in polls(PAUSE_SECONDS, patience):
             tunnel_or_problem = _try_managers(table, stack)
-            if not isinstance(tunnel_or_problem, str):
+            if not isinstance(tunnel_or_problem, str | LoginError):
                 yield tunnel_or_problem
                 return
+    if isinstance(tunnel_or_problem, LoginError):
+        raise tunnel_or_problem
     raise Unknown(
         f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({tunnel_or_problem}). "
         "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a leader"
     )
 
 
-def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
-    """Return a tunnel to the leader that closes with `stack`, or the error from the last manager."""
+def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | LoginError | str:
+    """Return a tunnel to the leader that closes with `stack`, or else what the last manager reported.
+
+    Return a LoginError if every login failed, or that to the manager that the others follow.
+    """
     waiting = managers_leader_first(table)
     problem = ""
+    leaders: list[str] = []
+    failed_logins: dict[str, Unknown] = {}
     while waiting:
         node = waiting.pop(0)
         with ExitStack() as attempt:
             try:
                 tunnel = attempt.enter_context(engine_tunnel(table.session, node, LEADER_QUERY))
             except Unknown as error:
-                problem = str(error)
+                failed_logins[node.name] = error
                 continue
             leaders = [line.split()[-1] for line in tunnel.first_output if line.startswith("Leader ")]
             if leaders == [node.name]:
@@ -74,4 +82,9 @@ def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
         problem = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} reports: {text}"
         # Next, try the leader that this manager has named.
         waiting.sort(key=lambda other: other.name not in leaders)
+    for name, failure in failed_logins.items():
+        if name in leaders:
+            return LoginError(f"cluster {table.cluster}: could not log in to the leader: {failure}")
+        if not problem:
+            return LoginError(f"cluster {table.cluster}: could not log in to any manager: {failure}")
     return problem

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
@@ -16,7 +17,7 @@ from boto3.session import Session
 from quorate.contract.node_access import LOGIN_USER
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.access.find_nodes import RunningNode
-from quorate.operations.cluster.access.session_manager import require_plugin, start_session
+from quorate.operations.cluster.access.session_manager import open_session, require_plugin
 from quorate.operations.programs import output_of
 
 SSH_OPTIONS = {
@@ -84,21 +85,28 @@ def proxy_command(argv: Sequence[str]) -> str:
 
 @contextmanager
 def ssh_call(session: Session, node: RunningNode) -> Iterator[SshCall]:
-    """Create and authorize a key, and yield the login that uses it. Raises like `start_session`."""
+    """Yield a login with a new key, and terminate its session afterwards. Raises like `start_session`."""
     with tempfile.TemporaryDirectory(prefix="quorate-") as name:
         folder = Path(name)
-        plugin = start_session(session, node, make_key(folder / "key"))
-        settings = {**SSH_OPTIONS, "ProxyCommand": proxy_command(plugin.argv)}
-        # Ignore the operator's SSH configuration: its `Host *` settings are not meant for nodes.
-        options = ["-F", "/dev/null", "-i", str(folder / "key")]
-        options += [f"-o{option}={value}" for option, value in settings.items()]
-        yield SshCall(tuple(options), plugin.environment, node, folder)
+        with open_session(session, node, make_key(folder / "key")) as plugin:
+            settings = {**SSH_OPTIONS, "ProxyCommand": proxy_command(plugin.argv)}
+            # Ignore the operator's SSH configuration: its `Host *` settings are not meant for nodes.
+            options = ["-F", "/dev/null", "-i", str(folder / "key")]
+            options += [f"-o{option}={value}" for option, value in settings.items()]
+            yield SshCall(tuple(options), plugin.environment, node, folder)
 
 
-def run_attached(argv: Sequence[str], environment: Mapping[str, str]) -> int:
-    """Run a program on this process's standard streams, and return its exit code as a shell would."""
+def run_attached(
+    argv: Sequence[str], environment: Mapping[str, str], forwarded: Sequence[signal.Signals] = ()
+) -> int:
+    """Run a program on this process's standard streams, and return its exit code as a shell would.
+
+    The `forwarded` signals go to the program, and no longer end this process, even after the program's exit.
+    """
     with subprocess.Popen(argv, env=environment) as process:
         try:
+            for number in forwarded:
+                signal.signal(number, lambda received, _: process.send_signal(received))
             code = process.wait()
         except BaseException:
             process.terminate()

@@ -1,4 +1,4 @@
-"""A command that exits during a login in another thread leaves no process and no key."""
+"""A command that exits during a login in another thread leaves no process, key or session."""
 
 import os
 import socket
@@ -9,11 +9,14 @@ COMMAND = """
 import sys
 from unittest.mock import Mock
 from quorate.cli.command import run_command
-from quorate.operations.cluster.access import leader_engine, ssh
+from quorate.operations.cluster.access import leader_engine, session_manager, ssh
 from quorate.operations.deploy.early_login import early_login
 
 plugin = "import socket; s = socket.socket(socket.AF_UNIX); s.connect('plugin'); s.recv(1)"
-ssh.start_session = lambda *_: Mock(argv=[sys.executable, "-c", plugin], environment=None)
+environment = {session_manager.RESPONSE_VARIABLE: '{"SessionId": "terminated"}'}
+session_manager.start_session = lambda *_: Mock(argv=[sys.executable, "-c", plugin], environment=environment)
+ssm = Mock(terminate_session=lambda SessionId: open(SessionId, "w").close())
+session_manager._termination_client = lambda *_: ssm
 ssh.require_plugin = Mock()
 leader_engine.managers_leader_first = lambda _: [Mock(instance="i-1")] * 3
 
@@ -41,3 +44,4 @@ def test_an_interrupt_ends_the_handshake_with_a_silent_node(tmp_path_factory, mo
         plugin.settimeout(5)
         assert (command.returncode, plugin.recv(1)) == (130, b"")
     assert not list(folder.glob("quorate-*"))
+    assert (folder / "terminated").exists()

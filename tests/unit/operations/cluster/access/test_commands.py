@@ -197,3 +197,17 @@ def test_a_login_that_iam_denies_is_not_retried_on_the_next_manager(monkeypatch:
     with pytest.raises(Failed):
         leader_engine.leader_engine(TABLE).__enter__()
     assert logins == ["i-1"]
+
+
+@pytest.mark.parametrize(
+    ("others", "expected"),
+    [
+        (Unknown("blocked"), "could not log in to any manager: blocked$"),
+        (THIRD_LEADS, "could not log in to the leader: blocked$"),
+        (("The swarm does not have a leader.",), "could not reach a leader.*does not have a leader"),
+    ],
+)
+def test_a_failed_login_is_distinguished_from_a_lost_leader(monkeypatch, others, expected):
+    fake_logins(monkeypatch, {"i-1": others, "i-2": others, "i-3": Unknown("blocked")})
+    with pytest.raises(Unknown, match=expected):
+        leader_engine.leader_engine(TABLE, patience=0).__enter__()

@@ -1,7 +1,7 @@
-"""Give Packer the credentials that boto3 resolves, through a `credential_process` that runs this module.
+"""Give Packer and the Session Manager plugin boto3's credentials, through a `credential_process`.
 
-Packer's own SDK does not know every kind of profile. Exported keys would not do, because those of `aws login`
-expire before a build ends.
+Their own SDKs do not know every kind of profile. Exported keys would not do, because those of `aws login`
+expire before a build or a session ends.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ def _connection_settings(environment: Mapping[str, str]) -> list[str]:
 
 
 def _write(file: Path, lines: Sequence[str]) -> None:
-    file.write_text("".join(f"{line}\n" for line in lines))
+    file.write_text("".join(f"{line}\n" for line in lines), errors="surrogateescape")
 
 
 def _current_credentials() -> dict[str, object]:

@@ -1,0 +1,145 @@
+"""The real commands start and terminate sessions in the lab's cloud. Scripts replace ssh and the plugin."""
+
+import os
+import signal
+import subprocess
+import sys
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import boto3
+import pytest
+from botocore.credentials import DeferredRefreshableCredentials
+from botocore.exceptions import EndpointConnectionError
+
+from quorate.cli.cluster import main as cluster_command
+from quorate.components.iam.access_policies import node_sessions
+from quorate.errors import Unknown
+from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.access.session_manager import PLUGIN, open_session
+from quorate.resources import resource_path
+from quorate.settings import Settings
+from quorate_lab.cloud import Cloud, Timing
+
+from ....lab.cloud.conftest import Aws, ManualClock
+
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl a-test"
+PROFILE = "[profile work]\naws_access_key_id = stored\naws_secret_access_key = secret\n"
+
+
+@pytest.fixture(scope="module")
+def account():
+    clock = ManualClock()
+    with Cloud(timing=Timing(health_check=3600.0, launch_backoff=0.0, clock=clock)) as cloud:
+        cloud.sessions.agents = SimpleNamespace(stream_url=lambda _: "unused", is_open=lambda _: False)
+        aws = Aws(cloud, clock)
+        role = aws.role("node", *node_sessions(Settings.model_construct()))
+        tag = {"Key": "quorate:cluster", "Value": "prod", "PropagateAtLaunch": True}
+        aws.group("prod", template=aws.template(IamInstanceProfile={"Arn": role}), Tags=[tag])
+        (instance,) = aws.wait_for_states(["InService"], "prod")
+        yield SimpleNamespace(cloud=cloud, ssm=aws.client("ssm"), node=RunningNode(instance, "node", "", ""))
+
+
+@pytest.fixture(autouse=True)
+def install(account, tmp_path, monkeypatch):
+    """Select the account, and return a function that puts a script on PATH."""
+    variables = {
+        "HOME": tmp_path,
+        "PATH": f"{tmp_path}:{os.environ['PATH']}",
+        "QUORATE_CLUSTER": "prod",
+        "AWS_ENDPOINT_URL": account.cloud.endpoint,
+        "AWS_EC2_METADATA_DISABLED": "true",
+        "AWS_DEFAULT_REGION": "us-east-1",
+        "AWS_ACCESS_KEY_ID": "exported",
+        "AWS_SECRET_ACCESS_KEY": "secret",
+        "AWS_CONFIG_FILE": tmp_path / "config",
+        "AWS_PROFILE": "work",
+    }
+    for name, value in variables.items():
+        monkeypatch.setenv(name, str(value))
+    (tmp_path / "config").write_text(PROFILE)
+
+    def install(name, script):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+
+    install(PLUGIN, "echo 1.2.835.0; exec cat")
+    install("docker", "")
+    yield install
+    for session in open_sessions(account):
+        account.ssm.terminate_session(SessionId=session["SessionId"])
+
+
+def open_sessions(account):
+    return account.ssm.describe_sessions(State="Active")["Sessions"]
+
+
+def test_a_shell_terminates_its_session_and_works_with_an_older_plugin(account, install):
+    install(PLUGIN, "echo 1.2.536.0")
+    install("ssh", "exit 7")
+    assert cluster_command.run(["shell", account.node.instance]) == 7
+    assert not open_sessions(account)
+
+
+@pytest.mark.parametrize("command", [["shell"], ["docker", "--node"]])
+@pytest.mark.parametrize(
+    ("version", "advice"), [("1.2.814.0", "; upgrade it to 1.2.835.0 or later"), ("1.2.835.0", "")]
+)
+def test_a_failed_login_names_its_needs_and_leaves_no_session(account, install, command, version, advice):
+    install(PLUGIN, f"echo {version}")
+    install("ssh", "exit 255")
+    with pytest.raises(Unknown, match=r"ssmmessages\.us-east-1\.amazonaws\.com.*OpenDataChannel") as error:
+        cluster_command.run([*command, account.node.instance, "--", "ps"])
+    assert str(error.value).endswith(version + advice)
+    assert not open_sessions(account)
+
+
+def test_the_proxy_terminates_its_session_when_ssh_hangs_up(account):
+    command = ["env", "--default-signal=HUP", sys.executable, "-m", "quorate", "cluster", "proxy"]
+    with subprocess.Popen(
+        [*command, account.node.instance], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as proxy:
+        assert proxy.stdout.readline() and open_sessions(account)
+        proxy.send_signal(signal.SIGHUP)
+        proxy.wait(60)
+    assert not open_sessions(account)
+
+
+def test_a_failed_termination_does_not_replace_the_result(account):
+    session = boto3.Session()
+    offline = Mock(side_effect=EndpointConnectionError(endpoint_url="ssm"))
+    session.events.register("before-call.ssm.TerminateSession", offline)
+    with open_session(session, account.node, KEY):
+        pass
+    assert offline.called
+
+
+def test_termination_asks_for_no_mfa_code(account, tmp_path):
+    (tmp_path / "config").write_text(f"{PROFILE}mfa_serial = device\n")
+    keys = {"access_key": "role", "secret_key": "s", "token": "t", "expiry_time": "2099-01-01T00:00:00Z"}
+    prompt = Mock(return_value=keys)
+    session = boto3.Session()
+    session._session._credentials = DeferredRefreshableCredentials(prompt, "assume-role")
+    with open_session(session, account.node, KEY):
+        session.get_credentials().refresh_needed = lambda *_: True
+    assert prompt.call_count == 1
+    assert not open_sessions(account)
+
+
+@pytest.mark.parametrize(("key", "source"), [("exported", "env"), ("stored", "custom-process")])
+def test_the_plugin_gets_the_credentials_that_started_the_session(account, monkeypatch, key, source):
+    if key == "stored":
+        monkeypatch.delenv("AWS_ACCESS_KEY_ID")
+    with open_session(boto3.Session(), account.node, KEY) as plugin:
+        for name, value in plugin.environment.items():
+            monkeypatch.setenv(name, value)
+        credentials = boto3.Session(profile_name=plugin.argv[4] or None).get_credentials()
+        assert (credentials.access_key, credentials.method) == (key, source)
+
+
+def test_the_images_sshd_ends_a_silent_login_within_three_minutes():
+    text = resource_path("images/packer/rootfs/access/etc/ssh/sshd_config.d/10-quorate.conf").read_text()
+    settings = dict(line.split(maxsplit=1) for line in text.splitlines())
+    probes = int(settings["ClientAliveCountMax"]) + 1
+    # OpenSSH 9.2 takes almost twice the configured time.
+    assert probes > 1 and 0 < 2 * probes * int(settings["ClientAliveInterval"]) < 180
