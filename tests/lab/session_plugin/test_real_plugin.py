@@ -1,6 +1,8 @@
 """Commands log in to a one-node lab through AWS's own Session Manager plugin, under `operatorPolicy`."""
 
 import json
+import os
+import signal
 import subprocess
 import time
 from contextlib import contextmanager
@@ -9,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate.operations.cluster.access import heartbeat
 from quorate_lab.lab import Lab
 
 from .. import debian_13
@@ -167,8 +170,7 @@ def test_a_refused_websocket_is_reported_as_a_failed_login(laptop):
     assert not laptop.witness.sessions()
 
 
-@pytest.mark.parametrize("script", ["echo; sleep 9999", "while echo; do sleep 1; done"], ids=["idle", "busy"])
-def test_the_task_of_a_lost_client_stops_within_three_minutes(laptop, script):
+def test_the_task_and_the_shell_of_a_lost_client_end_within_three_minutes(laptop):
     witness = laptop.witness
     deploy = {"replicas": 0, "endpoint_mode": "dnsrr", "labels": {"quorate.app.project": "mine"}}
     services = {"web": {"image": witness.lab.image(), "deploy": deploy}}
@@ -180,15 +182,29 @@ def test_the_task_of_a_lost_client_stops_within_three_minutes(laptop, script):
     def is_running():
         return "web-run-" in witness.docker(witness.manager(), "ps")
 
-    with laptop.start(QUORATE, "run", "web", "--", "sh", "-c", script) as run:
-        assert run.stdout.readline(), run.stderr.read()
+    with (
+        laptop.start(QUORATE, "run", "web", "--", "sh", "-c", "while echo; do sleep 1; done") as run,
+        laptop.start(QUORATE, "cluster", "shell", laptop.node, "--", "echo; cat") as shell,
+    ):
+        assert run.stdout.readline() and shell.stdout.readline()
         with witness.fault(kind="cut", action="ssm:*Session"):
             lost = time.monotonic()
             laptop.relay.close()
-            assert run.wait(120) == 3
-        print(run.stderr.read())
+            assert (run.wait(120), shell.wait(120)) == (3, 3)
     assert is_running() and witness.sessions()
 
     eventually(lambda: not is_running(), seconds=lost + 180 - time.monotonic(), pause=1)
     print(f"the task stopped after {time.monotonic() - lost:.0f} s")
-    eventually(lambda: not witness.sessions())
+    eventually(lambda: not witness.sessions(), seconds=lost + 180 - time.monotonic(), pause=1)
+    print(f"the last session ended after {time.monotonic() - lost:.0f} s")
+
+
+def test_a_suspended_command_keeps_its_login(laptop):
+    with laptop.start(QUORATE, "cluster", "docker", "--", "events", "--since=1") as events:
+        assert events.stdout.readline()
+        os.killpg(events.pid, signal.SIGSTOP)
+        try:
+            time.sleep(heartbeat._TIMEOUT_SECONDS + 10)
+            assert laptop.witness.sessions()
+        finally:
+            os.killpg(events.pid, signal.SIGKILL)

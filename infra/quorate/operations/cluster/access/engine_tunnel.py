@@ -21,6 +21,7 @@ from boto3.session import Session
 
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.access.heartbeat import send_heartbeats, watch_command
 from quorate.operations.cluster.access.session_manager import LoginError, login_advice
 from quorate.operations.cluster.access.ssh import SshCall, ssh_call
 
@@ -113,8 +114,8 @@ def _connection(
     call: SshCall, first_command: str, region: str
 ) -> Iterator[tuple[subprocess.Popen[str], tuple[str, ...]]]:
     """Open the shared SSH connection, and yield it with the output of the first command."""
-    # `cat` exits when this process does, even if it is killed, which closes the connection.
-    command = f"{first_command} 2>&1; echo {READY}; exec cat"
+    # The command exits when this process does, even if it is killed, which closes the connection.
+    command = f"{first_command} 2>&1; echo {READY}; {watch_command()}"
     log_path = call.folder / "ssh.log"
     with log_path.open("w") as log:
         ssh = subprocess.Popen(
@@ -149,7 +150,8 @@ def _connection(
                 logged = " ".join(log_path.read_text(errors="replace").split())
                 reason = logged[-_MAX_LOG_LENGTH:].rstrip(".") or "no error message"
                 raise LoginError(f"ssh to {call.node.name} failed: {reason}. {login_advice(region)}")
-            yield ssh, tuple(output)
+            with send_heartbeats(ssh.stdin):
+                yield ssh, tuple(output)
         finally:
             atexit.unregister(abandon)
             _disconnect(ssh)

@@ -15,12 +15,16 @@ from botocore.exceptions import EndpointConnectionError
 from quorate.cli.cluster import main as cluster_command
 from quorate.components.iam.access_policies import node_sessions
 from quorate.errors import Unknown
+from quorate.operations.cluster.access import heartbeat
+from quorate.operations.cluster.access.engine_tunnel import READY, engine_tunnel
 from quorate.operations.cluster.access.find_nodes import RunningNode
 from quorate.operations.cluster.access.session_manager import PLUGIN, open_session
+from quorate.operations.cluster.verify.background import SharedSession
 from quorate.resources import resource_path
 from quorate.settings import Settings
 from quorate_lab.cloud import Cloud, Timing
 
+from .....lab.waiting import eventually
 from ....lab.cloud.conftest import Aws, ManualClock
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl a-test"
@@ -135,6 +139,24 @@ def test_the_plugin_gets_the_credentials_that_started_the_session(account, monke
             monkeypatch.setenv(name, value)
         credentials = boto3.Session(profile_name=plugin.argv[4] or None).get_credentials()
         assert (credentials.access_key, credentials.method) == (key, source)
+
+
+def test_a_tunnel_sends_heartbeats_and_terminates_its_session(account, install, monkeypatch, tmp_path):
+    monkeypatch.setattr(heartbeat, "_INTERVAL_SECONDS", 0.01)
+    install("ssh", f"echo {READY}; read first && read second && touch ~/received")
+    with engine_tunnel(SharedSession(boto3.Session()), account.node):
+        eventually((tmp_path / "received").exists, seconds=30)
+    assert not open_sessions(account)
+
+
+@pytest.mark.parametrize(("redirection", "code"), [("", -signal.SIGTERM), ("</dev/null", 0)])
+def test_a_node_ends_a_silent_login_but_not_a_finished_one(account, install, monkeypatch, redirection, code):
+    if not redirection:
+        monkeypatch.setattr(heartbeat, "_TIMEOUT_SECONDS", 0.01)
+    # This script is the command's parent, as sshd is.
+    install("ssh", f'for command; do :; done; sh -c "$command" {redirection}; exit')
+    with engine_tunnel(boto3.Session(), account.node) as tunnel:
+        assert tunnel._ssh.wait(30) == code
 
 
 def test_the_images_sshd_ends_a_silent_login_within_three_minutes():
