@@ -15,7 +15,8 @@ from quorate.operations.aws_models import shared_loader
 
 CALLS = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 3, "mode": "standard"})
 """AWS client settings for interactive commands."""
-THROTTLED = frozenset({"RequestLimitExceeded", "Throttling", "ThrottlingException"})
+THROTTLED = frozenset({"RequestLimitExceeded", "Throttling", "ThrottlingException", "TooManyUpdates"})
+"""Parameter Store returns the last for quick writes to one parameter, and botocore does not retry it."""
 THROTTLED_ATTEMPTS = 8
 ROLE_CACHE = "~/.aws/cli/cache"
 
