@@ -49,7 +49,9 @@ class InstanceUpdate:
             common.print_list("Other pending changes:", map(str, others))
             raise Failed(
                 "Pulumi would also apply the changes above, so the cluster was not updated. Revert them in "
-                f"{self.stack.file}, or apply them with `quorate up --no-deploy`. Then repeat this command"
+                f"{self.stack.file}, or apply them with `quorate up --no-deploy`. Then repeat this command. "
+                "If they remain after that, restore or delete the instance through the stack file, as "
+                "`quorate docs databases restore` describes"
             )
 
     def restore(self, source: str, time: str, version: int) -> None:

@@ -84,7 +84,8 @@ def test_a_refused_or_checked_restore_changes_nothing(shop, project):
     for offset, reason in ((60, "restorable until"), (-3600, "no existing"), (-700_000, "7 days")):
         assert_refused(restore(shop, format_timestamp(shop.swarm.now + offset)), reason)
     project.pending = ["databases-main"]
-    assert "would also apply" in restore(shop, time, "--json").document["error"]
+    error = restore(shop, time, "--json").document["error"]
+    assert "would also apply" in error and "`quorate docs databases restore`" in error
 
     assert project.file.read_text() == STACK_FILE
     assert list(project.created) == ["main"] and hosts(shop) == {"main.test"}
