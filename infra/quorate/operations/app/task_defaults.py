@@ -19,6 +19,11 @@ from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.efs import finished_creators, with_present_lookups
+from quorate.operations.app.recovery_period import (
+    needs_recovery_period,
+    with_recovery_period,
+    would_delay_autoscaling,
+)
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
     outdated_nodes,
@@ -111,6 +116,7 @@ class TaskDefaults:
 
     def _with_defaults(self, spec: Raw, findings: list[Finding]) -> Raw:
         name = spec["Name"]
+        may_recover = needs_recovery_period(spec)
         if LABEL_PORT in spec["Labels"]:
             stop_seconds = _ROUTED_STOP_SECONDS if starts_first(spec) else 0
             spec = self._with_readiness(without_hostname(spec), findings)
@@ -118,6 +124,8 @@ class TaskDefaults:
             stop_seconds = 0 if written_data(spec) else _WORKER_STOP_SECONDS
         if name in self._built or LABEL_PORT in spec["Labels"]:
             spec = with_early_checks(spec, self._image(name))
+        if may_recover:
+            spec = with_recovery_period(spec, self._image(name))
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
         if starts_first(spec) and self._may_be_killed(spec):
@@ -233,7 +241,7 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
     present = container_of(live)
     if _LABEL_OWN not in live["Labels"] and _route(spec) == _route(live):
         spec = with_first_probe(spec, live)
-    elif live["Labels"].get(_LABEL_OWN) == _digest(spec):
+    elif live["Labels"].get(_LABEL_OWN) == _digest(spec) and not would_delay_autoscaling(spec, live):
         spec = with_container(spec, {key: present.get(key) for key in _CONTAINER_KEYS})
         spec = _with_restart_policy(spec, live["TaskTemplate"].get("RestartPolicy"))
     else:

@@ -31,7 +31,7 @@ _READY_MARK = "/dev/shm/.quorate-ready"  # noqa: S108 - in the container, where 
 _SECOND = 10**9
 _TIMING = {"Interval": 2 * _SECOND, "Timeout": 30 * _SECOND, "Retries": 45}
 """For a service without a check of its own."""
-_DOCKER_INTERVAL = 30 * _SECOND
+DOCKER_INTERVAL = 30 * _SECOND
 _MIN_START_INTERVAL = _SECOND // 4
 _MAX_START_INTERVAL = 2 * _SECOND
 _CHECKS_PER_START_PERIOD = 60
@@ -90,7 +90,7 @@ def with_early_checks(spec: Raw, image: Raw | None) -> Raw:
     if image is None or not own_check(check, image):
         return spec  # An unknown image may have a longer start period.
     timing = {**(image.get("Healthcheck") or {}), **check}
-    regular_interval = timing.get("Interval") or _DOCKER_INTERVAL
+    regular_interval = timing.get("Interval") or DOCKER_INTERVAL
     period = timing.get("StartPeriod") or max(regular_interval, _MIN_START_PERIOD)
     # A check can be expensive, so a task that may take long is checked less often.
     spread = max(_MIN_START_INTERVAL, period // _CHECKS_PER_START_PERIOD)
