@@ -41,7 +41,7 @@ OUTAGE: Scenario = (
     Show("picture", "quorate status", code=1, omit=_ZONES),
     Run("quorate lab zone up use1-az1"),
     Wait("quorate status"),
-    Show("efs-list", "quorate run efs-directories --no-entrypoint -- ls /efs"),
+    Show("efs-list", "quorate run efs-directories --no-entrypoint -- /.quorate/busybox ls /efs"),
     Show("site-request", f"curl -sSi --max-time 90 {URL}/"),
     Show("small-down", "quorate down --yes", omit=_LAB_STEPS),
     Show("small-down", "quorate down --delete-data --yes", omit=unless("deleted", "is removed")),

@@ -1,11 +1,11 @@
 """Manual restores, dumps and loads keep the example's data."""
 
-import shutil
 import time
 from datetime import UTC, datetime
 
 import pytest
 
+from ...upload_restore import restore_uploads_as_documented
 from ..waiting import eventually
 from .conftest import ONE_NODE
 
@@ -70,13 +70,7 @@ def test_a_dropped_table_is_restored_and_survives_down_and_up(shop):
     later = shop.upload("later")
     shop.quorate("cluster", "verify", "--only=database")
 
-    # AWS Backup would create this directory.
-    files = shop.lab.directory / "efs/:"
-    shutil.copytree(files / "shop_uploads", files / "restored/shop_uploads")
-    (files / "shop_uploads/1").unlink()
-    shop.quorate(
-        "run", "efs-directories", "--no-entrypoint", "--", "cp", "-a", "/efs/restored/shop_uploads", "/efs/"
-    )
+    restore_uploads_as_documented(shop.lab.directory / "efs/:", shop.quorate)
 
     shop.quorate("down", "--yes")
     shop.configure(databases={"db2": VERSION | {"restore": restore}})
