@@ -21,8 +21,12 @@ from quorate.contract.databases import (
 )
 from quorate.errors import Failed
 from quorate.settings import Settings
-from quorate.settings.changes.database_inheritance import inheritance_tags, with_inherited
-from quorate.settings.changes.databases import BACKUP_DAYS, DeployedDatabases
+from quorate.settings.changes.database_inheritance import (
+    has_inheritance_tags,
+    inheritance_tags,
+    with_inherited,
+)
+from quorate.settings.changes.databases import BACKUP_DAYS, DeployedDatabases, StoredDatabase
 from quorate.settings.database_alarms import database_alarms
 from quorate.settings.schema.database_times import backup_window, in_utc
 from quorate.settings.schema.databases import DatabaseKeys, RestoreKeys
@@ -34,12 +38,13 @@ _DEAD_CLIENT_TIMEOUTS = {
     "tcp_keepalives_idle": "5",
     "tcp_keepalives_interval": "5",
     "tcp_keepalives_count": "3",
-    # TCP sends no keepalives while a response is unacknowledged.
-    "tcp_user_timeout": "20000",
     # Otherwise, a running query notices its closed socket only when it ends.
     "client_connection_check_interval": "2000",
 }
 """These dynamic parameters release the locks of a lost node's sessions."""
+_USER_TIMEOUT = {"tcp_user_timeout": "20000"}
+"""RDS may reject this name, so setup.sh sets it with SQL. Only the groups of 0.6.0 have it."""
+_TAG_USER_TIMEOUT = "quorate:tcp-user-timeout"
 _TIMEOUTS = pulumi.CustomTimeouts(create="8h", update="8h", delete="8h")
 """A restore or a final snapshot can take hours. A restore that times out has no master password."""
 _STRIPED_GIB = 400
@@ -126,16 +131,22 @@ class Databases(pulumi.ComponentResource):
 
     def _instance(self, database: str, keys: DatabaseKeys) -> rds.Instance:
         identifier = instance_identifier(self._naming.cluster, database)
+        existing = self._deployed.instances.get(database)
+        tags = {**self._naming.tags(identifier), **inheritance_tags(keys)}
+        values = keys.parameters
+        if existing and _group_has_user_timeout(existing):
+            values = _USER_TIMEOUT | values
+        else:
+            tags[_TAG_USER_TIMEOUT] = "role"
         parameters = rds.ParameterGroup(
             f"{self._name}-{database}",
             name=f"{identifier}-{keys.version}",
             family=f"postgres{keys.version}",
             description=f"The parameters of {identifier}",
-            parameters=_parameters(keys),
+            parameters=_parameters(values),
             tags=self._naming.tags(identifier),
             opts=child(self),
         )
-        existing = self._deployed.instances.get(database)
         stored = existing or self._deployed.sources.get(database)
         size = max(keys.size, stored.gib if stored else 0)
         is_protected = self._is_protected and keys.protect
@@ -171,7 +182,7 @@ class Databases(pulumi.ComponentResource):
             # An earlier instance of this name may have left its own final snapshot.
             final_snapshot_identifier=f"{identifier}-final-{secrets.token_hex(4)}",
             apply_immediately=True,
-            tags={**self._naming.tags(identifier), **inheritance_tags(keys)},
+            tags=tags,
             opts=pulumi.ResourceOptions(
                 parent=self, protect=is_protected, ignore_changes=ignored, custom_timeouts=_TIMEOUTS
             ),
@@ -190,15 +201,24 @@ class Databases(pulumi.ComponentResource):
         return {"restore_to_point_in_time": {"source_db_instance_identifier": source, **time}}
 
 
-def _parameters(keys: DatabaseKeys) -> list[rds.ParameterGroupParameterArgs]:
+def _group_has_user_timeout(instance: StoredDatabase) -> bool:
+    """Return whether the tags are those of 0.6.0, which set them after RDS had accepted its parameters.
+
+    The provider has no function that reads a group's parameters.
+    """
+    return has_inheritance_tags(instance) and _TAG_USER_TIMEOUT not in instance.tags
+
+
+def _parameters(own: Mapping[str, str]) -> list[rds.ParameterGroupParameterArgs]:
     # Clients that are configured for a container do not use TLS, which RDS requires by default.
-    values = {"rds.force_ssl": "0", **_DEAD_CLIENT_TIMEOUTS, **keys.parameters}
+    values = {"rds.force_ssl": "0", **_DEAD_CLIENT_TIMEOUTS, **own}
+    dynamic = {*_DEAD_CLIENT_TIMEOUTS, *_USER_TIMEOUT}
     # Only pending-reboot is valid for both static and dynamic parameters.
     return [
         rds.ParameterGroupParameterArgs(
             name=name,
             value=value,
-            apply_method="immediate" if name in _DEAD_CLIENT_TIMEOUTS else "pending-reboot",
+            apply_method="immediate" if name in dynamic else "pending-reboot",
         )
         for name, value in sorted(values.items())
     ]

@@ -29,6 +29,8 @@ _INHERITED = (
 """A restored instance has neither its source's groups, nor its standby, nor its managed password."""
 _OFFERED_CLASS = re.compile(r"db\.(t(3|4g)\.(micro|small|medium)|(t3|t4g|[mr][5-8][gi]?d?)\.(\d*x)?large)")
 _STATIC_PARAMETERS = ("max_connections", "shared_buffers", "shared_preload_libraries")
+_UNLISTED_PARAMETERS = ("tcp_user_timeout",)
+"""No published list has these. The lists also omit valid names, so they cannot serve as an allowlist."""
 _LOG_PORTION = 1 << 20
 
 
@@ -171,8 +173,12 @@ class DatabaseBackend(models.RDSBackend):
     ) -> Any:
         if len(db_parameter_group_parameters) > 20:
             raise InvalidParameterValue("At most 20 parameters can be modified in one request")
+        group = self.db_parameter_groups.get(db_parameter_group_name)
         for entry in db_parameter_group_parameters:
-            if entry["ParameterName"] in _STATIC_PARAMETERS and entry.get("ApplyMethod") == "immediate":
+            name = entry["ParameterName"]
+            if group and name in _UNLISTED_PARAMETERS and name not in group.parameters:
+                raise InvalidParameterValue(f"Could not find parameter with name: {name}")
+            if name in _STATIC_PARAMETERS and entry.get("ApplyMethod") == "immediate":
                 raise InvalidParameterCombination("cannot use immediate apply method for static parameter")
         parameters = [{**entry, "Source": "user"} for entry in db_parameter_group_parameters]
         return super().modify_db_parameter_group(db_parameter_group_name, parameters)

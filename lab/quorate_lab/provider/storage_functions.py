@@ -25,6 +25,7 @@ def _instance(aws: AwsClients, arguments: Values) -> Values:
     (found,) = response["DBInstances"]
     return {
         "id": name,
+        "tags": tag_map(found.get("TagList", [])),
         **pick(
             found,
             engineVersion="EngineVersion",

@@ -5,6 +5,11 @@ import pytest
 from ..waiting import eventually
 from .conftest import ONE_NODE
 
+DATABASE_SETTINGS = (
+    "SELECT setconfig FROM pg_db_role_setting JOIN pg_database ON oid = setdatabase "
+    "WHERE datname = current_database()"
+)
+
 
 @pytest.mark.timeout(900)
 def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(shop):
@@ -32,3 +37,4 @@ def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(sh
     assert shop.download(exported) == "exported"
     assert shop.upload("imported") == later  # The sequence was imported too.
     assert shop.download(later) == "imported"
+    assert "tcp_user_timeout=20000" in shop.sql(DATABASE_SETTINGS)

@@ -30,6 +30,8 @@ SERVICES = {
 }
 PSQL = "/usr/lib/postgresql/15/bin/psql"
 UPDATE = "UPDATE visits SET count = count + 1 RETURNING count"
+KEEP_SENDING = "DO 'BEGIN LOOP RAISE NOTICE ''sent''; PERFORM pg_sleep(1); END LOOP; END'"
+"""With unacknowledged data, TCP sends no keepalives, and only tcp_user_timeout ends the session."""
 
 
 def sql(shop, relay, statement, *options):
@@ -51,9 +53,9 @@ def relays(shop, worker_id):
     return on_manager, on_worker
 
 
-def wait_for_sleeping_query(shop, relay):
+def wait_for_sleeping_queries(shop, relay, count):
     sleeping = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
-    eventually(lambda: sql(shop, relay, sleeping) == "1")
+    eventually(lambda: sql(shop, relay, sleeping) == str(count))
 
 
 @pytest.mark.part("databases")
@@ -69,15 +71,21 @@ def test_a_drain_lets_a_query_finish_and_a_power_cut_frees_its_locks(shop):
 
     with ThreadPoolExecutor() as pool:
         query = pool.submit(sql, shop, leaving, "CREATE TABLE visits AS SELECT 0 AS count FROM pg_sleep(45)")
-        wait_for_sleeping_query(shop, staying)
+        wait_for_sleeping_queries(shop, staying, 1)
         shop.quorate("cluster", "drain", worker.instance_id)
         query.result()
 
     shop.quorate("cluster", "undrain", worker.instance_id)
     shop.quorate("cluster", "rebalance")
     staying, leaving = relays(shop, worker_id)
-    sql(shop, leaving, f"BEGIN; {UPDATE}; SELECT pg_sleep(3600)", "--detach")
-    wait_for_sleeping_query(shop, staying)
+    assert sql(shop, leaving, "SELECT source FROM pg_settings WHERE name = 'tcp_user_timeout'") == "user"
+    sql(shop, staying, f"CREATE USER reports PASSWORD '{PASSWORD}'; GRANT ALL ON visits TO reports")
+    lock = "BEGIN; SELECT FROM visits FOR SHARE"
+    sql(shop, leaving, f"{lock}; SELECT pg_sleep(3600)", "--detach")
+    for user in ("shop", "reports"):
+        login = (f"--env=PGUSER={user}", "--env=PGDATABASE=shop")
+        sql(shop, leaving, f"{lock}; {KEEP_SENDING}", "--detach", *login)
+    wait_for_sleeping_queries(shop, staying, 3)
     start = time.monotonic()
     shop.lab.switches.host_kill(worker.instance_id)
 

@@ -3,6 +3,7 @@
 import gzip
 import lzma
 import os
+import re
 import secrets
 import subprocess
 from pathlib import Path
@@ -15,6 +16,8 @@ from quorate_lab.databases.server import Server, ServerFolder
 
 SCRIPT = Path(database.__file__).with_name("setup.sh")
 PASSWORD = 'it\'s "$odd" `id` \\ :x'
+USER_TIMEOUT = "SELECT reset_val || ' ' || source FROM pg_settings WHERE name = 'tcp_user_timeout'"
+"""On a Unix socket, SHOW always prints 0."""
 
 
 @pytest.fixture
@@ -212,3 +215,60 @@ def test_only_a_new_database_gets_the_time_zone(setup):
 
     assert "TZ is Europe/Paris, but the database uses Asia/Tokyo" in setup(TZ="Europe/Paris")
     assert setup("SHOW timezone") == "Asia/Tokyo"
+
+
+def test_every_role_and_database_gets_the_timeout_for_dead_clients(setup):
+    Path("1.sql").write_text("CREATE DATABASE archive")
+    setup(POSTGRES_DB="shop")
+    setup("CREATE USER reports PASSWORD 'reports'")
+    setup("CREATE DATABASE later")
+
+    for name in ("shop", "archive", "later"):
+        assert setup(USER_TIMEOUT, POSTGRES_DB=name) == "20000 user"
+    for name in ("shop", "archive"):
+        login = {"POSTGRES_USER": "reports", "POSTGRES_PASSWORD": "reports", "POSTGRES_DB": name}
+        assert setup(USER_TIMEOUT, **login) == "20000 database"
+    assert setup(USER_TIMEOUT, PGOPTIONS="-c tcp_user_timeout=0") == "0 client"
+
+    setup(POSTGRES_USER="successor", POSTGRES_DB="shop")
+    assert setup(USER_TIMEOUT, POSTGRES_USER="successor", POSTGRES_DB="shop") == "20000 user"
+
+
+@pytest.mark.parametrize(
+    ("target", "source"), [("ROLE CURRENT_USER", "user"), ("DATABASE postgres", "database")]
+)
+def test_a_timeout_that_the_user_has_chosen_stays_in_effect(setup, target, source):
+    Path("1.sql").write_text(f"ALTER {target} SET tcp_user_timeout = 0")
+
+    setup()
+
+    assert setup(USER_TIMEOUT) == f"0 {source}"
+
+
+def test_the_servers_timeout_stays_until_a_restore_into_a_group_without_it(setup):
+    def configure(statement):
+        commands = ("-c", f"ALTER SYSTEM {statement}", "-c", "SELECT pg_reload_conf()")
+        login = ("-h", Path("../data").resolve(), "-U", "rdsadmin", "postgres")
+        subprocess.run([f"{postgres_programs()}/psql", *commands, *login], check=True)
+
+    configure("SET tcp_user_timeout = 0")
+    setup()
+    assert setup(USER_TIMEOUT) == "0 configuration file"
+
+    configure("RESET tcp_user_timeout")
+    setup(QUORATE_INSTANCE="db-2", QUORATE_SET_PASSWORD="false")
+    assert setup(USER_TIMEOUT) == "20000 user"
+
+
+def test_the_documented_commands_let_the_script_of_postgis_run_again(setup):
+    page = Path(__file__).parents[3] / "docs/reference/release-rules.md"
+    create = "psql -c 'CREATE DATABASE template_postgis IS_TEMPLATE true'"
+    Path("10_postgis.sh").write_text(f"{create}; false")
+    setup(fails=True)
+    Path("10_postgis.sh").write_text(create)
+    assert "quorate docs release-rules setup-and-init-scripts" in setup(fails=True)
+
+    for statement in re.findall(r"-c '([^']* template_postgis[^']*)'", page.read_text()):
+        setup(statement)
+
+    assert "the database is ready" in setup()

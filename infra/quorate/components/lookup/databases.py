@@ -85,6 +85,7 @@ async def _instance(name: str, identifier: str) -> StoredDatabase | None:
         database=name,
         instance_class=found["dbInstanceClass"],
         iops=int(found.get("iops") or 0),
+        tags=found.get("tags") or {},
     )
 
 

@@ -31,6 +31,10 @@ def inheritance_tags(keys: DatabaseKeys) -> dict[str, str]:
     }
 
 
+def has_inheritance_tags(stored: StoredDatabase) -> bool:
+    return _TAG_CLASS in stored.tags
+
+
 def recorded_inheritance(outputs: Mapping[str, Any]) -> Inherited:
     """Read the stack output `databases`. In an exported state, it may be encrypted."""
     return {name: entry.get("inherited", {}) for name, entry in outputs.items() if isinstance(entry, Mapping)}
@@ -74,7 +78,7 @@ def inheritance_warnings(settings: Settings, deployed: DeployedDatabases) -> Ite
         keys = settings.databases[name]
         if name in deployed.instances or "parameters" in deployed.inherited[name]:
             continue
-        if _TAG_CLASS not in source.tags and "instance_class" not in keys.model_fields_set:
+        if not has_inheritance_tags(source) and "instance_class" not in keys.model_fields_set:
             yield (
                 f"snapshot {source.identifier} does not record its class or parameters, so database {name} "
                 f"gets {keys.instance_class}. To change that, set databases.{name}.class and parameters"
@@ -94,7 +98,7 @@ def _values_of(source: StoredDatabase, keys: DatabaseKeys | None) -> dict[str, A
             "maxSize": max(keys.max_size, next_size(source.gib)),
             "parameters": keys.parameters,
         }
-    if _TAG_CLASS in source.tags:
+    if has_inheritance_tags(source):
         limit = max(_number(source, _TAG_MAX_SIZE), next_size(source.gib))
         return {"class": source.tags[_TAG_CLASS], "maxSize": limit}
     return {}

@@ -1,6 +1,7 @@
 """`databases` and `efsRetain` keep their data through changes, a destroy and a new stack."""
 
 import json
+import re
 
 import pytest
 from botocore.exceptions import ClientError
@@ -119,9 +120,20 @@ def assert_dead_sessions_end_without_a_reboot(rds, identifier):
         if entry["ApplyMethod"] == "immediate"
     }
     idle, interval, count = (values[f"tcp_keepalives_{name}"] for name in ("idle", "interval", "count"))
-    closed = max(idle + interval * count, values["tcp_user_timeout"] / 1000)
+    closed = idle + interval * count
     assert all(values.values())
     assert closed + values["client_connection_check_interval"] / 1000 <= 30
+
+
+def assert_only_documented_parameters_are_sent(rds, identifier):
+    group = {"DBParameterGroupName": f"{identifier}-17"}
+    page = (ROOT / "docs/maintainers/aws-assumptions.md").read_text()
+    section = page.partition("### Default parameters")[2].partition("\n#")[0]
+    sent = {entry["ParameterName"] for entry in rds.describe_db_parameters(**group)["Parameters"]}
+    assert sent == set(re.findall(r"^`(\S+)` \|", section, re.MULTILINE))
+    unlisted = {"ParameterName": "tcp_user_timeout", "ParameterValue": "1", "ApplyMethod": "immediate"}
+    with pytest.raises(ClientError, match="Could not find parameter"):
+        rds.modify_db_parameter_group(**group, Parameters=[unlisted])
 
 
 def test_a_database_is_private_protected_and_has_no_password_in_the_state(account, tmp_path):
@@ -133,6 +145,7 @@ def test_a_database_is_private_protected_and_has_no_password_in_the_state(accoun
     assert (instance["BackupRetentionPeriod"], instance["PubliclyAccessible"]) == (7, False)
     assert instance["EngineLifecycleSupport"].endswith("disabled")
     assert (shop.host, shop.restored) == (instance["Endpoint"]["Address"], False)
+    assert_only_documented_parameters_are_sent(rds, shop.identifier)
     assert_dead_sessions_end_without_a_reboot(rds, shop.identifier)
     own, nodes = (groups(account)[f"quorate-lab-{name}"] for name in ("databases", "nodes"))
     assert rules_about(account, own) == {

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from base64 import b64decode
 from collections.abc import Callable
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -94,9 +95,14 @@ RELEASES = [
 ]
 
 
+@contextmanager
 def as_in_older_labs():
-    """Accept the invalid rule descriptions that 0.1.0 wrote."""
-    return patch("quorate_lab.cloud.ec2.security_rules.check_description")
+    """Accept the invalid rule descriptions that 0.1.0 wrote, and the RDS parameters of 0.6.0."""
+    with (
+        patch("quorate_lab.cloud.ec2.security_rules.check_description"),
+        patch("quorate_lab.cloud.rds._UNLISTED_PARAMETERS", ()),
+    ):
+        yield
 
 
 @pytest.mark.parametrize(("release", "expected"), RELEASES)

@@ -223,7 +223,30 @@ report_time_zone() { # Two names are the same zone if they agree in winter and i
         echo "warning: TZ is $TZ, but the database uses $(master "$POSTGRES_DB" <<<'SHOW timezone')." \
             "To change that, run ALTER DATABASE with SET timezone"
 }
+
+# TCP sends no keepalives while a response is unacknowledged, so only this timeout frees such a session's locks.
+# The role's value covers later databases, and a database's value covers other roles. Existing values stay in effect.
+set_user_timeout() {
+    master quorate_setup -v milliseconds=20000 <<'SQL'
+WITH existing AS (
+    SELECT setrole, setdatabase, split_part(setting, '=', 2) AS value
+    FROM pg_db_role_setting, unnest(setconfig) AS setting WHERE split_part(setting, '=', 1) = 'tcp_user_timeout'
+), targets AS (
+    SELECT format('ROLE %I', rolname) AS target FROM pg_roles
+    WHERE rolname = :'user' AND oid NOT IN (SELECT setrole FROM existing WHERE setdatabase = 0)
+        -- A role's value would override that of a database.
+        AND NOT EXISTS (SELECT FROM existing WHERE setrole = 0 AND value <> :'milliseconds')
+    UNION ALL
+    SELECT format('DATABASE %I', datname) FROM pg_database
+    WHERE pg_has_role(datdba, 'USAGE') AND NOT datistemplate AND datname NOT IN ('rdsadmin', 'quorate_setup')
+        AND oid NOT IN (SELECT setdatabase FROM existing WHERE setrole = 0)
+)
+SELECT format('ALTER %s SET tcp_user_timeout = %s', target, :milliseconds)
+    FROM targets, pg_settings WHERE name = 'tcp_user_timeout' AND source = 'default' \gexec
+SQL
+}
 finish() {
+    set_user_timeout
     report_password
     report_time_zone
     echo "the database is ready"
@@ -296,6 +319,8 @@ explain_failure() {
     echo "RDS has no superuser, no access to the server's files, and only its own extensions." \
         "If the script needs those, change it, or remove x-quorate.database to keep the container."
     echo "To give objects to another role, first run: GRANT that_role TO CURRENT_USER"
+    [[ $script != *postgis* ]] ||
+        echo "If template_postgis already exists, see: quorate docs release-rules setup-and-init-scripts"
     echo "The next release repeats this script. To undo a part: quorate run $QUORATE_SERVICE -- psql"
 }
 

@@ -135,8 +135,8 @@ class PostgresStore:
         if self.client.sql(f"SET client_min_messages = error; ANALYZE; {_HAS_ROWS}", new) == "f":
             self.say("warning: the source has no rows")
         permissions.after_load(dumped)
-        if dumped.settings:
-            self._report_settings(dumped.settings)
+        if settings := dumped.settings - {"tcp_user_timeout"}:  # On RDS, setup.sh sets it.
+            self._report_settings(settings)
 
     def _report_settings(self, dumped: set[str]) -> None:
         """Their values may be secret."""

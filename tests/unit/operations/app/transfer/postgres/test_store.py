@@ -265,6 +265,7 @@ def hosted(postgres):
     source = """SET client_encoding = UTF8;
         ALTER DATABASE hosted SET search_path = public, heroku_ext;
         ALTER DATABASE hosted SET timezone = 'Asia/Tokyo';
+        ALTER DATABASE hosted SET tcp_user_timeout = 20000;
         ALTER ROLE shop IN DATABASE hosted SET work_mem = '8MB';
         REVOKE ALL ON SCHEMA public FROM PUBLIC;
         CREATE TABLE orders AS SELECT lo_from_bytea(7, 'a');
