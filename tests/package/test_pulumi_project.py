@@ -1,24 +1,32 @@
 """Follow the AWS tutorial with the real Pulumi CLI, and with the installed lab as the account."""
 
+import io
 import json
 import os
 import shlex
 import signal
 import subprocess
+import tarfile
+from functools import partial
 from pathlib import Path
 
 import pytest
 import yaml
 
+from quorate.operations.app.routes.readiness import PROBE_SOURCE
 from quorate_acceptance.leftovers import find_leftovers
 from quorate_acceptance.run import Run
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.hosts.engines import CACHE_HOME
+from quorate_lab.hosts.registry import ADDRESS
 from quorate_lab.lab import Lab
 
 from ..image.build.packages import served
+from ..lab.project_steps import URL, merge
+from ..lab.uncompressed_images import upload_image, upload_layer
 from ..lab.waiting import eventually
 from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment
+from ..upload_restore import restore_uploads_as_documented
 from .installation import SYSTEM_PATH, Installation, install_into_venv
 from .lab_project import LabProject, lab_project, write_application
 from .tutorial import commands
@@ -27,17 +35,18 @@ ADDED_ACTION = "ssm:GetParameterHistory"
 
 
 @pytest.mark.timeout(1800)
-def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, wheel, tmp_path):
+def test_up_resumes_deploys_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, wheel, tmp_path):
     init, up = commands("aws", "Create the cluster")
     down, delete_data = commands("aws", "Remove the cluster")
-    up += " --no-deploy"  # tests/lab/test_up.py deploys.
-    shop = LabProject(from_wheel, write_application(tmp_path / "shop", "busybox"))
+    shop = LabProject(from_wheel, write_application(tmp_path / "shop", f"{ADDRESS}/busybox"))
     (tmp_path / "github/repos/acme").mkdir(parents=True)
     repository = {"id": 22, "full_name": "Acme/Shop", "owner": {"id": 11}, "default_branch": "main"}
     (tmp_path / "github/repos/acme/shop").write_text(json.dumps(repository))
     with lab_project(from_wheel, tmp_path) as account, served(tmp_path / "github") as github:
         account.quorate("lab start")
         lab = Lab(account.root / ".lab")
+        upload_busybox(lab, "busybox:latest", "sh", "ls", "httpd")
+        store_uploads(shop, upload_busybox(lab, "no-shell:1", "sleep"))
         environment = pulumi_environment(account) | {"GITHUB_API_URL": github}
 
         def run(command):
@@ -45,10 +54,19 @@ def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, 
 
         run(f"{init.replace('eu-central-1', 'us-east-1')} --stack test --github acme/shop")
         prepare_project(shop.root / ".quorate", lab)
+        merge(shop.root / "compose.quorate.yaml", ("volumes", "uploads"), {"x-quorate": {"storage": "efs"}})
 
         kill_during_update(shop, f"{up} --yes", environment, lab)
-        assert run(f"{up} --yes")["steps"] == ["create the cluster"]
+        created = run(f"{up} --yes")
+        assert created["steps"] == ["create the cluster"]
+        assert URL in json.dumps(created["deployment"])
+        assert "Dockerfile" in account.quorate(f"lab outside -- curl --silent --insecure {URL}").split()
         assert sorted(lab.wait_healthy().spread.values()) == [1, 1, 1]
+        restore_uploads_as_documented(
+            lab.directory / "efs/:", partial(from_wheel.run, "quorate", cwd=shop.root, env=environment)
+        )
+
+        up += " --no-deploy"
         assert run(up)["steps"] == []
         role = lab.aws.client("iam").get_role(RoleName="shop-test-github-deploy")["Role"]
         assert "Acme@11/Shop@22" in json.dumps(role["AssumeRolePolicyDocument"])
@@ -63,6 +81,8 @@ def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, 
 
         assert {item["kind"] for item in run(f"{down} --yes")["left"]} == {
             "backup bucket",
+            "repository",
+            "data record",
             "file system",
             "key",
             "backup vault",
@@ -74,6 +94,8 @@ def test_up_resumes_and_follows_a_reinstall_and_down_leaves_nothing(from_wheel, 
         assert [line.split()[0] for line in find_leftovers(audit)] == [
             "file",
             "parameter",
+            "parameter",
+            "repository",
             "bucket",
             "KMS",
             "KMS",
@@ -103,6 +125,22 @@ def test_up_follows_a_reinstall_in_a_project_without_workflows(from_wheel, wheel
 
         policy = shop.run("pulumi stack output operatorPolicy --stack test", env=environment)
         assert ADDED_ACTION in policy
+
+
+def upload_busybox(lab, name, *programs):
+    """Serve an image that has only these programs, and return its reference."""
+    layer = io.BytesIO()
+    with tarfile.open(fileobj=layer, mode="w", dereference=True) as archive:
+        for program in programs:
+            archive.add(PROBE_SOURCE, f"bin/{program}")
+    return upload_image(lab, name, [upload_layer(lab, layer)], {})
+
+
+def store_uploads(shop, image):
+    """Give the service with data this image, and the volume that the manual's examples have."""
+    compose = shop.root / "compose.yaml"
+    merge(compose, ("services", "db"), {"image": image, "volumes": ["uploads:/uploads"]})
+    merge(compose, (), {"volumes": {"uploads": {}}})
 
 
 def kill_during_update(shop, command, environment, lab):
