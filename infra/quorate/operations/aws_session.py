@@ -43,7 +43,7 @@ def default_session() -> boto3.Session:
 def prompt_for_mfa(region: str | None) -> None:
     """Assume the profile's role now if that needs an MFA code, which a child process cannot ask for."""
     session = _configured(region)
-    if _needs_mfa(session) and (credentials := session.get_credentials()):
+    if needs_mfa(session) and (credentials := session.get_credentials()):
         credentials.get_frozen_credentials()
 
 
@@ -55,14 +55,14 @@ def _configured(region: str | None, profile: str | None = None) -> Any:
         session.set_config_variable("region", region)
     session.register_component("data_loader", shared_loader(session.get_config_variable("data_path")))
     session.register("needs-retry", _delay_if_throttled)
-    if _needs_mfa(session):
+    if needs_mfa(session):
         # A code works only once, so processes share the role's credentials through the AWS CLI's cache.
         provider = session.get_component("credential_provider").get_provider("assume-role")
         provider.cache = JSONFileCache(str(Path(ROLE_CACHE).expanduser()))
     return session
 
 
-def _needs_mfa(session: Any) -> bool:
+def needs_mfa(session: Any) -> bool:
     profiles = dict(session.full_config["profiles"])
     profile = session.get_scoped_config()
     while profile and "mfa_serial" not in profile:

@@ -27,7 +27,7 @@ from botocore.exceptions import ClientError
 from quorate.contract.node_access import LOGIN_USER, SSH_DOCUMENT, SSH_PORT
 from quorate.errors import Failed, Unknown
 from quorate.operations.aws_errors import translate_aws_errors
-from quorate.operations.aws_session import CALLS, _needs_mfa
+from quorate.operations.aws_session import CALLS, needs_mfa
 from quorate.operations.cluster.access.find_nodes import RunningNode
 from quorate.operations.delegated_credentials import delegate_credentials
 
@@ -130,7 +130,7 @@ def open_session(session: Session, node: RunningNode, public_key: str) -> Iterat
 
 def _termination_client(session: Any) -> Any:
     """Return an SSM client that fails, instead of asking for a code, once an MFA session has expired."""
-    if not _needs_mfa(botocore.session.get_session()):
+    if not needs_mfa(botocore.session.get_session()):
         return session.client("ssm", config=_TERMINATION)
     keys = session.get_credentials().get_frozen_credentials()
     return session.client(
