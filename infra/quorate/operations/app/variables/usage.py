@@ -30,6 +30,8 @@ _TOKEN = re.compile(
     r"[\w+-]{8,}"  # and has at least 8 characters
 )
 _CONVENTIONAL_NAME = re.compile(r"[A-Z]+(?:_[A-Z0-9]+)+")  # such as DATABASE_URL
+_RESOURCE_NAMES = frozenset({"QUORATE_STACK", "QUORATE_SERVICE", "QUORATE_IDENTIFIER"})
+"""Variables that Quorate gives a database's setup. Errors must show them, even if they resemble secrets."""
 
 
 def released_names(specs: Iterable[Raw]) -> set[str]:
@@ -45,7 +47,11 @@ def released_secrets(specs: Mapping[str, Raw]) -> list[bytes]:
         labels = spec.get("Labels") or {}
         marked = {*labels.get(_LABEL_MASKED, "").split(), *released_names([spec])}
         environment = (entry.partition("=") for entry in container.get("Env") or ())
-        private = {key: value for key, _, value in environment if key in marked or looks_secret(key, value)}
+        private = {
+            key: value
+            for key, _, value in environment
+            if key in marked or (key not in _RESOURCE_NAMES and looks_secret(key, value))
+        }
         values += secret_values(private)
         command = " ".join([*(container.get("Command") or ()), *(container.get("Args") or ())])
         spans = re.findall(r"(\d{1,9})-(\d{1,9})", labels.get(_LABEL_MASKED, ""))

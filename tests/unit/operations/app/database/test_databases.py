@@ -9,6 +9,7 @@ from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, VolumeRegistry
 from quorate.contract.volume_options import parse_options
 from quorate.operations.app.daily.one_off_spec import plan_one_off
+from quorate.operations.app.variables.usage import released_mask
 
 from .....memory_swarm.cluster import service
 from .managed_databases import (
@@ -330,3 +331,15 @@ def test_a_rollback_undoes_a_password_that_was_set_for_another_database_of_the_i
     result = shop.succeed("rollback", "1", CONSENT, "--allow=database-password")
 
     assert "preparing the database and its login" in result.output
+
+
+def test_the_names_that_quorate_gives_the_setup_are_not_masked(shop):
+    provide(shop, replace(MAIN, identifier="main-744f5120"))
+    overlay = "x-quorate: {cluster: memory, stack: b2b-shop, project: ours}"
+    (shop.folder / "compose.quorate.yaml").write_text(overlay)
+    (shop.folder / "compose.yaml").write_text(json.dumps({"services": services()}))
+    shop.succeed("deploy")
+
+    mask = released_mask(shop.engine.stack("b2b-shop").specs)
+
+    assert mask("b2b-shop_web main-744f5120 a-long-enough-password") == "b2b-shop_web main-744f5120 ***"
