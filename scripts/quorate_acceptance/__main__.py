@@ -16,19 +16,25 @@ from pathlib import Path
 
 from botocore.exceptions import BotoCoreError, ClientError
 
+from quorate.domains import DOMAIN, MAX_CERTIFICATE_DOMAIN, canonical_name
 from quorate_acceptance import lab
-from quorate_acceptance.cleanup import clean_up
+from quorate_acceptance.cleanup import DESTROY, clean_up
 from quorate_acceptance.leftovers import find_leftovers
+from quorate_acceptance.public_report import public_report
 from quorate_acceptance.run import Run, StepFailed, report
+from quorate_acceptance.site_project import write_repository
 from quorate_acceptance.steps import init_command, run_steps
 
 DESCRIPTION = """\
 Create a cluster with Quorate's public commands, test it, remove it, and list
-anything that is left. On AWS this costs money; the estimate comes first."""
+anything that is left. On AWS this costs money; the estimate comes first.
+The final report has no account IDs, names or addresses, so you can post it."""
 EPILOG = """\
 examples:
   scripts/acceptance --account 123456789012 --region eu-central-1 --check
   scripts/acceptance --account 123456789012 --region eu-central-1
+  scripts/acceptance --account 123456789012 --domain example.com
+  scripts/acceptance --lab --domain example.com
   scripts/acceptance --lab --size production
   scripts/acceptance --cleanup ~/.local/state/quorate/accept-1a2b3c4d
 
@@ -36,6 +42,7 @@ exit codes: 0 passed and nothing is left; 1 refused, failed or resources are
 left; 2 usage error; 130 interrupted"""
 HOURS_PER_MONTH = 730
 INTERRUPTED = 130
+_MAX_DOMAIN = MAX_CERTIFICATE_DOMAIN - len("*.accept-01234567.")
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -49,11 +56,22 @@ def _parser() -> argparse.ArgumentParser:
     add = parser.add_argument
     add("--region", default=os.environ.get("AWS_REGION"), help="AWS region (default: AWS_REGION)")
     add("--size", choices=("trial", "production"), default="trial", help="production adds a drill")
+    add("--domain", type=_domain, help="Test an application on a subdomain of this Route 53 domain")
     add("--engine", choices=("debian", "docker"), default="debian", help="Source of Docker Engine on AWS")
     add("--directory", type=Path, metavar="DIR", help="A new directory for the state, logs and reports")
     add("--check", action="store_true", help="Only print the cost")
     add("--yes", action="store_true", help="Do not ask for confirmation")
     return parser
+
+
+def _domain(text: str) -> str:
+    name = canonical_name(text)
+    if len(name) > _MAX_DOMAIN or "*" in name or not DOMAIN.fullmatch(name):
+        raise argparse.ArgumentTypeError(
+            f"invalid domain {text!r:.80}: expected a name such as example.com, of up to {_MAX_DOMAIN} "
+            "characters, so that its subdomain fits in a certificate"
+        )
+    return name
 
 
 def main(argv: Sequence[str]) -> int:
@@ -65,6 +83,8 @@ def main(argv: Sequence[str]) -> int:
         parser.error("--account requires --region or AWS_REGION")
     if arguments.cleanup and arguments.check:
         parser.error("--check cannot be combined with --cleanup")
+    if arguments.domain and arguments.size != "trial":
+        parser.error("--domain tests one node. Test --size production in a separate run")
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
@@ -86,6 +106,8 @@ def _test(arguments: argparse.Namespace) -> int:
         arguments.account,
         arguments.region if arguments.account else "us-east-1",
         arguments.size,
+        domain=arguments.domain or "",
+        engine=arguments.engine,
     )
     _require_account(run)
     if directory.exists():
@@ -93,6 +115,8 @@ def _test(arguments: argparse.Namespace) -> int:
     directory.mkdir(parents=True)
     started = False
     try:
+        if run.domain:
+            write_repository(run)
         _print_cost(run)
         started = not arguments.check and (arguments.yes or not run.account or _confirm(run))
     finally:
@@ -100,6 +124,7 @@ def _test(arguments: argparse.Namespace) -> int:
             shutil.rmtree(directory)
     if not started:
         return 0
+    code = 1
     try:
         if not run.account:
             with run.step("quorate lab start"):
@@ -108,11 +133,10 @@ def _test(arguments: argparse.Namespace) -> int:
         code = 0
     except StepFailed as error:
         report(f"failed: {error}")
-        code = 1
     except KeyboardInterrupt:
         code = INTERRUPTED
     finally:
-        clean = _finish(run)
+        clean = _finish(run, {0: "passed", 1: "failed", INTERRUPTED: "interrupted"}[code])
     return code or int(not clean)
 
 
@@ -144,7 +168,10 @@ def _print_cost(run: Run) -> None:
             ", a load balancer, a database" if run.size == "production" else ""
         )
         report(f"This creates a {run.size} cluster in account {run.account}, region {run.region}.")
-        report(f"It costs about USD {cost['monthly'] / HOURS_PER_MONTH:.2f} an hour, plus {extra} and tax.")
+        bound = "less than" if run.domain else "about"  # With a domain, `init` prices three nodes.
+        if run.domain:
+            report(f"It has RDS and EFS, and serves a public test application at {run.url}.")
+        report(f"It costs {bound} USD {cost['monthly'] / HOURS_PER_MONTH:.2f} an hour, plus {extra} and tax.")
     else:
         report(f"This creates a {run.size} cluster in the lab. It costs nothing.")
     report(f"If this script is killed, run: {_cleanup_command(run)}")
@@ -159,8 +186,8 @@ def _confirm(run: Run) -> bool:
     return True
 
 
-def _finish(run: Run) -> bool:
-    """Clean up and print the summary. Return whether nothing is left."""
+def _finish(run: Run, outcome: str = "cleanup only") -> bool:
+    """Clean up and print the report. Return whether the removal has succeeded."""
     connected = bool(run.account) or "QUORATE_LAB_NONCE" in run.environment
     report(f"cleaning up; if you interrupt this, run: {_cleanup_command(run)}")
     if connected:
@@ -168,14 +195,18 @@ def _finish(run: Run) -> bool:
     left = find_leftovers(run) if connected else []
     if not run.account and (run.directory / "lab").exists():
         lab.command(run, "down")
-    report("")
-    for step in run.steps:
-        report(f"{step['status']:<7} {step['name']:<26} {step.get('seconds', '?'):>5} s")
-    report(f"\nLogs and reports: {run.directory}")
+    report(f"\nLogs, which identify your account: {run.directory}")
     for line in left:
         report(f"left: {line}")
-    report(f"To retry the removal, run: {_cleanup_command(run)}" if left else "Nothing is left.")
-    return not left
+    if left:
+        report(f"To retry the removal, run: {_cleanup_command(run)}")
+    is_removed = not left and run.status_of(DESTROY) != "failed"
+    if outcome == "passed" and not is_removed:
+        outcome = "failed"
+    text = public_report(run, outcome, left)
+    report(f"\nYou can post this report, which is also in report.txt there:\n\n{text}")
+    (run.directory / "report.txt").write_text(f"{text}\n")
+    return is_removed
 
 
 def _cleanup_command(run: Run) -> str:

@@ -16,7 +16,13 @@ DESTROY = "quorate down"
 
 def clean_up(run: Run) -> None:
     """Attempt every removal, and report those that fail. `leftovers` shows the result."""
-    for remove in (_destroy, _remove_images, _remove_image_snapshots, remove_roles):
+    for remove in (
+        _destroy,
+        _remove_validation_records,
+        _remove_images,
+        _remove_image_snapshots,
+        remove_roles,
+    ):
         try:
             remove(run)
         except (StepFailed, BotoCoreError, ClientError) as error:
@@ -28,6 +34,14 @@ def _destroy(run: Run) -> None:
         with run.step(DESTROY):
             if json.loads(run.execute("pulumi", "stack", "ls", "--json")):
                 run.execute("quorate", "down", "--delete-data", "--yes")
+
+
+def _remove_validation_records(run: Run) -> None:
+    """`quorate down` keeps them for other certificates, but the run's subdomain has no others."""
+    for zone, record in leftovers.dns_records(run):
+        if record["Type"] == "CNAME":
+            batch = {"Changes": [{"Action": "DELETE", "ResourceRecordSet": record}]}
+            run.client("route53").change_resource_record_sets(HostedZoneId=zone, ChangeBatch=batch)
 
 
 def _remove_images(run: Run) -> None:

@@ -50,8 +50,6 @@ def check_database(run: Run) -> None:
 
     with run.step("database and shared files"):
         _write_application(run)
-        if not run.account:
-            lab.push_postgres(run)
         with acting_as(run, OPERATOR):
             run.execute("quorate", "deploy", cwd=folder)
             wait_for_servers(1)

@@ -13,7 +13,7 @@ from typing import Any
 import boto3
 import yaml
 
-from quorate_acceptance.run import Run
+from quorate_acceptance.run import Run, Surroundings
 from quorate_lab.hosts.engines import cli_plugins, engine_root
 
 CHECKOUT = Path(__file__).parents[2]
@@ -36,6 +36,14 @@ def connect(run: Run) -> None:
     run.environment = inherited | exports
     run.environment |= {"PATH": path, "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true"}
     run.environment["PIP_COMPILE"] = "false"  # Compiling pulumi_aws takes a minute.
+    curl = [*shlex.split(exports["QUORATE_LAB_HELPER"]), "curl"]
+    run.surroundings = Surroundings(stack_keys(run), curl, "dnsrr", _restart_node)
+
+
+def _restart_node(run: Run) -> None:
+    (host,) = json.loads(command(run, "hosts", "--json"))
+    command(run, "host", "stop", host["name"])
+    command(run, "host", "start", host["name"])
 
 
 def command(run: Run, *arguments: str) -> str:
@@ -52,7 +60,7 @@ def provide_compose(run: Run) -> None:
 
 
 def push_postgres(run: Run) -> None:
-    """Serve the tests' stand-in for the postgres image."""
+    """Serve the tests' stand-ins for the postgres and python images."""
     script = (
         "import sys; from quorate_lab.lab import Lab; from tests.lab.app import base_images; "
         "base_images.push_base_images(Lab(sys.argv[1]))"

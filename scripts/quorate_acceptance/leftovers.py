@@ -67,6 +67,10 @@ def find_leftovers(run: Run) -> list[str]:
         ("bucket", partial(buckets, run)),
         ("KMS key", partial(keys, run)),
     ]
+    if run.domain:
+        certificates = ("acm", "list_certificates", "CertificateSummaryList[].DomainName")
+        kinds.append(("certificate", partial(_named, run, *certificates)))
+        kinds.append(("DNS record", lambda: [record["Name"] for _, record in dns_records(run)]))
     lines = []
     for kind, find in kinds:
         try:
@@ -82,6 +86,21 @@ def images(run: Run) -> list[dict[str, Any]]:
     ids = [image for manifest in manifests if (image := manifest.get("amis", {}).get(run.region))]
     filters = [{"Name": "image-id", "Values": ids}]
     return _search(run, "ec2", "describe_images", "Images", Owners=["self"], Filters=filters) if ids else []
+
+
+def dns_records(run: Run) -> list[tuple[str, dict[str, Any]]]:
+    """Return each record in the run's subdomain, with the ID of its hosted zone."""
+    if not run.domain:
+        return []
+    suffix = f".{run.subdomain}."
+    route53 = partial(_search, run, "route53")
+    return [
+        (zone["Id"], record)
+        for zone in route53("list_hosted_zones", "HostedZones")
+        if suffix.endswith(f".{zone['Name']}")
+        for record in route53("list_resource_record_sets", "ResourceRecordSets", HostedZoneId=zone["Id"])
+        if f".{record['Name']}".endswith(suffix)
+    ]
 
 
 def roles(run: Run) -> list[str]:

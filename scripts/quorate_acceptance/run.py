@@ -5,11 +5,12 @@ from __future__ import annotations
 import fcntl
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -22,6 +23,12 @@ RECORD = "run.json"
 CREATE = "quorate up"
 POLL_SECONDS = 10
 _TAIL_LINES = 25
+_FAILURE_CODE = re.compile(
+    r"(?<=` )exited with -?\d{1,3}\b"
+    r"|(?<=An error occurred \()[A-Z][A-Za-z.]{2,60}(?=\))"  # botocore
+    r"|(?<=api error )[A-Z][A-Za-z.]{2,60}(?=:)"  # AWS's SDK for Go, which Pulumi uses
+)
+"""The parts of a failure's message that identify no account."""
 
 
 class StepFailed(Exception):
@@ -42,6 +49,17 @@ def report(line: str) -> None:
         print(line, flush=True)
 
 
+@dataclass(frozen=True)
+class Surroundings:
+    """The ways in which a simulated account differs. The defaults are for AWS."""
+
+    stack_keys: Mapping[str, Any] = field(default_factory=dict)
+    curl: Sequence[str] = ("curl",)
+    endpoint_mode: str = "vip"
+    restart_node: Callable[[Run], None] | None = None
+    """Replaces the reboot of a node that has no kernel of its own."""
+
+
 @dataclass
 class Run:
     """One run. Its `name` is random and part of every resource's name or tags."""
@@ -56,11 +74,14 @@ class Run:
     image_snapshots: list[str] = field(default_factory=list)
     """Nothing else ties these to the run once their images are deregistered."""
     environment: dict[str, str] = field(default_factory=dict)
+    domain: str = ""
+    engine: str = "debian"
 
     def __post_init__(self) -> None:
         self.environment = {name: value for name, value in os.environ.items() if name != "QUORATE_CLUSTER"}
         self.session: dict[str, str] = {}
         """The variables of the role session in which commands run, if any. They are never saved."""
+        self.surroundings = Surroundings()
 
     @classmethod
     def load(cls, directory: Path) -> Run:
@@ -81,8 +102,22 @@ class Run:
         draft.replace(self.directory / RECORD)
 
     @property
-    def project(self) -> Path:
+    def repository(self) -> Path:
         return self.directory / "project"
+
+    @property
+    def project(self) -> Path:
+        """The Pulumi project."""
+        return self.repository / ".quorate" if self.domain else self.repository
+
+    @property
+    def subdomain(self) -> str:
+        """All of the run's DNS records end with this, so that the domain's other names are not affected."""
+        return f"{self.name}.{self.domain}"
+
+    @property
+    def url(self) -> str:
+        return f"https://{self.name}.{self.subdomain}"
 
     @property
     def cluster(self) -> str:
@@ -119,6 +154,9 @@ class Run:
         try:
             yield
             entry["status"] = "ok"
+        except StepFailed as error:
+            entry["codes"] = list(dict.fromkeys(_FAILURE_CODE.findall(str(error))))
+            raise
         finally:
             entry["seconds"] = round(time.monotonic() - began)
             self.save()
@@ -137,6 +175,25 @@ class Run:
                 tail = "\n".join(f"{output}\n{errors}".strip().splitlines()[-_TAIL_LINES:])
                 raise StepFailed(f"`{shlex.join(argv)}` exited with {code}:\n{tail}")
             time.sleep(POLL_SECONDS)
+
+    @contextmanager
+    def background(self, *argv: str) -> Iterator[str]:
+        """Yield the first line that a command prints, and stop the command after the block."""
+        with subprocess.Popen(
+            argv,
+            cwd=self.project,
+            env=self._command_variables(),
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as process:
+            assert process.stdout is not None
+            try:
+                if not (line := process.stdout.readline()):
+                    raise StepFailed(f"`{shlex.join(argv)}` exited with {process.wait()}")
+                yield line
+            finally:
+                process.terminate()
 
     @contextmanager
     def command_lock(self) -> Iterator[IO[str]]:

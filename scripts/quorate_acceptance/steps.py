@@ -8,10 +8,11 @@ from typing import Any
 import yaml
 
 from quorate.operations.image.variables import PROJECT_FILE, write_variables
-from quorate_acceptance import database, lab
+from quorate_acceptance import database, lab, site_project
 from quorate_acceptance.access import OPERATOR, acting_as, create_roles
 from quorate_acceptance.application import ROLE, check_application
 from quorate_acceptance.run import CREATE, Run, StepFailed
+from quorate_acceptance.site_steps import check_site
 
 TARGET_SECONDS = 600
 """New load balancer targets are reported to take about three minutes to become healthy."""
@@ -19,29 +20,43 @@ LISTENER = {"name": "web", "port": 80, "target": 8080, "pools": ["general"], "he
 
 
 def init_command(run: Run) -> list[str]:
-    options = ["--name", run.name, "--stack", "test", "--size", run.size, "--region", run.region]
-    return ["quorate", "init", str(run.project), *options]
+    options = ["--name", run.name, "--stack", "test", "--region", run.region]
+    options += site_project.init_options(run) if run.domain else ["--size", run.size]
+    return ["quorate", "init", str(run.repository), *options]
+
+
+def create_cluster(run: Run, engine_source: str = "debian") -> list[str]:
+    """Run `init` and `up`, create the operators' roles, and return the cluster's zones."""
+    with run.step("quorate init"):
+        run.execute(*init_command(run), cwd=run.directory)
+        zones: list[str] = _configure(run)["quorate:zones"]
+        write_variables("engine", run.project / PROJECT_FILE, {"engine_source": engine_source})
+    with run.step(CREATE):
+        output = run.execute("quorate", "up", "--yes", cwd=run.repository)
+        if run.domain and run.url not in output.splitlines():
+            raise StepFailed(f"`quorate up` did not reach {run.url}:\n{output[-1000:]}")
+    with run.step("exported policies"):
+        create_roles(run)
+    return zones
 
 
 def run_steps(run: Run, engine_source: str = "debian") -> None:
     """Create a cluster and test it. Raises StepFailed at the first failure."""
-    if run.size == "production":
+    if run.size == "production" or run.domain:
         database.require_compose(run)
-    with run.step("quorate init"):
-        run.execute(*init_command(run), cwd=run.directory)
-        zones = _configure(run)["quorate:zones"]
-        write_variables("engine", run.project / PROJECT_FILE, {"engine_source": engine_source})
-    with run.step(CREATE):
-        run.execute("quorate", "up", "--yes")
-    with run.step("exported policies"):
-        create_roles(run)
+        if not run.account:
+            lab.push_postgres(run)
+    zones = create_cluster(run, engine_source)
     with run.step("quorate cluster status"), acting_as(run, OPERATOR):
         run.execute("quorate", "cluster", "status", retry_seconds=60)
     with run.step("pulumi preview"):
         run.execute("pulumi", "preview", "--expect-no-changes", "--non-interactive")
     image = _image(run)
-    with run.step("quorate cluster deploy"), acting_as(run, OPERATOR):
-        _deploy(run, image)
+    if run.domain:
+        check_site(run)
+    else:
+        with run.step("quorate cluster deploy"), acting_as(run, OPERATOR):
+            _deploy(run, image)
     via = [] if run.account else ["--via", lab.outside(run)]
     with run.step("quorate cluster verify"), acting_as(run, OPERATOR):
         run.execute("quorate", "cluster", "verify", "--report", run.directory / "verify.json", *via)
@@ -61,9 +76,13 @@ def _configure(run: Run) -> dict[str, Any]:
     ]
     config["quorate:protect"] = False
     config["quorate:serviceRoles"] = {ROLE: {}}
-    # As JSON, because PyYAML leaves some IDs with a leading 0 unquoted, which Pulumi reads as numbers.
-    config |= {"aws:allowedAccountIds": json.dumps([run.account])} if run.account else lab.stack_keys(run)
-    if run.size == "production":
+    config |= run.surroundings.stack_keys
+    if run.account:
+        # As JSON, because PyYAML leaves some IDs with a leading 0 unquoted, which Pulumi reads as numbers.
+        config["aws:allowedAccountIds"] = json.dumps([run.account])
+    if run.domain:
+        site_project.configure(config)
+    elif run.size == "production":
         config["quorate:ingress"] = [LISTENER]
         config |= database.STACK_KEYS
     file.write_text(yaml.safe_dump({"config": config}))
@@ -71,10 +90,7 @@ def _configure(run: Run) -> dict[str, Any]:
 
 
 def _image(run: Run) -> str:
-    """Return the sample's image, which is BusyBox."""
-    if not run.account:
-        return lab.command(run, "image", "busybox").strip()
-    return str(yaml.safe_load((run.project / "compose.yaml").read_text())["services"]["web"]["image"])
+    return "busybox:stable" if run.account else lab.command(run, "image", "busybox").strip()
 
 
 def _deploy(run: Run, image: str) -> None:

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from quorate_acceptance.site_steps import STEPS
+
 from .waiting import eventually
 
 pytestmark = pytest.mark.part("acceptance")
@@ -51,6 +53,17 @@ def test_the_acceptance_script_passes_and_leaves_nothing(tmp_path, size):
     assert steps["quorate cluster verify"] == steps["volume restore"] == steps["quorate down"] == "ok"
     assert ("quorate cluster drill" in steps) is ("database failover" in steps) is (size == "production")
     assert json.loads((tmp_path / "run/verify.json").read_text())["schema"] == 1
+
+
+def test_with_a_domain_the_script_runs_the_rehearsal_and_reports_no_names(tmp_path):
+    with running(tmp_path / "run", "--domain", "example.com") as process:
+        output = process.stdout.read()
+        print(output)
+        assert process.wait() == 0
+    report = (tmp_path / "run/report.txt").read_text()
+    assert output.endswith(report) and report.startswith("Quorate acceptance test: passed\n")
+    assert statuses(tmp_path / "run").keys() > STEPS.keys()
+    assert [name for name in ("example.com", "accept-", "123456789012") if name in report] == []
 
 
 def test_the_acceptance_script_removes_a_partly_created_stack_after_an_interrupt(tmp_path):

@@ -18,6 +18,8 @@ from quorate_acceptance.leftovers import find_leftovers
 from quorate_acceptance.run import Run
 from quorate_lab.cloud import Cloud
 
+from ..lab.debian_13 import compose_environment
+
 pytestmark = pytest.mark.slow
 ACCOUNT = "123456789012"
 
@@ -167,3 +169,44 @@ def test_the_chosen_engine_is_in_the_image_variables_before_the_cluster_is_creat
         steps.run_steps(run, "docker")
     lines = (run.project / steps.PROJECT_FILE).read_text().splitlines()
     assert [line.split()[-1] for line in lines if line.startswith("engine_source")] == ['"docker"']
+
+
+def test_the_cleanup_removes_only_the_validation_record_of_its_own_subdomain(tmp_path):
+    run = Run(tmp_path, "accept-11111111", ACCOUNT, "us-east-1", "trial", domain="example.com")
+    route53 = run.client("route53")
+    (zone,) = route53.list_hosted_zones()["HostedZones"]
+    others = {"_a.example.com.", f"_a.not-{run.subdomain}.", "_a.accept-22222222.example.com."}
+    for name in (f"_a.{run.subdomain}.", *others):
+        record = {"Name": name, "Type": "CNAME", "TTL": 60, "ResourceRecords": [{"Value": "a.example."}]}
+        batch = {"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]}
+        route53.change_resource_record_sets(HostedZoneId=zone["Id"], ChangeBatch=batch)
+    assert find_leftovers(run) == [f"DNS record _a.{run.subdomain}."]
+
+    cleanup.clean_up(run)
+
+    records = route53.list_resource_record_sets(HostedZoneId=zone["Id"])["ResourceRecordSets"]
+    assert {record["Name"] for record in records if record["Type"] == "CNAME"} == others
+
+
+def test_with_a_domain_the_script_names_the_public_site_before_it_asks(tmp_path, capsys):
+    os.environ.update(compose_environment(tmp_path / "docker"))  # The `cloud` fixture restores it.
+    arguments = ["--account", ACCOUNT, "--domain", "Example.com.", "--directory", str(tmp_path / "run")]
+
+    assert main([*arguments, "--check"]) == 0
+
+    output = capsys.readouterr().out
+    assert ".example.com.\nIt costs less than USD 0." in output
+    assert not (tmp_path / "run").exists()
+
+
+def test_a_failed_down_fails_the_run_although_nothing_is_left(tmp_path, monkeypatch):
+    def create(run, _):
+        with run.step("quorate up"):
+            pass
+
+    monkeypatch.setattr("quorate_acceptance.__main__.run_steps", create)
+
+    assert main(["--account", ACCOUNT, "--yes", "--directory", str(tmp_path / "run")]) == 1
+
+    report = (tmp_path / "run/report.txt").read_text()
+    assert report.startswith("Quorate acceptance test: failed\n") and report.endswith("Nothing is left.\n")
