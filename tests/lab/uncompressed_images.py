@@ -18,6 +18,7 @@ from quorate_lab.hosts.registry import ADDRESS
 from .waiting import PATIENCE, eventually
 
 MANIFEST = "application/vnd.docker.distribution.manifest.v2+json"
+MANIFEST_LIST = "application/vnd.docker.distribution.manifest.list.v2+json"
 CONFIG = "application/vnd.docker.container.image.v1+json"
 LAYER = "application/vnd.docker.image.rootfs.diff.tar"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -33,9 +34,24 @@ def upload_layer(lab, archive):
 
 def upload_image(lab, name, layers, settings):
     """Serve layers as `repository:tag`, and return the reference. `settings` has keys such as `Cmd`."""
-    repository, tag = name.split(":")
+    _upload_manifest(lab, name, layers, settings, ARCHITECTURES[platform.machine()])
+    return f"{ADDRESS}/{name}"
+
+
+def upload_platforms(lab, name, layers_by_architecture, settings):
+    """Serve an image with a variant for each architecture as `repository:tag`."""
+    manifests = [
+        _upload_manifest(lab, f"{name}-{architecture}", layers, settings, architecture)
+        | {"platform": {"os": "linux", "architecture": architecture}}
+        for architecture, layers in layers_by_architecture.items()
+    ]
+    _put_manifest(lab, name, MANIFEST_LIST, manifests=manifests)
+
+
+def _upload_manifest(lab, name, layers, settings, architecture):
+    repository, _ = name.split(":")
     document = {
-        "architecture": ARCHITECTURES[platform.machine()],
+        "architecture": architecture,
         "os": "linux",
         "created": CREATED,
         "config": settings,
@@ -45,9 +61,18 @@ def upload_image(lab, name, layers, settings):
     config = _upload(lab, io.BytesIO(json.dumps(document).encode()), CONFIG)
     for blob in (config, *layers):
         _create(lab, "POST", f"/v2/{repository}/blobs/uploads/?mount={blob['digest']}&from={BLOBS}")
-    manifest = {"schemaVersion": 2, "mediaType": MANIFEST, "config": config, "layers": layers}
-    _create(lab, "PUT", f"/v2/{repository}/manifests/{tag}", json.dumps(manifest), {"Content-Type": MANIFEST})
-    return f"{ADDRESS}/{name}"
+    return _put_manifest(lab, name, MANIFEST, config=config, layers=layers)
+
+
+def _put_manifest(lab, name, media_type, **fields):
+    repository, tag = name.split(":")
+    body = json.dumps({"schemaVersion": 2, "mediaType": media_type, **fields}).encode()
+    _create(lab, "PUT", f"/v2/{repository}/manifests/{tag}", body, {"Content-Type": media_type})
+    return {
+        "mediaType": media_type,
+        "digest": f"sha256:{hashlib.sha256(body).hexdigest()}",
+        "size": len(body),
+    }
 
 
 def _upload(lab, file, media_type):

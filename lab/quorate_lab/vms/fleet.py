@@ -49,7 +49,8 @@ class Fleet:
     """A context manager that runs a lab's VMs and load balancers during the block.
 
     `image_for` returns the boot specification for an instance, and `metadata_for` creates its metadata
-    service. With `filtered`, the security groups of the instances and of `mount_targets` are enforced.
+    service. With `filtered`, the security groups of the instances and of `mount_targets` are enforced,
+    as are those of RDS. `unfiltered` has iptables matches for further traffic that they do not apply to.
     """
 
     def __init__(
@@ -60,6 +61,7 @@ class Fleet:
         metadata_for: Callable[[socket.socket, Cloud, str], MetadataService] = MetadataService,
         *,
         filtered: bool = False,
+        unfiltered: Sequence[str] = (),
     ) -> None:
         self.names = names
         self.cloud = cloud
@@ -67,7 +69,7 @@ class Fleet:
         self.addresses: set[str] = set()
         """The addresses of all VMs that were ever started, including terminated ones."""
         self.mount_targets: Sequence[FilteredInstance] = ()
-        services = ServicePorts(AWS_PORT, REGISTRY_PORT, UNFILTERED)
+        services = ServicePorts(AWS_PORT, REGISTRY_PORT, (*UNFILTERED, *unfiltered))
         self._filters = PacketFilters(self.fabric, services, say=log.warning) if filtered else None
         self._balancers = BalancerService(cloud, self.fabric)
         self._image_for = image_for
@@ -103,6 +105,10 @@ class Fleet:
         with self._lock:
             return dict(self._vms)
 
+    def also_resolve(self, addresses: Mapping[str, Sequence[str]]) -> None:
+        """Add these names to the VPC's DNS server. Later changes to the mapping take effect at once."""
+        self._balancers.also_resolve(addresses)
+
     def reboot(self, vm: Vm, **changes: object) -> None:
         """Cut a VM's power and boot it from the same disk. `changes` overrides its boot settings (VmSpec)."""
         vm.qemu.power_off()
@@ -114,7 +120,10 @@ class Fleet:
         while not self._closed.is_set():
             instances = self.cloud.instances()
             if self._filters:
-                self._filters.follow([*instances, *self.mount_targets], (), self.cloud.balancers.views())
+                databases = [own for view in self.cloud.storage.databases() for own in view.interfaces]
+                self._filters.follow(
+                    [*instances, *databases, *self.mount_targets], (), self.cloud.balancers.views()
+                )
             for view in instances:
                 self._boot(view)
             terminated = set(self.vms()) - {

@@ -17,6 +17,11 @@ _START_RELAY = (
     f"/usr/lib/systemd/systemd-socket-proxyd 127.0.0.1:{SSH_PORT}"
 )
 """Stands in for the SSM agent. Security groups keep other VMs out."""
+SESSION_FILES = {
+    "systemd/system/quorate-lab-sessions.service": f"[Service]\nExecStart=/bin/sh -c '{_START_RELAY}'\n",
+    "systemd/system/multi-user.target.d/sessions.conf": "[Unit]\nWants=quorate-lab-sessions.service\n",
+}
+"""Files under /run with which `serve_sessions` also reaches a VM that boots or reboots later."""
 
 
 class _VmChannels(SessionChannels):

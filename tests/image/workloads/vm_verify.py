@@ -28,7 +28,12 @@ DIAGNOSTICS = (
 
 def login_environment(cluster, folder):
     """Return the environment of a command that logs in to the VMs."""
-    serve_sessions(cluster.fleet)
+    return os.environ | login_variables(cluster.fleet, folder, os.environ["PATH"])
+
+
+def login_variables(fleet, folder, path):
+    """Return the variables that select the fleet's account, and put `folder`/bin before `path`."""
+    serve_sessions(fleet)
     programs = write_plugins(folder / "bin")
     # An emulated node can be silent for longer than the command's keepalives allow. The first option wins.
     (programs / "ssh").write_text(
@@ -36,12 +41,11 @@ def login_environment(cluster, folder):
     )
     (programs / "ssh").chmod(0o755)
     return {
-        **os.environ,
         **{name.upper(): value for name, value in CREDENTIALS.items()},
-        "AWS_ENDPOINT_URL": cluster.fleet.cloud.endpoint,
+        "AWS_ENDPOINT_URL": fleet.cloud.endpoint,
         "AWS_REGION": REGION,
         "AWS_DEFAULT_REGION": REGION,
-        "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
+        "PATH": f"{programs}{os.pathsep}{path}",
     }
 
 
