@@ -13,11 +13,12 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from typing import Any, NoReturn
 
 from botocore.configloader import load_config
 from botocore.exceptions import ConfigNotFound, NoCredentialsError
 
-from quorate.errors import EXIT_UNKNOWN
+from quorate.errors import EXIT_UNKNOWN, Failed
 from quorate.operations.aws_errors import describe_setup_error
 from quorate.operations.aws_session import new_session
 
@@ -59,8 +60,16 @@ def _write(file: Path, lines: Sequence[str]) -> None:
     file.write_text("".join(f"{line}\n" for line in lines), errors="surrogateescape")
 
 
+def _refuse_mfa_prompt(_prompt: str) -> NoReturn:
+    """The plugin's standard input is the SSH stream, and its terminal belongs to the remote shell."""
+    raise Failed("the role needs a new MFA code. Repeat the command, or raise the profile's duration_seconds")
+
+
 def _current_credentials() -> dict[str, object]:
-    credentials = new_session().get_credentials()
+    session: Any = new_session()
+    provider = session._session.get_component("credential_provider").get_provider("assume-role")
+    provider._prompter = _refuse_mfa_prompt
+    credentials = session.get_credentials()
     if credentials is None:
         raise NoCredentialsError
     keys = credentials.get_frozen_credentials()

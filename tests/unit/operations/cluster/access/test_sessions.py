@@ -9,6 +9,7 @@ from unittest.mock import Mock
 
 import boto3
 import pytest
+from botocore.configloader import load_config
 from botocore.credentials import DeferredRefreshableCredentials
 from botocore.exceptions import EndpointConnectionError
 
@@ -139,6 +140,24 @@ def test_the_plugin_gets_the_credentials_that_started_the_session(account, monke
             monkeypatch.setenv(name, value)
         credentials = boto3.Session(profile_name=plugin.argv[4] or None).get_credentials()
         assert (credentials.access_key, credentials.method) == (key, source)
+
+
+def test_the_plugin_reads_no_mfa_code_from_the_ssh_stream(account, tmp_path):
+    role = "role_arn = arn:aws:iam::123456789012:role/operator\nsource_profile = work\n"
+    (tmp_path / "config").write_text(f"{PROFILE}{role}mfa_serial = arn:aws:iam::123456789012:mfa/operator\n")
+    with open_session(boto3.Session(), account.node, KEY) as plugin:
+        profile = load_config(plugin.environment["AWS_CONFIG_FILE"])["profiles"]["default"]
+        # Go's SDK gives this process the plugin's standard input.
+        result = subprocess.run(
+            ["sh", "-c", f"unset AWS_ACCESS_KEY_ID; {profile['credential_process']}; cat"],
+            env=plugin.environment,
+            input=b"SSH packet\n",
+            capture_output=True,
+            start_new_session=True,
+            check=True,
+        )
+    assert result.stdout == b"SSH packet\n"
+    assert b"duration_seconds" in result.stderr
 
 
 def test_a_tunnel_sends_heartbeats_and_terminates_its_session(account, install, monkeypatch, tmp_path):
