@@ -22,6 +22,7 @@ from typing import Any
 import botocore.session
 from boto3.session import Session
 from botocore.config import Config
+from botocore.credentials import ProcessProvider
 from botocore.exceptions import ClientError
 
 from quorate.contract.node_access import LOGIN_USER, SSH_DOCUMENT, SSH_PORT
@@ -130,9 +131,13 @@ def open_session(session: Session, node: RunningNode, public_key: str) -> Iterat
 
 def _termination_client(session: Any) -> Any:
     """Return an SSM client that fails, instead of asking for a code, once an MFA session has expired."""
-    if not needs_mfa(botocore.session.get_session()):
+    credentials = session.get_credentials()
+    may_prompt = credentials and (
+        credentials.method == ProcessProvider.METHOD or needs_mfa(botocore.session.get_session())
+    )
+    if not may_prompt:
         return session.client("ssm", config=_TERMINATION)
-    keys = session.get_credentials().get_frozen_credentials()
+    keys = credentials.get_frozen_credentials()
     return session.client(
         "ssm",
         config=_TERMINATION,

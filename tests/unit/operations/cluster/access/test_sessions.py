@@ -119,12 +119,16 @@ def test_a_failed_termination_does_not_replace_the_result(account):
     assert offline.called
 
 
-def test_termination_asks_for_no_mfa_code(account, tmp_path):
-    (tmp_path / "config").write_text(f"{PROFILE}mfa_serial = device\n")
+@pytest.mark.parametrize(
+    ("setting", "method"),
+    [("mfa_serial = device", "assume-role"), ("credential_process = vault", "custom-process")],
+)
+def test_termination_asks_for_no_mfa_code(account, tmp_path, setting, method):
+    (tmp_path / "config").write_text(f"{PROFILE}{setting}\n")
     keys = {"access_key": "role", "secret_key": "s", "token": "t", "expiry_time": "2099-01-01T00:00:00Z"}
     prompt = Mock(return_value=keys)
     session = boto3.Session()
-    session._session._credentials = DeferredRefreshableCredentials(prompt, "assume-role")
+    session._session._credentials = DeferredRefreshableCredentials(prompt, method)
     with open_session(session, account.node, KEY):
         session.get_credentials().refresh_needed = lambda *_: True
     assert prompt.call_count == 1
