@@ -41,7 +41,9 @@ def delegate_credentials(environment: Mapping[str, str], folder: Path) -> dict[s
         f"export {name}={shlex.quote(environment[name])}" if name in environment else f"unset {name}"
         for name in variables
     ]
-    commands += [shlex.join(["cd", str(Path.cwd())]), shlex.join(["exec", sys.executable, "-Pm", __name__])]
+    with suppress(FileNotFoundError):  # The working directory may have been deleted.
+        commands.append(shlex.join(["cd", str(Path.cwd())]))
+    commands.append(shlex.join(["exec", sys.executable, "-Pm", __name__]))
     _write(script, commands)
     process = shlex.join(["/bin/sh", str(script)])
     _write(config, ["[default]", f"credential_process = {process}", *_connection_settings(environment)])

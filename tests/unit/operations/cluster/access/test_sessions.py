@@ -164,6 +164,14 @@ def test_the_plugin_reads_no_mfa_code_from_the_ssh_stream(account, tmp_path):
     assert b"duration_seconds" in result.stderr
 
 
+def test_a_login_works_in_a_deleted_directory(account, install, monkeypatch, tmp_path):
+    install("ssh", "exit 7")
+    (tmp_path / "deleted").mkdir()
+    monkeypatch.chdir(tmp_path / "deleted")
+    (tmp_path / "deleted").rmdir()
+    assert cluster_command.run(["shell", account.node.instance]) == 7
+
+
 def test_a_tunnel_sends_heartbeats_and_terminates_its_session(account, install, monkeypatch, tmp_path):
     monkeypatch.setattr(heartbeat, "_INTERVAL_SECONDS", 0.01)
     install("ssh", f"echo {READY}; read first && read second && touch ~/received")
