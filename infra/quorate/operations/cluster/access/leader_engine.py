@@ -87,4 +87,6 @@ def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | Login
             return LoginError(f"cluster {table.cluster}: could not log in to the leader: {failure}")
         if not problem:
             return LoginError(f"cluster {table.cluster}: could not log in to any manager: {failure}")
+    if failed_logins:
+        problem += f"; a login failed: {next(iter(failed_logins.values()))}"
     return problem

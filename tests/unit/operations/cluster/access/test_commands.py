@@ -211,3 +211,10 @@ def test_a_failed_login_is_distinguished_from_a_lost_leader(monkeypatch, others,
     fake_logins(monkeypatch, {"i-1": others, "i-2": others, "i-3": Unknown("blocked")})
     with pytest.raises(Unknown, match=expected):
         leader_engine.leader_engine(TABLE, patience=0).__enter__()
+
+
+def test_a_manager_that_is_still_joining_does_not_hide_a_failed_login(monkeypatch):
+    joining = ("This node is not a swarm manager.",)
+    fake_logins(monkeypatch, {"i-1": THIRD_LEADS, "i-2": joining, "i-3": Unknown("blocked")})
+    with pytest.raises(Unknown, match=r"not a swarm manager.*blocked"):
+        leader_engine.leader_engine(TABLE, patience=0).__enter__()
