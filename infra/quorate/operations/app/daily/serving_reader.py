@@ -55,8 +55,9 @@ class ServingReader:
         if not wait([self._pending], _LEADER_SECONDS).done:
             if self._docker_host:
                 return Serving("unknown", f"no leader responded within {_LEADER_SECONDS:g} s")
-            reason = f"the login did not complete within {_LEADER_SECONDS:g} s. `quorate ps` shows why"
-            return Serving("unknown", reason)
+            # Both a blocked login and a manager without a leader take longer than this to fail.
+            reason = f"the login did not complete, or found no leader, within {_LEADER_SECONDS:g} s"
+            return Serving("unknown", f"{reason}. `quorate ps` shows which")
         try:
             deployment = self._pending.result()
         except (QuorateError, OSError) as error:

@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import subprocess
+import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -18,6 +19,7 @@ from moto import mock_aws
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
+from quorate.operations.app.daily import serving_reader
 from quorate.operations.cluster.access import leader_engine
 from quorate.operations.cluster.access.find_nodes import RunningNode, named_node
 
@@ -218,3 +220,18 @@ def test_a_manager_that_is_still_joining_does_not_hide_a_failed_login(monkeypatc
     fake_logins(monkeypatch, {"i-1": THIRD_LEADS, "i-2": joining, "i-3": Unknown("blocked")})
     with pytest.raises(Unknown, match=r"not a swarm manager.*blocked"):
         leader_engine.leader_engine(TABLE, patience=0).__enter__()
+
+
+def test_status_does_not_blame_only_the_login_while_managers_have_no_leader(monkeypatch):
+    elected = threading.Event()
+    fake_logins(monkeypatch, dict.fromkeys(("i-1", "i-2", "i-3"), ("The swarm does not have a leader.",)))
+
+    def poll_once(*_):
+        yield
+        elected.wait(60)
+
+    monkeypatch.setattr(leader_engine, "polls", poll_once)
+    monkeypatch.setattr(serving_reader, "_LEADER_SECONDS", 0.05)
+    serving = serving_reader.ServingReader(TABLE, None).read()
+    elected.set()
+    assert "no leader" in serving.reason
