@@ -1,9 +1,11 @@
 """The real commands start and terminate sessions in the lab's cloud. Scripts replace ssh and the plugin."""
 
+import json
 import os
 import signal
 import subprocess
 import sys
+from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -19,7 +21,7 @@ from quorate.errors import Unknown
 from quorate.operations.cluster.access import heartbeat
 from quorate.operations.cluster.access.engine_tunnel import READY, engine_tunnel
 from quorate.operations.cluster.access.find_nodes import RunningNode
-from quorate.operations.cluster.access.session_manager import PLUGIN, open_session
+from quorate.operations.cluster.access.session_manager import PLUGIN, RESPONSE_VARIABLE, open_session
 from quorate.operations.cluster.verify.background import SharedSession
 from quorate.resources import resource_path
 from quorate.settings import Settings
@@ -146,6 +148,16 @@ def test_the_plugin_gets_the_credentials_that_started_the_session(account, monke
         assert (credentials.access_key, credentials.method) == (key, source)
 
 
+def test_no_secret_is_in_the_plugins_arguments_or_files(account, monkeypatch):
+    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "the-secret-key")
+    with open_session(boto3.Session(), account.node, KEY) as plugin:
+        folder = Path(plugin.environment["AWS_CONFIG_FILE"]).parent
+        visible = " ".join([*plugin.argv, *map(Path.read_text, folder.iterdir())])
+    assert json.loads(plugin.environment[RESPONSE_VARIABLE])["TokenValue"] not in visible
+    assert "the-secret-key" not in visible
+    assert not folder.exists()
+
+
 def test_the_plugin_reads_no_mfa_code_from_the_ssh_stream(account, tmp_path):
     role = "role_arn = arn:aws:iam::123456789012:role/operator\nsource_profile = work\n"
     (tmp_path / "config").write_text(f"{PROFILE}{role}mfa_serial = arn:aws:iam::123456789012:mfa/operator\n")
@@ -188,6 +200,16 @@ def test_a_node_ends_a_silent_login_but_not_a_finished_one(account, install, mon
     install("ssh", f'for command; do :; done; sh -c "$command" {redirection}; exit')
     with engine_tunnel(boto3.Session(), account.node) as tunnel:
         assert tunnel._ssh.wait(30) == code
+
+
+def test_a_node_keeps_watching_after_each_heartbeat():
+    command = ["sh", "-c", f"({heartbeat.watch_command()}); cat"]
+    unread = subprocess.check_output(command, input=b"\n\n\n")
+    assert unread == b""
+
+
+def test_a_node_tolerates_late_heartbeats_for_less_than_three_minutes():
+    assert 4 * heartbeat._INTERVAL_SECONDS <= heartbeat._TIMEOUT_SECONDS < 180
 
 
 def test_the_images_sshd_ends_a_silent_login_within_three_minutes():
