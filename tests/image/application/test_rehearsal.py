@@ -32,7 +32,7 @@ __all__ = ["wheel", "without_extras", "workspace"]
 
 IMAGE = "ami-785db401"
 """One of the simulated account's AMIs. The fleet boots the built disk for it."""
-EXPECTED_WARNING = re.compile("using pulumi-resource-aws from|alarms notify nobody|no.backup")
+EXPECTED_WARNING = re.compile("using pulumi-resource-aws from|alarms notify nobody|no-backup")
 
 
 @pytest.fixture
@@ -74,7 +74,11 @@ def write_curl(file, fleet):
 
 def unexpected_warnings(run):
     """A command that has fallen back to a slower or unverified way still succeeds, but it warns."""
-    lines = [line for file in sorted(run.directory.glob("logs/*")) for line in file.read_text().splitlines()]
+    lines = []
+    for errors in sorted(run.directory.glob("logs/*.err")):
+        command, *output = (errors.read_text() + errors.with_suffix(".out").read_text()).splitlines()
+        if command != "$ quorate status":  # Its report may be from before the tasks restarted.
+            lines += output
     return [line for line in lines if "warning: " in line and not EXPECTED_WARNING.search(line)]
 
 
