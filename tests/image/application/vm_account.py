@@ -33,11 +33,15 @@ from ..workloads.vm_verify import NAME_ENDPOINT
 REGISTRIES = (
     f"--insecure-registry={ECR_HOST} --insecure-registry={ADDRESS} --registry-mirror=http://{ADDRESS}"
 )
-RENEW_LEASE = "while sleep 5; do df -t nfs4 >/dev/null 2>&1; done"
-"""With its slow clock, an idle VM would renew its NFS lease too late, and then fail to open files."""
+KEEP_UP = "while sleep 1; do date -s +0.1seconds; df -t nfs4; done >/dev/null 2>&1"
+"""Compensates for the VM's slow clock.
+
+Setting the date makes timesyncd correct it at once. Its regular steps of 20 seconds or more would expire
+psql's connection timeout. `df` renews the NFS lease, which an idle VM would do too late.
+"""
 FILES = {
     "systemd/system/lab.service": (
-        f"[Service]\nExecStartPre=/bin/sh -c '{NAME_ENDPOINT}'\nExecStart=/bin/sh -c '{RENEW_LEASE}'\n"
+        f"[Service]\nExecStartPre=/bin/sh -c '{NAME_ENDPOINT}'\nExecStart=/bin/sh -c '{KEEP_UP}'\n"
     ),
     "systemd/system/multi-user.target.d/lab.conf": "[Unit]\nWants=lab.service\n",
     "systemd/resolved.conf.d/lab.conf": f"[Resolve]\nDNS={NAME_SERVER_ADDRESS}\n",
