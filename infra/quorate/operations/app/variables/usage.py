@@ -32,6 +32,7 @@ _TOKEN = re.compile(
 _CONVENTIONAL_NAME = re.compile(r"[A-Z]+(?:_[A-Z0-9]+)+")  # such as DATABASE_URL
 _RESOURCE_NAMES = frozenset({"QUORATE_STACK", "QUORATE_SERVICE", "QUORATE_IDENTIFIER"})
 """Variables that Quorate gives a database's setup. Errors must show them, even if they resemble secrets."""
+_RDS_HOST = re.compile(r"[a-z0-9.-]+\.rds\.amazonaws\.com")
 
 
 def released_names(specs: Iterable[Raw]) -> set[str]:
@@ -50,7 +51,7 @@ def released_secrets(specs: Mapping[str, Raw]) -> list[bytes]:
         private = {
             key: value
             for key, _, value in environment
-            if key in marked or (key not in _RESOURCE_NAMES and looks_secret(key, value))
+            if key in marked or (looks_secret(key, value) and not _names_resource(key, value))
         }
         values += secret_values(private)
         command = " ".join([*(container.get("Command") or ()), *(container.get("Args") or ())])
@@ -60,6 +61,10 @@ def released_secrets(specs: Mapping[str, Raw]) -> list[bytes]:
             parts = _TOKEN.findall(command)
         values += [part.encode(errors="replace") for part in parts]
     return values
+
+
+def _names_resource(key: str, value: str) -> bool:
+    return key in _RESOURCE_NAMES or bool(_RDS_HOST.fullmatch(value))
 
 
 def released_mask(specs: Mapping[str, Raw]) -> SecretMask:

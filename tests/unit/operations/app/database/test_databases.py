@@ -334,7 +334,8 @@ def test_a_rollback_undoes_a_password_that_was_set_for_another_database_of_the_i
 
 
 def test_the_names_that_quorate_gives_the_setup_are_not_masked(shop):
-    provide(shop, replace(MAIN, identifier="main-744f5120"))
+    host = "main-744f5120.c9akciq32.us-east-1.rds.amazonaws.com"
+    provide(shop, replace(MAIN, identifier="main-744f5120", host=host))
     overlay = "x-quorate: {cluster: memory, stack: b2b-shop, project: ours}"
     (shop.folder / "compose.quorate.yaml").write_text(overlay)
     (shop.folder / "compose.yaml").write_text(json.dumps({"services": services()}))
@@ -343,3 +344,4 @@ def test_the_names_that_quorate_gives_the_setup_are_not_masked(shop):
     mask = released_mask(shop.engine.stack("b2b-shop").specs)
 
     assert mask("b2b-shop_web main-744f5120 a-long-enough-password") == "b2b-shop_web main-744f5120 ***"
+    assert mask(host) == host
