@@ -10,8 +10,8 @@ python := .venv/bin/python
 help:            ## list the targets
 	@sed -n 's/^\([a-z-]*\):[^#]*## \(.*\)/make \1	\2/p' $(MAKEFILE_LIST) | expand -t 24
 
-up: venv system  ## start a local cluster: five managers in three zones, and three workers
-	@scripts/lab up
+up: engines      ## start a local cluster: five managers in three zones, and three workers
+	@scripts/setup venv && scripts/setup system && scripts/lab up
 
 down:            ## remove the local cluster
 	@if [ -x .venv/bin/quorate ]; then scripts/lab down; else echo "No lab is running: this checkout has not been set up."; fi
@@ -21,7 +21,7 @@ pytest := $(python) -m pytest -q
 
 # The end-to-end test is the longest, so it starts first. Each further worker would import everything again.
 test: venv       ## unit and contract tests, and one end-to-end test on real engines
-	@if tests/can-run-engines; then scripts/setup basic && $(pytest) tests/e2e $(unit) -m 'not slow' -n 2 --dist worksteal; \
+	@if scripts/setup machine 2>/dev/null; then scripts/setup basic && $(pytest) tests/e2e $(unit) -m 'not slow' -n 2 --dist worksteal; \
 	else $(MAKE) -s test-unit && echo "Not run: tests/e2e, which needs root and Linux namespaces." && [ -z "$$CI" ]; fi
 
 test-unit: venv  ## the same without the end-to-end test; needs no root (AREA=operations/deploy runs one folder)
@@ -29,34 +29,34 @@ test-unit: venv  ## the same without the end-to-end test; needs no root (AREA=op
 	$$(cd tests/unit && echo [a-z]*/) >&2; exit 2; }
 	@$(pytest) $(if $(AREA),"tests/unit/$(AREA)",$(unit)) -m 'not slow' -n 2 --dist worksteal
 
-test-lab: venv engines  ## tests on real engines, and the slow unit tests
+test-lab: engines venv  ## tests on real engines, and the slow unit tests
 	@scripts/setup tests && $(pytest) tests/lab $(unit) -m 'slow and not simulator' -n 3 --dist loadfile --no-loadscope-reorder
 
-test-package: venv engines  ## install from a wheel and from a git URL, and use the result as a new user
+test-package: engines venv  ## install from a wheel and from a git URL, and use the result as a new user
 	@scripts/setup package && $(pytest) tests/package
 
-test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
+test-pulumi: engines venv  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
 
 # test-package is long and uses about one core, so the next four targets run beside it.
 # Their packages are installed first, because apt cannot run twice.
 # Without --assume-old, make would start the longest target last.
-ci: venv engines
+ci: engines venv
 	@scripts/setup tests && scripts/setup package && scripts/setup shellcheck
 	@$(MAKE) --no-print-directory --jobs 2 --output-sync=target --assume-old=venv --assume-old=engines \
 	test-package lint docs test-pulumi test
 	@$(MAKE) --no-print-directory test-lab
 
-test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
+test-all: engines venv  ## the long tests; PART=name runs one part (see tests/parts.py)
 	@scripts/setup tests && $(python) tests/parts.py $(PART)
 
-test-release: venv engines  ## the tests for a release; resumes on the same commit (STAGE=name runs one stage)
+test-release: engines venv  ## the tests for a release; resumes on the same commit (STAGE=name runs one stage)
 	@scripts/setup tests && $(python) -m tests.release $(STAGE)
 
 engines:
-	@tests/can-run-engines || { echo "These tests need root and Linux namespaces. Run them as root, or run: make test" >&2; exit 1; }
+	@scripts/setup machine
 
-soak: venv system  ## boot clusters under seeded faults until one fails (BOOTS=300 SEED=1)
+soak: engines venv system  ## boot clusters under seeded faults until one fails (BOOTS=300 SEED=1)
 	@PYTHONPATH=infra:lab:tests $(python) -m lab.agent.soak --boots $(or $(BOOTS),300) --seed $(or $(SEED),1)
 
 lint: venv       ## check style, types, import rules, shell scripts and workflows
@@ -105,10 +105,11 @@ image-worker = scripts/build-image disk worker && $(inspect) -k '[worker]'
 image-build = $(vm_tests) tests/image/build
 image-swarm = $(call needs,manager) && $(vm_tests) tests/image/vms/test_swarm.py tests/image/vms/test_watchdog.py
 image-boots = $(call needs,manager) && $(vm_tests) tests/image/vms/test_boot_faults.py
+image-workstation = $(vm_tests) tests/image/workstation
 workloads := mesh mesh-stack storage volumes one-node restore observability readiness reserve
 $(foreach name,$(workloads),$(eval image-$(name) = $$(call workload,$(name))))
 
-image_tests := test-image $(addprefix test-image-,disk worker build swarm boots $(workloads))
+image_tests := test-image $(addprefix test-image-,disk worker build swarm boots workstation $(workloads))
 .PHONY: $(image_tests)
 test-image:      ## test the disks, their builds, and a swarm of three VMs; test-image-NAME runs one part
 $(image_tests): test-%: venv

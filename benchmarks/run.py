@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import subprocess
 import sys
 import tempfile
@@ -38,6 +39,8 @@ import steward_pass
 import volume_move
 import zone_lost
 from pairs import HEAD, Figure, paired
+from quorate_lab.hosts._node_programs import node_programs
+from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root, requested_engine
 from quorate_lab.lab import Lab
 
 HERE = Path(__file__).resolve().parent
@@ -139,6 +142,13 @@ def run_part(name: str) -> bool:
     return True
 
 
+def _use_the_labs_docker() -> None:
+    """Run the baselines on the same engine as the lab, also on a machine without Docker."""
+    engine = engine_root(requested_engine() or IMAGE_ENGINE)
+    directories = [node_programs(), engine / "usr/sbin", engine / "usr/bin", *os.get_exec_path()]
+    os.environ["PATH"] = os.pathsep.join(map(str, directories))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -148,6 +158,7 @@ def main() -> int:
     for wanted in only:
         if not any(wanted in name for name in PARTS):
             parser.error(f"unknown benchmark {wanted!r}: expected one of {', '.join(PARTS)}")
+    _use_the_labs_docker()
     print(HEAD, flush=True)
     selected = [name for name in PARTS if any(wanted in name for wanted in only)]
     failed = [name for name in selected if not run_part(name)]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import os
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import cache, lru_cache
 from pathlib import Path
 from shlex import quote
@@ -16,7 +17,10 @@ import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
+from quorate.errors import Failed
+from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import cli_plugins
+from quorate_lab.hosts.requirements import search_path
 
 from . import collection
 from .lab.debian_13 import cli_folder, compose_environment
@@ -186,6 +190,13 @@ def _service_models() -> Iterator[None]:
         aliaser = botocore.hooks.EventAliaser(None)
         patch.setattr(botocore.hooks.EventAliaser, "_alias_event_name", aliaser._alias_event_name)
         yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _node_programs() -> None:
+    """Provide BusyBox, runc and the Docker CLI on a machine that lacks them."""
+    with suppress(Failed):  # Most tests need none of them.
+        os.environ["PATH"] = os.pathsep.join([search_path(), str(node_programs())])
 
 
 @pytest.fixture

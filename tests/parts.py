@@ -76,6 +76,7 @@ PARTS = {
     "image-readiness": "a slow task behind a virtual IP in one VM",
     "image-reserve": "an application exhausts the memory and the disk of two of three manager VMs",
     "image-restore": "backup and restore in two VMs",
+    "image-workstation": "setup and a lab in a stock Debian 13 VM that runs its own Docker",
 }
 ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
 """These parts also run the tests marked `every_engine`, on the given Docker Engine."""

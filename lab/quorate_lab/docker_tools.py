@@ -1,4 +1,4 @@
-"""Provide Compose and buildx on a machine that lacks them, without installing anything."""
+"""Provide the Docker CLI, Compose and buildx on a machine that lacks them, without installing anything."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ def docker_tools(directory: Path) -> dict[str, str]:
     cli = directory / "bin/docker"
     if all(attempt(["docker", plugin, "version"]) for plugin in ("compose", "buildx")):
         return {}
-    if "version 20." in run(["docker", "--version"]) and not cli.is_symlink():
+    needs_cli = not shutil.which("docker") or "version 20." in run(["docker", "--version"])
+    if needs_cli and not cli.is_symlink():
         cli.symlink_to(engine_root(IMAGE_ENGINE) / "usr/bin/docker")
     plugins = str(cli_plugins())
     if config != config_directory():

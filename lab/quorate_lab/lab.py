@@ -25,6 +25,7 @@ from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
 from quorate.docker_config import BUILD_HOST_VARIABLE
 from quorate.errors import Failed, Refused
 from quorate_lab import folder
+from quorate_lab._engine_choice import choose_engine
 from quorate_lab.aws_services import AWS_SERVICES, RARE_SERVICES
 from quorate_lab.clients import CREDENTIALS, REGION, OperatorClients
 from quorate_lab.daemon.client import DaemonClient
@@ -32,7 +33,7 @@ from quorate_lab.daemon.spawn import StartingDaemon, spawn
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.hosts import namespaces, sweep
 from quorate_lab.hosts.builder import builder_host
-from quorate_lab.hosts.engines import engine_root, install_engine, requested_engine
+from quorate_lab.hosts.engines import install_engine, requested_engine
 from quorate_lab.hosts.example_images import EXAMPLE_IMAGES, push_example_image
 from quorate_lab.hosts.host import keep_logs, unit_environment
 from quorate_lab.hosts.registry import push_test_image
@@ -284,9 +285,8 @@ class Lab(DaemonClient):
         return remains
 
     def _start(self, progress: ProgressListener, meanwhile: Callable[[], None] = lambda: None) -> None:
-        if engine := requested_engine():
-            with step(progress, f"Docker Engine {engine}"):
-                engine_root(engine)
+        keeps_engine = self.daemon is not None and not requested_engine()
+        engine = None if keeps_engine else choose_engine(progress)
         with step(progress, "local cloud"):
             starting = self._spawn(progress)
             if engine:

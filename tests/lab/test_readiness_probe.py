@@ -13,6 +13,7 @@ import pytest
 from quorate.operations.app.routes.readiness import with_probe
 from quorate.operations.deploy.probe_terms import ProbeTerms, with_terms
 from quorate.operations.deploy.stack_specs import container_of
+from quorate_lab.hosts._node_programs import static_busybox
 
 from .waiting import eventually
 
@@ -132,7 +133,9 @@ def test_a_first_response_may_take_longer_than_the_checks_timeout(server):
 def test_a_probe_does_not_repeat_a_proof_that_ends_while_it_starts(server, tmp_path):
     gate = tmp_path / "gate"
     os.mkfifo(gate)
-    (tmp_path / "busybox").write_text(f'#!/bin/sh\n[ "$1" != mkdir ] || cat {gate}\nexec /bin/busybox "$@"\n')
+    (tmp_path / "busybox").write_text(
+        f'#!/bin/sh\n[ "$1" != mkdir ] || cat {gate}\nexec {static_busybox()} "$@"\n'
+    )
     (tmp_path / "busybox").chmod(0o755)
     with ThreadPoolExecutor() as pool:
         late = pool.submit(server.probe, programs=tmp_path)

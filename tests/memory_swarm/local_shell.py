@@ -2,16 +2,14 @@
 
 import os
 import re
-import shutil
 
 from quorate.operations.app.transfer.shell import BUSYBOX, Shell
+from quorate_lab.hosts._node_programs import static_busybox
 
 
 def local_shell(environment=None, mounts=None):
     """`mounts` maps paths in the task to local ones. They are replaced in arguments and variables."""
-    busybox = shutil.which("busybox")
-    assert busybox, "install busybox-static"
-    paths = {**(mounts or {}), BUSYBOX: busybox}
+    paths = {**(mounts or {}), BUSYBOX: static_busybox()}
     targets = "|".join(map(re.escape, sorted(paths, key=len, reverse=True)))
     pattern = re.compile(rf"(?<![\w/.-])({targets})(?![\w.-])")
     variables = {"PATH": os.environ["PATH"], **(environment or {})}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import shutil
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import nullcontext
@@ -128,6 +129,9 @@ def _lab_checks() -> Iterator[Check]:
         yield Check("system packages", Status.FAILED, missing.cause, missing.remedy)
     else:
         yield Check("system packages", Status.OK, "all installed")
+        if not shutil.which("docker"):
+            yield Check("docker", Status.OK, "not installed, so the lab provides it")
+            return
         docker = check_tool(Tool("docker", "--version", (20, 10), "run the lab", "Upgrade Docker"))
         if docker.status is Status.OK:
             # Deploy checks need a newer CLI than the lab does.

@@ -18,8 +18,9 @@ Start the lab and wait for a healthy cluster.
 Runs the current project's `lab` stack. Run it again to apply changes or to
 continue after an interruption.
 
-Hosts run this machine's Docker Engine, unless QUORATE_LAB_ENGINE selects
-20.10, 26.1 or 28.5, which is then downloaded from Debian."""
+Hosts run the node image's Docker Engine, which is downloaded from Debian once.
+If that fails, they run this machine's. QUORATE_LAB_ENGINE selects 20.10, 26.1
+or 28.5."""
 EXAMPLES = """\
 quorate lab up
 quorate lab up --config managers=3 --timeout 10m"""

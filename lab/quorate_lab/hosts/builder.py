@@ -130,7 +130,7 @@ class Builder:
 
     def _boot(self) -> None:
         names = self._host.names
-        if "version 20." in run(["dockerd", "--version"]):  # Its BuildKit is too old for current Dockerfiles.
+        with suppress(Failed):  # Without the download, the machine's engine builds.
             install_engine(self._host.disk, IMAGE_ENGINE)
         settings = engine_settings(names.cgroup(_NAME), storage_driver(names.hosts))
         self._host.write_etc({"docker/daemon.json": settings})

@@ -1,21 +1,20 @@
 """Let lab hosts run the Docker Engine version of another Debian release.
 
-The packages are downloaded with this machine's apt configuration and unpacked into a cache. Nothing is
-installed. The engines use this machine's runc and iptables.
+The packages are unpacked into a cache, and nothing is installed. The engines use this machine's iptables.
 """
 
 from __future__ import annotations
 
-import fcntl
 import os
-import tempfile
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from functools import partial
 from pathlib import Path
 from shlex import quote
 
 from quorate.contract.engines import engine_release
 from quorate.errors import Failed, UsageError
+from quorate_lab.hosts import _debian_packages
+from quorate_lab.hosts._debian_packages import cached, extract
 from quorate_lab.hosts.subprocesses import run
 
 SUITES = {"20.10": "bookworm", "26.1": "trixie", "28.5": "forky"}
@@ -23,13 +22,13 @@ SUITES = {"20.10": "bookworm", "26.1": "trixie", "28.5": "forky"}
 IMAGE_ENGINE = "26.1"
 """The engine of the default node image."""
 ENGINE_VARIABLE = "QUORATE_LAB_ENGINE"
-SOURCE = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian"
+SOURCE = _debian_packages.SOURCE
 CACHE_HOME = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").resolve()
 CACHE = (CACHE_HOME / "quorate/engines").resolve()
 
 
 def requested_engine() -> str | None:
-    """Return the Docker Engine version that the environment selects, or None for this machine's own."""
+    """Return the Docker Engine version that the environment selects, or None if it selects none."""
     version = os.environ.get(ENGINE_VARIABLE) or None
     if version is not None and version not in SUITES:
         raise UsageError(f"invalid {ENGINE_VARIABLE} {version!r:.40}: expected one of {', '.join(SUITES)}")
@@ -66,57 +65,35 @@ def engine_root(version: str) -> Path:
     """
     if version not in SUITES:
         raise UsageError(f"invalid engine {version!r:.40}: expected one of {', '.join(SUITES)}")
-    return _cached(version, partial(_unpack, version))
+    return cached(CACHE / version, partial(_unpack, version))
 
 
 def cli_plugins() -> Path:
     """Return a directory with Debian's Compose and buildx plugins, downloading them on first use."""
-    unpack = partial(_extract, SUITES[IMAGE_ENGINE], ["docker-compose", "docker-buildx"])
-    return _cached(f"{IMAGE_ENGINE}-plugins", unpack) / "usr/libexec/docker/cli-plugins"
-
-
-def _cached(name: str, unpack: Callable[[Path], Path]) -> Path:
-    root = CACHE / name
-    if root.exists():
-        return root
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / f"{name}.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not root.exists():
-            with tempfile.TemporaryDirectory(dir=CACHE) as work:
-                unpack(Path(work)).rename(root)
-    return root
+    unpack = partial(extract, SUITES[IMAGE_ENGINE], ["docker-compose", "docker-buildx"])
+    return cached(CACHE / f"{IMAGE_ENGINE}-plugins", unpack) / "usr/libexec/docker/cli-plugins"
 
 
 def _unpack(version: str, work: Path) -> Path:
     suite = SUITES[version]
-    packages = ["docker.io", "containerd", *([] if suite == "bookworm" else ["docker-cli"])]
-    root = _extract(suite, packages, work)
+    if suite == "bookworm":
+        root = extract(suite, ["docker.io", "containerd", "libdevmapper1.02.1"], work)
+        _use_unpacked_libraries(root)
+    else:
+        root = extract(suite, ["docker.io", "containerd", "docker-cli"], work)
     found = run(["env", f"PATH={root}/usr/sbin:{root}/usr/bin", "dockerd", "--version"])
     if f"version {version}." not in found:
         raise Failed(f"Debian {suite} no longer has Docker Engine {version}. It has: {found.strip()}")
     return root
 
 
-def _extract(suite: str, packages: list[str], work: Path) -> Path:
-    root = work / "root"
-    for package in _download(suite, packages, work):
-        run(["dpkg-deb", "--extract", str(package), str(root)], timeout=600)
-    return root
-
-
-def _download(suite: str, packages: list[str], work: Path) -> list[Path]:
-    """Download Debian packages into `work`, with separate apt lists so the machine's do not change."""
-    (work / "lists/partial").mkdir(parents=True)
-    (work / "sources.list").write_text(f"{SOURCE} {suite} main\n")
-    options = {
-        "Dir::Etc::SourceList": work / "sources.list",
-        "Dir::Etc::SourceParts": "-",
-        "Dir::State::Lists": work / "lists",
-        "Dir::Cache": work,
-        "Acquire::Languages": "none",
-    }
-    apt = ["env", "-C", str(work), "apt-get", "-qq", *(f"-o{key}={value}" for key, value in options.items())]
-    run([*apt, "update", "--error-on=any"], timeout=600)
-    run([*apt, "download", *(f"{package}/{suite}" for package in packages)], timeout=600)
-    return sorted(work.glob("*.deb"))
+def _use_unpacked_libraries(root: Path) -> None:
+    """Let dockerd find libdevmapper, which Engine 20.10 links and a minimal system lacks."""
+    libraries = next(root.glob("**/libdevmapper.so.*")).parent.relative_to(root)
+    launcher = root / "usr/sbin/dockerd"
+    launcher.rename(root / libraries / "dockerd")
+    launcher.write_text(
+        f'#!/bin/sh\nexport LD_LIBRARY_PATH="${{0%/*}}/../../{libraries}"\n'
+        'exec "$LD_LIBRARY_PATH/dockerd" "$@"\n'
+    )
+    launcher.chmod(0o755)

@@ -6,7 +6,6 @@ import io
 import json
 import os
 import re
-import shutil
 import subprocess
 import tarfile
 import threading
@@ -15,6 +14,7 @@ from pathlib import Path
 from typing import IO
 
 from quorate.errors import Failed
+from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.dockerd import REGISTRY_PORT
 from quorate_lab.hosts.fabric import REGISTRY_ADDRESS, Fabric
 from quorate_lab.hosts.names import LAB_VARIABLE, Names
@@ -130,7 +130,7 @@ def busybox_rootfs(busybox: Path | None = None) -> bytes:
 
     Raises Failed if BusyBox is missing or not statically linked.
     """
-    binary = busybox or Path(shutil.which("busybox") or "/bin/busybox")
+    binary = busybox or static_busybox()
     if not binary.exists():
         raise Failed("busybox is not installed; install with: apt-get install busybox-static")
     program = binary.read_bytes()

@@ -1,30 +1,16 @@
-"""Check the lab's prerequisites: Linux, root and several Debian packages."""
+"""Check the lab's prerequisites: Linux, root, namespaces and several Debian packages."""
 
 from __future__ import annotations
 
 import os
-import platform
 import shutil
 import sys
 from collections.abc import Mapping
 
 from quorate.errors import Explanation, QuorateError
-
-
-def _docker_cli_package() -> str:
-    """Debian packages the CLI separately since release 13. Testing and unstable have no VERSION_ID."""
-    try:
-        release = platform.freedesktop_os_release()
-    except OSError:
-        return "docker.io"
-    separate = release["ID"] == "debian" and release.get("VERSION_ID") not in {"11", "12"}
-    return "docker-cli" if separate else "docker.io"
-
+from quorate_lab.hosts.subprocesses import attempt
 
 PACKAGES = {
-    "dockerd": "docker.io",
-    "containerd": "containerd",
-    "runc": "runc",
     "ip": "iproute2",
     "iptables": "iptables",
     "nsenter": "util-linux",
@@ -32,12 +18,10 @@ PACKAGES = {
     "mount": "mount",
     "hostname": "hostname",
     "docker-registry": "docker-registry",
-    "busybox": "busybox-static",
 }
 """The Debian package that provides each required command."""
 
 ACCESS_PACKAGES = {
-    "docker": _docker_cli_package(),
     "ssh": "openssh-client",
     "/usr/sbin/sshd": "openssh-server",
     "/usr/bin/python3": "python3",
@@ -45,6 +29,9 @@ ACCESS_PACKAGES = {
     "mkfs.ext4": "e2fsprogs",
 }
 """The packages needed for logins, deployments, drills and durable volumes. A cluster forms without them."""
+
+_UNITS = {"docker-registry": "docker-registry", "openssh-server": "ssh ssh.socket"}
+"""The services that these packages start. The lab runs its own."""
 
 SBIN = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin")
 
@@ -72,6 +59,18 @@ def check_machine() -> None:
     if describe_missing(PACKAGES):
         raise QuorateError(f"the lab needs {describe_missing(PACKAGES | ACCESS_PACKAGES)}")
     os.environ["PATH"] = search_path()
+    if not _can_create_hosts():
+        raise QuorateError(
+            "the lab needs to create namespaces and control groups, which this system does not permit. "
+            "Run it in a Linux VM, or in a container with --privileged --cgroupns=host"
+        )
+
+
+def _can_create_hosts() -> bool:
+    """Keep this like `scripts/setup machine`, which runs before Python is set up."""
+    has_cgroups = any(os.access(path, os.W_OK) for path in ("/sys/fs/cgroup", "/sys/fs/cgroup/memory"))
+    namespaces = ("--net", "--mount", "--uts", "--ipc", "--pid")
+    return has_cgroups and attempt(["unshare", *namespaces, "--fork", "--mount-proc", "true"])
 
 
 def describe_missing(packages: Mapping[str, str]) -> Explanation | None:
@@ -79,8 +78,8 @@ def describe_missing(packages: Mapping[str, str]) -> Explanation | None:
     missing = [command for command in packages if shutil.which(command, path=search_path()) is None]
     if not missing:
         return None
-    names = " ".join(dict.fromkeys(packages[command] for command in missing))
-    return Explanation(
-        f"{', '.join(missing)} (not installed)",
-        f"On Debian or Ubuntu, run: apt-get install --no-install-recommends {names}",
-    )
+    names = dict.fromkeys(packages[command] for command in missing)
+    install = f"apt-get install --no-remove --no-install-recommends {' '.join(names)}"
+    if units := [_UNITS[name] for name in names if name in _UNITS]:
+        install += f" && systemctl disable --now {' '.join(units)}"
+    return Explanation(f"{', '.join(missing)} (not installed)", f"On Debian or Ubuntu, run: {install}")

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from quorate.resources import resource_path
+from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.fabric import AWS_ADDRESS, REGISTRY_ADDRESS
 from quorate_lab.hosts.namespaces import inside
 from quorate_lab.vms.console import Console
@@ -274,7 +275,7 @@ def image(swarm: Site, tmp_path_factory: pytest.TempPathFactory) -> str:
     """Import a BusyBox root filesystem as an image on every node, without a registry."""
     folder: Path = tmp_path_factory.mktemp("image")
     with tarfile.open(folder / "busybox.tar", "w") as tar:
-        tar.add("/bin/busybox", "bin/busybox")
+        tar.add(static_busybox(), "bin/busybox")
         for applet in (
             "sh",
             "cat",

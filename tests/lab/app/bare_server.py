@@ -3,6 +3,8 @@
 import io
 import tarfile
 
+from quorate_lab.hosts._node_programs import static_busybox
+
 HANDLER = rb"""
 read -r method _ || exit
 while read -r name value && [ -n "$value" ]; do
@@ -26,7 +28,7 @@ def server_rootfs():
     content, entry = io.BytesIO(), tarfile.TarInfo("app/handler")
     entry.size = len(HANDLER)
     with tarfile.open(fileobj=content, mode="w", dereference=True) as archive:
-        archive.add("/bin/busybox", "app/busybox")
+        archive.add(static_busybox(), "app/busybox")
         archive.addfile(entry, io.BytesIO(HANDLER))
     return content.getvalue()
 

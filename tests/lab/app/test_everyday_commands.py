@@ -5,7 +5,6 @@ import json
 import os
 import pty
 import random
-import shutil
 import signal
 import subprocess
 import sys
@@ -16,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 from quorate_lab.lab import Lab
 
@@ -93,7 +93,7 @@ DEPLOY = ("cluster", "deploy", "shop", "compose.yaml", "--cluster", CLUSTER)
 def push_image_without_shell(witness):
     content = io.BytesIO()
     with tarfile.open(fileobj=content, mode="w", dereference=True) as archive:
-        archive.add(shutil.which("busybox"), "echo")
+        archive.add(static_busybox(), "echo")
     content.seek(0)
     push_rootfs(witness.manager(), content, "bare", "latest", ['ENTRYPOINT ["/echo", "entry"]', "USER 99"])
     return f"{ADDRESS}/bare:latest"

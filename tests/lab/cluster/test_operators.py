@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
+from quorate_lab.hosts.engines import engine_root, requested_engine
 from quorate_lab.pulumi_engine import Action
 
 from ..waiting import eventually
@@ -29,7 +30,7 @@ pytestmark = pytest.mark.usefixtures("discard_shared")
 DIES_ONCE = """#!/bin/sh
 [ ! -e /var/lib/docker/died ] || exec sleep infinity
 touch /var/lib/docker/died
-exec timeout 30 /usr/sbin/dockerd "$@"
+PATH={root}/usr/sbin:{root}/usr/bin:$PATH exec timeout 30 dockerd "$@"
 """
 """An engine that exits after 30 seconds and never responds again."""
 
@@ -322,7 +323,7 @@ def test_a_roll_stops_if_a_new_nodes_engine_dies_during_the_observation_period(
     dying = "ami-0d1ed0d1ed0d1ed0d"
     program = shared.lab.names.image(dying) / "usr/local/sbin/dockerd"
     program.parent.mkdir(parents=True)
-    program.write_text(DIES_ONCE)
+    program.write_text(DIES_ONCE.format(root=engine_root(requested_engine())))
     program.chmod(0o755)
     try:
         shared.lab.deploy({"quorate:workerImage": dying})

@@ -1,6 +1,5 @@
 """scripts/setup in an empty checkout, with only POSIX tools on PATH, as on macOS."""
 
-import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -20,7 +19,7 @@ def setup(tmp_path):
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     tools = tmp_path / ".venv/bin"
     tools.mkdir(parents=True)
-    for name in ("cat", "cksum", "dirname", "ln", "mkdir", "rm", "sed"):
+    for name in ("cat", "cksum", "dirname", "ln", "mkdir", "rm", "sed", "sort", "tr"):
         (tools / name).symlink_to(shutil.which(name))
     for name in ("python", "python3", "pip", "uv"):
         (tools / name).write_text(RECORDING_TOOL)
@@ -89,56 +88,78 @@ def test_the_setup_script_keeps_the_first_releases_ansible_command_paths_working
     assert (old / "own-tool").exists() == old_folder
 
 
-def test_the_basic_setup_requires_only_the_lab_and_openssl(setup, tmp_path):
-    for name in ("sort", "tr"):
-        (tmp_path / ".venv/bin" / name).symlink_to(shutil.which(name))
+@pytest.fixture
+def tool(setup, tmp_path):
+    def write(name, script):
+        (tmp_path / ".venv/bin" / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / ".venv/bin" / name).chmod(0o755)
 
-    def missing(command):
-        return set(setup(command).stderr.split("no apt-get: ")[1].split(". Install")[0].split())
+    write("uname", "echo Linux")
+    write("id", "echo 0")
+    return write
 
-    assert missing("basic") == missing("system") | {"openssl"}
-    assert missing("tests") >= missing("basic") | {"chromium", "packer", "awscli"}
+
+@pytest.fixture
+def installs(setup, tool, tmp_path):
+    """Return the packages that a command installs on a machine that has none."""
+    script = tmp_path / "scripts/setup"
+    script.write_text(script.read_text().replace('is_present "${pair%%:*}"', "false"))
+    (tmp_path / "scripts/install-packages").write_text('#!/bin/sh\necho "$@"\n')
+    tool("apt-get", "exit 0")
+
+    def packages(command):
+        done = setup(command)
+        assert done.returncode == 0, done.stderr
+        return set(done.stdout.split())
+
+    return packages
+
+
+def test_the_basic_setup_adds_only_small_tools_to_the_lab(installs):
+    assert installs("basic") == installs("system") | {"openssl"}
+    assert installs("tests") >= installs("basic") | {"chromium", "packer", "awscli"}
+
+
+def test_setup_succeeds_where_apt_has_no_packer(installs, tool, setup):
+    tool("apt-get", 'case "$*" in *packer) exit 100 ;; esac')
+
+    assert "packer" not in installs("tests") | installs("bench")
+    assert "tests that run it will fail" in setup("tests").stderr
+
+
+def test_setup_installs_nothing_that_conflicts_with_docker_ce_or_busybox(installs, tmp_path):
+    (tmp_path / ".venv-image").mkdir()
+
+    assert not installs("vms") & {"docker.io", "docker-cli", "containerd", "runc", "busybox-static"}
+
+
+def test_the_installed_lab_requires_no_package_that_setup_does_not_install(installs):
+    required = set((requirements.PACKAGES | requirements.ACCESS_PACKAGES).values())
+
+    assert required - installs("system") == {"mount", "hostname"}  # Every Debian has these.
 
 
 @pytest.mark.parametrize(
-    ("release", "separate_cli"),
+    ("name", "script", "next_step"),
     [
-        ('ID=debian\nVERSION_ID="12"', False),
-        ('ID=debian\nVERSION_ID="13"', True),
-        ("ID=debian", True),
-        ('ID=ubuntu\nVERSION_ID="24.04"', False),
-        (None, False),
+        ("uname", "echo Darwin", "On a Mac"),
+        ("id", "echo 1000", "sudo"),
+        ("unshare", "exit 1", "--privileged"),
     ],
 )
-def test_setup_requires_docker_cli_only_from_debian_13(setup, tmp_path, release, separate_cli):
-    for name in ("sort", "tr"):
-        (tmp_path / ".venv/bin" / name).symlink_to(shutil.which(name))
-    script, os_release = tmp_path / "scripts/setup", tmp_path / "os-release"
-    script.write_text(script.read_text().replace("/etc/os-release", str(os_release)))
-    if release:
-        os_release.write_text(release)
+def test_make_up_checks_the_machine_before_it_installs_anything(tool, tmp_path, name, script, next_step):
+    tool(name, script)
 
-    message = setup("check").stderr
-
-    assert message.startswith("setup: missing packages: ") and "docker.io" in message
-    assert ("docker-cli" in message) == separate_cli
-
-
-def test_setup_doctor_and_the_tutorial_cover_the_same_lab_packages(setup, tmp_path):
-    script = tmp_path / "scripts/setup"
-    script.write_text(
-        script.read_text().replace('command -v "${pair%%:*}"', "false")
-    )  # Nothing is installed.
-    for name in ("sort", "tr"):
-        (tmp_path / ".venv/bin" / name).symlink_to(shutil.which(name))
-    installed = set(setup("system").stderr.split("no apt-get: ")[1].split(". Install")[0].split())
-    tutorial = set(
-        re.findall(r"[\w.-]+", (ROOT / "docs/start/local.md").read_text().partition("## Create")[0])
+    done = subprocess.run(
+        [shutil.which("make"), "--jobs=2", "--file", ROOT / "Makefile", "up"],
+        cwd=tmp_path,
+        env={"PATH": str(tmp_path / ".venv/bin")},
+        capture_output=True,
+        text=True,
+        check=False,
     )
-    checked = set((requirements.PACKAGES | requirements.ACCESS_PACKAGES).values())
-    essential = {"util-linux", "mount", "hostname", "python3"}  # in every Debian installation with Python
-    dependencies = {"containerd", "runc", "openssh-client"}  # of docker.io and openssh-server
 
-    assert {"nftables", "e2fsprogs"} <= checked
-    assert installed <= checked
-    assert checked - essential - dependencies <= installed & tutorial
+    reason, failure_of_make = done.stderr.splitlines()
+    assert next_step in reason
+    assert "Error 1" in failure_of_make
+    assert not (tmp_path / "calls").exists()

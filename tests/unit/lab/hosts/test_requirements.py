@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
-import runpy
-from unittest.mock import Mock
+import subprocess
 
 import pytest
 
 from quorate.errors import QuorateError
+from quorate_lab.checkout import ROOT
 from quorate_lab.hosts import requirements
 
 
@@ -22,24 +22,22 @@ def test_without_root_the_lab_says_how_to_become_root(monkeypatch):
 def test_the_lab_names_missing_commands_with_their_packages(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(
-        "shutil.which", lambda command, path: None if command in {"dockerd", "busybox"} else command
+        "shutil.which", lambda command, path: None if command in {"ip", "docker-registry"} else command
     )
 
-    with pytest.raises(QuorateError, match=r"needs dockerd, busybox.*install .* docker.io busybox-static"):
+    remedy = "install --no-remove .* iproute2 docker-registry && systemctl disable --now docker-registry$"
+    with pytest.raises(QuorateError, match=f"needs ip, docker-registry.*{remedy}"):
         requirements.check_machine()
 
 
-@pytest.mark.parametrize(
-    ("release", "package"),
-    [
-        ({"ID": "debian", "VERSION_ID": "12"}, "docker.io"),
-        ({"ID": "debian", "VERSION_ID": "13"}, "docker-cli"),
-        ({"ID": "debian"}, "docker-cli"),
-        ({"ID": "ubuntu", "VERSION_ID": "24.04"}, "docker.io"),
-        (FileNotFoundError(), "docker.io"),
-    ],
-)
-def test_the_docker_cli_has_its_own_package_from_debian_13(monkeypatch, release, package):
-    monkeypatch.setattr("platform.freedesktop_os_release", Mock(side_effect=[release]))
+@pytest.mark.parametrize("command", [["make", "--silent", "up"], ["scripts/lab", "up"]])
+def test_root_without_namespaces_gets_one_line_with_the_next_step(command):
+    as_in_a_container = ["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin"]
 
-    assert runpy.run_path(requirements.__file__)["ACCESS_PACKAGES"]["docker"] == package
+    result = subprocess.run(
+        [*as_in_a_container, *command], cwd=ROOT, capture_output=True, text=True, check=False
+    )
+
+    (line,) = [line for line in result.stderr.splitlines() if not line.startswith("make")]
+    assert "needs to create namespaces" in line and "--privileged" in line
+    assert result.returncode != 0
