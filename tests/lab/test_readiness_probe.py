@@ -44,7 +44,8 @@ class Dns(socketserver.BaseRequestHandler):
 
 @pytest.fixture
 def server(tmp_path):
-    def probe(terms=DURING_A_RELEASE, check=None, hosts="shop.example.com", timeout=None, programs="/bin"):
+    def probe(terms=DURING_A_RELEASE, check=None, hosts="shop.example.com", timeout=None, programs=None):
+        programs = programs or static_busybox().parent
         labels = {"quorate.host": hosts, "quorate.port": str(server.server_address[1])}
         spec = {"Name": "shop_web", "Labels": labels, "TaskTemplate": {}}
         spec = with_terms(with_probe(spec, {"Healthcheck": {"Test": check}}), terms)

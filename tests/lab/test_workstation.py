@@ -24,7 +24,7 @@ RELEASE = """
 ip link set lo up
 PATH=$PWD/.venv/bin:$PATH
 cd /srv/shop
-quorate init . --lab -f compose.yaml
+quorate init . --lab -f compose.yaml --public web:8000
 quorate up --no-deploy
 quorate lab image busybox
 quorate deploy
