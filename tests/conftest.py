@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import shutil
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache, lru_cache
@@ -72,6 +73,7 @@ pytest.register_assert_rewrite(
     "tests.unit.operations.cluster.moto_commands",
     "tests.unit.operations.cluster.pools.roll_checks",
     "tests.unit.operations.deploy.release_steps",
+    "tests.upload_restore",
 )
 
 # A lab would otherwise build and pull with this machine's own Docker.
@@ -99,6 +101,7 @@ def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(collection)
     config.addinivalue_line("markers", "slow: runs in `make test-lab` instead of `make test`")
     config.addinivalue_line("markers", f"{SIMULATOR}: runs in that part instead of `make test-lab`")
+    config.addinivalue_line("markers", "needs(program): is left out where setup cannot install the program")
     if config.getoption("part") == PROPERTIES:
         settings.load_profile("thorough")
 
@@ -159,6 +162,14 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if wanted or any_part or not any("::" in argument for argument in config.args):
         config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
         items[:] = [item for item in items if is_wanted(item)]
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Without root, `make test` cannot install programs. It lists the tests that need them."""
+    for marker in item.iter_markers("needs"):
+        (program,) = marker.args
+        if not shutil.which(program):
+            pytest.skip(f"{item.originalname} needs {program}, which is not installed")
 
 
 @pytest.hookimpl(hookwrapper=True)

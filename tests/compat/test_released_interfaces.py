@@ -49,6 +49,8 @@ def broken_names(path, names):
         except AttributeError:
             yield f"{path}:{name} is missing"
             continue
+        if old == "*args **kwargs" and isinstance(value, type) and "__init__" not in vars(value):
+            continue  # Python 3.11.2 recorded an inherited __new__. Later versions report the __init__.
         new, earlier = interface.parameters(value), interface.parameters(getattr(value, "earlier_form", None))
         if old is not None and not any(
             accepts_old_calls(old, one) for one in (new, earlier) if one is not None

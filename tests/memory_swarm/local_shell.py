@@ -6,9 +6,12 @@ import re
 from quorate.operations.app.transfer.shell import BUSYBOX, Shell
 from quorate_lab.hosts._node_programs import static_busybox
 
+from ..lab.debian_13 import require_debian_packages
+
 
 def local_shell(environment=None, mounts=None):
     """`mounts` maps paths in the task to local ones. They are replaced in arguments and variables."""
+    require_debian_packages()
     paths = {**(mounts or {}), BUSYBOX: static_busybox()}
     targets = "|".join(map(re.escape, sorted(paths, key=len, reverse=True)))
     pattern = re.compile(rf"(?<![\w/.-])({targets})(?![\w.-])")

@@ -11,8 +11,8 @@ from pathlib import Path
 from quorate.errors import Failed
 from quorate_lab.hosts.subprocesses import run
 
-KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
-SOURCE = f"deb [target=Packages signed-by={KEYRING}] http://deb.debian.org/debian"
+_KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
+SOURCE = f"deb [target=Packages signed-by={_KEYRING}] http://deb.debian.org/debian"
 _TIMEOUT_SECONDS = 600
 _APT_SETTINGS = """\
 Dir::Etc::SourceList "{work}/sources.list";
@@ -24,6 +24,10 @@ Dir::Cache::pkgcache "pkgcache.bin";
 #clear APT::Update;
 """
 """Overrides of the machine's apt settings. Its proxy applies. Its hooks would rebuild its own indexes."""
+
+
+def can_download() -> bool:
+    return shutil.which("apt-get") is not None and _KEYRING.exists()
 
 
 def cached(root: Path, unpack: Callable[[Path], Path]) -> Path:
@@ -55,7 +59,7 @@ def extract(suite: str, packages: Sequence[str], work: Path) -> Path:
 
 def _download(suite: str, packages: Sequence[str], work: Path) -> list[Path]:
     """Download packages into `work`, with separate apt lists so that the machine's do not change."""
-    if not (shutil.which("apt-get") and KEYRING.exists()):
+    if not can_download():
         raise Failed("downloading Debian's packages needs apt-get and the package debian-archive-keyring")
     (work / "lists/partial").mkdir(parents=True)
     (work / "sources.list").write_text(f"{SOURCE} {suite} main\n")

@@ -191,6 +191,7 @@ def test_a_router_that_cannot_start_stops_the_release(site):
         ([""], ("unverified", None)),
     ],
 )
+@pytest.mark.needs("curl")
 def test_only_a_response_through_our_router_decides_a_release(site, monkeypatch, responses, expected):
     site.create("shop")
     site.ensure()
@@ -209,6 +210,7 @@ def test_only_a_response_through_our_router_decides_a_release(site, monkeypatch,
 @pytest.mark.parametrize(
     ("status", "state", "balancer"), [(200, "unverified", "lb.example"), (502, "failed", "")]
 )
+@pytest.mark.needs("curl")
 def test_a_name_that_leads_elsewhere_is_tested_through_the_load_balancer(
     site, monkeypatch, status, state, balancer
 ):
@@ -227,6 +229,7 @@ def test_a_name_that_leads_elsewhere_is_tested_through_the_load_balancer(
     assert (check.status, check.state, check.load_balancer) == (status, state, balancer)
 
 
+@pytest.mark.needs("curl")
 def test_the_stacks_lock_is_renewed_while_a_new_load_balancer_is_awaited(site, monkeypatch):
     site.create("shop")
     site.ensure()

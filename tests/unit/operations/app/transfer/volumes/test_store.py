@@ -31,6 +31,7 @@ def archive(*members, compression=""):
             member = tarfile.TarInfo(name)
             if target:
                 member.type = content
+                member.mode = 0o755
                 (member.linkname,) = target
             else:
                 member.size = len(content)
