@@ -69,6 +69,7 @@ def serve(shop, monkeypatch):
         ([ERROR], {"response": None}, "failing", "shop is failing requests"),
     ],
 )
+@pytest.mark.needs("curl")
 def test_status_starts_with_the_application_and_keeps_its_exit_code(
     shop, serve, *, logged, site, verdict, headline
 ):

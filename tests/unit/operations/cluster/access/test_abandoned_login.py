@@ -5,6 +5,10 @@ import socket
 import subprocess
 import sys
 
+import pytest
+
+pytestmark = pytest.mark.needs("ssh")
+
 COMMAND = """
 import sys
 from unittest.mock import Mock
