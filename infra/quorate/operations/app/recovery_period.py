@@ -34,9 +34,10 @@ def with_recovery_period(spec: Raw, image: Raw | None) -> Raw:
     if not own_check(check, image) or inherited.get("StartPeriod", 0) >= _PERIOD_NANOSECONDS:
         return spec
     timing = {**inherited, **check}
-    # Otherwise, Engine 25 and later would use their own interval throughout the period.
-    interval = timing.get("StartInterval") or timing.get("Interval") or DOCKER_INTERVAL
-    check = {**check, "StartPeriod": _PERIOD_NANOSECONDS, "StartInterval": interval}
+    check = {**check, "StartPeriod": _PERIOD_NANOSECONDS}
+    if not timing.get("StartPeriod") and not timing.get("StartInterval"):
+        # Otherwise, Engine 25 and later would switch to their own interval throughout the period.
+        check["StartInterval"] = timing.get("Interval") or DOCKER_INTERVAL
     return with_container(spec, {"Healthcheck": check})
 
 

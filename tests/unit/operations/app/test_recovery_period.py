@@ -41,7 +41,7 @@ def test_only_a_checked_writer_without_a_route_or_autoscaling_gets_ten_minutes(s
 
 def test_the_check_of_an_image_counts_and_its_longer_period_stays(shop):
     for name, period in (("short", 5), ("long", 3600)):
-        check = {"Test": ["CMD", "true"], "StartPeriod": period * SECOND}
+        check = {"Test": ["CMD", "true"], "Interval": 60 * SECOND, "StartPeriod": period * SECOND}
         shop.swarm.registry.push(f"{name}:1", healthcheck=check)
 
     shop.given(
@@ -49,6 +49,7 @@ def test_the_check_of_an_image_counts_and_its_longer_period_stays(shop):
     )
 
     assert seconds(shop, "short") == 600
+    assert seconds(shop, "short", "StartInterval") == 0  # The engine's 5 seconds still apply.
     assert not container(shop, "long").get("Healthcheck")
 
 
