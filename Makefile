@@ -105,15 +105,16 @@ image-worker = scripts/build-image disk worker && $(inspect) -k '[worker]'
 image-build = $(vm_tests) tests/image/build
 image-swarm = $(call needs,manager) && $(vm_tests) tests/image/vms/test_swarm.py tests/image/vms/test_watchdog.py
 image-boots = $(call needs,manager) && $(vm_tests) tests/image/vms/test_boot_faults.py
+image-application = scripts/setup package && $(call needs,manager) && $(vm_tests) tests/image/application
 image-workstation = $(vm_tests) tests/image/workstation
 workloads := mesh mesh-stack storage volumes one-node restore observability readiness reserve
 $(foreach name,$(workloads),$(eval image-$(name) = $$(call workload,$(name))))
 
-image_tests := test-image $(addprefix test-image-,disk worker build swarm boots workstation $(workloads))
+image_tests := test-image $(addprefix test-image-,disk worker build swarm boots application workstation $(workloads))
 .PHONY: $(image_tests)
 test-image:      ## test the disks, their builds, and a swarm of three VMs; test-image-NAME runs one part
 $(image_tests): test-%: venv
-	@scripts/setup $(if $(filter $(addprefix image-,$(workloads)),$*),vms,image) && $($*)
+	@scripts/setup $(if $(filter $(addprefix image-,application $(workloads)),$*),vms,image) && $($*)
 
 bench-image: venv  ## build a manager disk and measure its boot time
 	@scripts/setup image && scripts/build-image disk manager && PYTHONPATH=infra:lab $(python) benchmarks/image_boot.py

@@ -76,6 +76,7 @@ PARTS = {
     "image-readiness": "a slow task behind a virtual IP in one VM",
     "image-reserve": "an application exhausts the memory and the disk of two of three manager VMs",
     "image-restore": "backup and restore in two VMs",
+    "image-application": "`init` and `up` on their AWS branch, and an application with RDS and EFS in one VM",
     "image-workstation": "setup and a lab in a stock Debian 13 VM that runs its own Docker",
 }
 ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
