@@ -71,7 +71,10 @@ STAGES = {
         "unit/lab/official_provider/test_lookups.py",
         workers=3,
     ),
-    **{name: ["make", f"test-{name}"] for name in ("image-disk", "image-swarm", "image-volumes")},
+    **{
+        name: ["make", f"test-{name}"]
+        for name in ("image-disk", "image-swarm", "image-volumes", "image-application")
+    },
 }
 
 
