@@ -27,6 +27,7 @@ for shared in $3; do
     mount --bind "$2/$shared" "root/.cache/$shared"
 done
 pivot_root . mnt && umount --lazy mnt
+mount --make-rshared /  # As systemd does. The mounts stay separate from this machine's.
 exec bash -e -o pipefail -c "$1"
 """
 

@@ -257,7 +257,8 @@ def first_process(folder: Path, hidden: Path) -> str:
             "mount --make-rprivate /",
             f"cd {quote(str(folder / 'disk'))}",
             'hostname "$(cat etc/hostname)"',
-            *(_drop(point) for point in reversed(_dropped_mounts(needed))),
+            # Parents go first. With systemd's shared mounts, /run/netns hides a copy of each mount in it.
+            *(_drop(point) for point in sorted(_dropped_mounts(needed))),
             *(
                 f"mkdir -p {quote(f'.{path}')}; mount --bind {quote(str(path))} {quote(f'.{path}')}"
                 for path in shown
@@ -285,7 +286,8 @@ def first_process(folder: Path, hidden: Path) -> str:
 
 def _drop(point: str) -> str:
     """Return an unmount command that succeeds if the mount is already gone, such as another lab's."""
-    return f"umount -l {quote(point)} || {{ mountpoint -q {quote(point)} && exit 1; true; }}"
+    unmount = f"umount -l {quote(point)}"
+    return f"{unmount} 2>/dev/null || ! mountpoint -q {quote(point)} || {unmount}"
 
 
 def _shown_folders() -> list[Path]:

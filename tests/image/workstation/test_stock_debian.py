@@ -41,7 +41,7 @@ STATE = {
     "failed units": "systemctl --failed --no-legend --no-pager",
 }
 """The commands whose output a lab must not change."""
-UP = """scripts/lab up --timeout 15m --config managers=1 --config survive=none --config 'zones=["use1-az1"]' \
+UP = """scripts/lab up --config managers=1 --config survive=none --config 'zones=["use1-az1"]' \
 --config 'workers=[{"name": "general", "min": 1, "max": 1, "desired": 1, "instanceTypes": ["t3.small"]}]'"""
 DEPLOY = """eval "$(scripts/lab env)" && HELLO_IMAGE=$(scripts/lab image busybox) \
 scripts/cluster deploy hello docs/examples/hello.yaml"""
