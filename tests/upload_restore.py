@@ -19,10 +19,11 @@ def restore_uploads_as_documented(file_system, quorate):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text("backup")
         file.chmod(0o640)
-        os.utime(file, (0, 0))
+        os.utime(file, (1000, 1000))
     (live / "album").mkdir()
     for name in ("album/edited", "album/added"):
         (live / name).write_text("newer")
+        os.utime(live / name, (0, 0))  # A rename or an import can leave a time before the backup's.
 
     assert restored.name in quorate(*listing, code=0).stdout.split()
     quorate(*copy, code=0)
