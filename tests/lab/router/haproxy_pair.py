@@ -9,9 +9,11 @@ import subprocess
 import threading
 import time
 from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
 from itertools import count
+from pathlib import Path
 
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate_lab.hosts.namespaces import inside
@@ -22,8 +24,15 @@ SMALLER_LIMITS = (
     ("client 60s", "client 1s"),
     ("ka-idle 30s", "ka-idle 1s"),
     ("ka-intvl 10s", "ka-intvl 1s"),
+    ("tcp_retries2=7", "tcp_retries2=3"),
     ("fd-hard-limit 65536", "fd-hard-limit 1024"),
 )
+
+
+def _changed(text, changes):
+    for old, new in changes:
+        text = text.replace(old, new)
+    return text
 
 
 class _Dns(socketserver.BaseRequestHandler):
@@ -88,12 +97,14 @@ class HaproxyPair:
         """Run a service's own command and files, except for its address and these changes."""
         for name, text in service.files.items():
             own = text.replace("bind :8080", f"bind {address}:8080")
-            for old, new in changes:
-                own = own.replace(old, new)
             if not (file := self.root / "etc/haproxy" / name).exists():
-                file.write_text(own)
+                file.write_text(_changed(own, changes))
         spec = service.spec({service.config_name(name): "" for name in service.files}, cookie_key)
         container = spec["TaskTemplate"]["ContainerSpec"]
+        for name, value in container.get("Sysctls", {}).items():
+            setting = _changed(f"{name}={value}", changes)
+            file = Path("/proc/sys", *name.split("."))
+            inside(self.namespace, partial(file.write_text, setting.partition("=")[2]))
         variables = dict(entry.split("=", 1) for entry in container["Env"])
         variables["PATH"] = f"{os.environ['PATH']}:/usr/local/sbin:/usr/sbin"
         command = ["ip", "netns", "exec", self.namespace, "chroot", self.root, *container["Command"]]

@@ -289,8 +289,13 @@ def test_without_a_router_the_proxys_line_counts_for_the_alarm(pair):
         eventually(lambda: destination(pair, "example.com") == "web", 30)
 
 
-def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair):
+@pytest.mark.parametrize("loses_acknowledgment", [False, True])
+def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair, loses_acknowledgment):
     iptables = ["ip", "netns", "exec", pair.namespace, "iptables"]
+    if loses_acknowledgment:
+        after_handshake = ["-s", ROUTER_ADDRESS, "-p", "tcp", "--tcp-flags", "SYN", "NONE"]
+        subprocess.run([*iptables, "-A", "INPUT", *after_handshake, "-j", "DROP"], check=True)
+    pair.received.clear()
     with ThreadPoolExecutor() as pool:
         response = pool.submit(pair.request, "example.com/api/lost", {"Test-Delay": 5}, method="POST")
         eventually(lambda: "/api/lost" in pair.received, 30)
@@ -300,4 +305,5 @@ def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair):
             assert response.result().status == 502
         finally:
             subprocess.run([*iptables, "-F"], check=True)
+    eventually(lambda: pair.request("example.com", method="POST").status == 200, 30)
     eventually(lambda: destination(pair, "example.com") == "web", 30)

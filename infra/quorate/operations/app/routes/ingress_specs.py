@@ -37,6 +37,11 @@ _PROXY_HTTP_PORT = 8081
 _HEALTH_PORTS = {8404: 8404, 8405: 8405}
 _SECOND = 10**9
 _PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
+_SYSCTLS = {"net.ipv4.tcp_retries2": "7"}
+"""Ends a request that a failed node never acknowledged within about a minute, instead of 15.
+
+Linux sends no keepalive probes on such a connection. Unlike `tcp-ut`, this lets a reader pause.
+"""
 
 
 @dataclass(frozen=True)
@@ -110,6 +115,7 @@ def router_service(image: str, routes: Iterable[Route]) -> IngressService:
         "Healthcheck": check,
         "Labels": {LABEL_STACK: INGRESS_STACK, LABEL_LINGERS: "true"},
         "StopGracePeriod": 600 * _SECOND,
+        "Sysctls": _SYSCTLS,
     }
     spread = {"Preferences": [{"Spread": {"SpreadDescriptor": f"node.labels.{LABEL_ZONE}"}}]}
     return IngressService(ROUTER, image, files, container, placement=spread)
@@ -125,7 +131,7 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
     if plan.trusted_proxies:
         files["trusted.txt"] = "".join(f"{block}\n" for block in sorted(plan.trusted_proxies))
         variables.append("TRUSTED_PROXIES_FILE=/etc/haproxy/trusted.txt")
-    proxy = {"Hostname": hostname, "Env": variables}
+    proxy = {"Hostname": hostname, "Env": variables, "Sysctls": _SYSCTLS}
     health_files = _example_files("common.cfg", "health.cfg")
     health = {"Env": [f"PROXY={hostname}"], "StopSignal": "SIGTERM"}
     in_service = {"Constraints": [f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"]}
