@@ -81,6 +81,7 @@ def open_sessions(account):
     return account.ssm.describe_sessions(State="Active")["Sessions"]
 
 
+@pytest.mark.needs("ssh")
 def test_a_shell_terminates_its_session_and_works_with_an_older_plugin(account, install):
     install(PLUGIN, "echo 1.2.536.0")
     install("ssh", "exit 7")
@@ -92,6 +93,7 @@ def test_a_shell_terminates_its_session_and_works_with_an_older_plugin(account, 
 @pytest.mark.parametrize(
     ("version", "advice"), [("1.2.814.0", "; upgrade it to 1.2.835.0 or later"), ("1.2.835.0", "")]
 )
+@pytest.mark.needs("ssh")
 def test_a_failed_login_names_its_needs_and_leaves_no_session(account, install, command, version, advice):
     install(PLUGIN, f"echo {version}")
     install("ssh", "exit 255")
@@ -101,6 +103,7 @@ def test_a_failed_login_names_its_needs_and_leaves_no_session(account, install, 
     assert not open_sessions(account)
 
 
+@pytest.mark.needs("ssh")
 def test_the_proxy_terminates_its_session_when_ssh_hangs_up(account):
     command = ["env", "--default-signal=HUP", sys.executable, "-m", "quorate", "cluster", "proxy"]
     with subprocess.Popen(
@@ -176,6 +179,7 @@ def test_the_plugin_reads_no_mfa_code_from_the_ssh_stream(account, tmp_path):
     assert b"duration_seconds" in result.stderr
 
 
+@pytest.mark.needs("ssh")
 def test_a_login_works_in_a_deleted_directory(account, install, monkeypatch, tmp_path):
     install("ssh", "exit 7")
     (tmp_path / "deleted").mkdir()
@@ -184,6 +188,7 @@ def test_a_login_works_in_a_deleted_directory(account, install, monkeypatch, tmp
     assert cluster_command.run(["shell", account.node.instance]) == 7
 
 
+@pytest.mark.needs("ssh")
 def test_a_tunnel_sends_heartbeats_and_terminates_its_session(account, install, monkeypatch, tmp_path):
     monkeypatch.setattr(heartbeat, "_INTERVAL_SECONDS", 0.01)
     install("ssh", f"echo {READY}; read first && read second && touch ~/received")
@@ -193,6 +198,7 @@ def test_a_tunnel_sends_heartbeats_and_terminates_its_session(account, install, 
 
 
 @pytest.mark.parametrize(("redirection", "code"), [("", -signal.SIGTERM), ("</dev/null", 0)])
+@pytest.mark.needs("ssh")
 def test_a_node_ends_a_silent_login_but_not_a_finished_one(account, install, monkeypatch, redirection, code):
     if not redirection:
         monkeypatch.setattr(heartbeat, "_TIMEOUT_SECONDS", 0.01)
