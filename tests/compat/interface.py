@@ -34,7 +34,7 @@ PRINTED = {
     "contract.published_ports": "ProxyBackend",
     "operations.app.daily.recent_requests": "RouteRequests",
     "operations.app.daily.serving": "RouteState Serving",
-    "operations.app.data_overview": "DataRow",
+    "operations.app.storage.overview": "DataRow",
     "operations.app.overlay.decisions": "Decisions ServiceDecisions",
     "operations.app.routes.verification": "RouteCheck",
     "operations.app.transfer.exports": "ExportedFile",
@@ -126,6 +126,11 @@ def module_paths():
                 yield ".".join(file.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
 
 
+def is_private(path):
+    """Return whether the name of a module, or of one of its packages, starts with one underscore."""
+    return any(part.startswith("_") and not part.startswith("__") for part in path.split("."))
+
+
 def documented_names():
     """Map each module on the Python API page to its documented names and their members, with parameters."""
     page = (ROOT / "docs/reference/python.md").read_text()
@@ -186,6 +191,8 @@ def config_keys():
         yield from (f"{path}={value}" for value in node.get("enum", ()))
         for inner in (*node.get("anyOf", ()), node.get("items"), node.get("additionalProperties")):
             yield from walk(inner, path)
+        for inner in node.get("patternProperties", {}).values():
+            yield from walk(inner, path)
         for key, inner in node.get("properties", {}).items():
             yield (child := f"{path}.{key}".lstrip("."))
             yield from walk(inner, child)
@@ -234,6 +241,9 @@ def record():
     builders = [
         f"{path}:{name}" for path in modules for name in PARSER_BUILDERS & {*modules[path], *assigned[path]}
     ]
+    # The flags and JSON fields of a private module are still public.
+    for path in filter(is_private, module_paths()):
+        del modules[path], assigned[path]
     for path, names in documented_names().items():  # adds inherited members
         modules[path] |= names
     return {

@@ -7,11 +7,12 @@ from types import SimpleNamespace
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
-from quorate.operations.app import release, task_defaults
 from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.daily import pause
+from quorate.operations.app.release import command as release
 from quorate.operations.app.routes import RouteCheck, inside, planning, publishing
 from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.stack_file import task_defaults
 
 from .cluster import service
 from .containers import HANGS

@@ -120,7 +120,7 @@ def run(argv: Sequence[str]) -> int:
 def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.cli.app.init import selection_warning
     from quorate.operations.app.application import OVERLAY_FILE
-    from quorate.operations.app.compose_cli import is_utf_16
+    from quorate.operations.app.compose.cli import is_utf_16
     from quorate.operations.github.vendoring import dependency_warning, initial_files
     from quorate.operations.init import repository
     from quorate.operations.init.existing_project import kept_files
@@ -149,7 +149,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
         warnings.append(selection_warning(overlay, check=arguments.check))
-        from quorate.operations.app.overlay_review import overlay_warnings
+        from quorate.operations.app.checks.overlay_review import overlay_warnings
 
         warnings += overlay_warnings(overlay)
     for name in [name for name in ignore_files if is_utf_16(root / name)]:

@@ -1,5 +1,10 @@
 """The implementation of the operator's commands.
 
+app/              release and operate an application from its repository
+data/             read and write the data records of applications
+lifecycle/        `quorate up` and `quorate down`
+github/           set up deployments from GitHub Actions
+jobs/             run jobs on request
 init/             create a project
 doctor/           check tools, credentials and the AWS account
 image/            build, publish, roll back and prune node images

@@ -8,7 +8,7 @@ from typing import Literal
 
 from quorate.cli.command import printable
 from quorate.errors import QuorateError, Unknown
-from quorate.operations.app.release_state import Ending, ReleaseState
+from quorate.operations.app.release.state import Ending, ReleaseState
 from quorate.operations.deploy.follow.convergence import UPDATE_PAUSED, ServiceProgress, ready_text
 from quorate.operations.deploy.outcome import NotConverged
 

@@ -28,7 +28,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     from quorate.cli.cluster.render.deploy_outcome import revision_document
-    from quorate.operations.app.rollback import is_running
+    from quorate.operations.app.release.rollback import is_running
     from quorate.operations.deploy.history import read_log
     from quorate.operations.deploy.revisions import read_revisions
 

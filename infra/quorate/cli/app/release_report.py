@@ -26,8 +26,8 @@ from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.database.identity import CHANGE
 from quorate.operations.app.database.login import PASSWORD_CHANGE
-from quorate.operations.app.release import ReleaseCommand
-from quorate.operations.app.release_state import Ending, ReleaseState
+from quorate.operations.app.release.command import ReleaseCommand
+from quorate.operations.app.release.state import Ending, ReleaseState
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
 from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.deploy._events import BuildEvent, Detail, ServiceEvent

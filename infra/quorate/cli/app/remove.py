@@ -33,9 +33,9 @@ def run(argv: Sequence[str]) -> int:
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.stack_change import named_volumes
-    from quorate.operations.app.data import Specs, StackData
     from quorate.operations.app.database.identity import relayed_database
     from quorate.operations.app.routes import publish_routes
+    from quorate.operations.app.storage.record import Specs, StackData
     from quorate.swarm.retry import Deadline
 
     stack = application.stack

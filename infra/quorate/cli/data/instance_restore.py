@@ -24,7 +24,7 @@ from quorate.errors import Failed, QuorateError, Unknown
 from quorate.operations.app.application import EXTENSION, Application
 from quorate.operations.app.database.identity import CHANGE
 from quorate.operations.app.database.instances import StackInstances, restored_name
-from quorate.operations.app.release_state import ReleaseOutput
+from quorate.operations.app.release.state import ReleaseOutput
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.deploy.findings import Finding

@@ -15,8 +15,8 @@ from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
-    from quorate.operations.app.data_overview import DataRow
     from quorate.operations.app.database.instances import StackInstances
+    from quorate.operations.app.storage.overview import DataRow
 
 _DESCRIPTION = """\
 List each database and volume: where it is, which failure it survives, and its
@@ -32,8 +32,8 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.operations.app.data_overview import data_rows
     from quorate.operations.app.database.instances import StackInstances
+    from quorate.operations.app.storage.overview import data_rows
 
     application, table = common.open_application(arguments)
     with common.open_leader(table) as leader:

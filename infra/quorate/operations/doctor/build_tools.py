@@ -8,7 +8,7 @@ from pathlib import Path
 
 from quorate.errors import QuorateError
 from quorate.operations.app.application import find_application
-from quorate.operations.app.compose_cli import run_config
+from quorate.operations.app.compose.cli import run_config
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.tools import run_tool
 

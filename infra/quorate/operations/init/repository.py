@@ -10,7 +10,7 @@ from pathlib import Path
 
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import OVERLAY_FILE, find_compose_file
-from quorate.operations.app.compose_cli import read_model
+from quorate.operations.app.compose.cli import read_model
 from quorate.operations.app.overlay.image_contents import dockerfile_of
 from quorate.operations.app.overlay.selection import (
     Selection,

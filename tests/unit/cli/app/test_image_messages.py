@@ -7,7 +7,7 @@ import pytest
 from quorate.cli.app.release_report import _Report
 from quorate.errors import Failed
 from quorate.operations.app.build import bake
-from quorate.operations.app.release_state import ReleaseState
+from quorate.operations.app.release.state import ReleaseState
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange
 

@@ -5,7 +5,7 @@ import shlex
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.app import release
+from quorate.operations.app.release import command as release
 
 from ....memory_swarm.cluster import IMAGE, service
 from ...operations.app.release_services import CRASH, DATA, migrated

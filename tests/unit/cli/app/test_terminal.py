@@ -12,8 +12,9 @@ import requests
 
 from quorate.cli import main
 from quorate.errors import Failed, Unknown
-from quorate.operations.app import candidate, release
 from quorate.operations.app.build import bake
+from quorate.operations.app.release import candidate
+from quorate.operations.app.release import command as release
 from quorate_transcripts.terminal import final_screen
 
 from ....memory_swarm.cluster import service

@@ -9,7 +9,7 @@ from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.cli.cluster.status import _with_data
 from quorate.contract.data_records import records_path
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
-from quorate.operations.app import efs
+from quorate.operations.app.storage import efs
 
 from ....memory_swarm.cluster import service
 from .release_services import container

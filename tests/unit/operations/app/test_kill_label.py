@@ -5,7 +5,7 @@ import json
 import pytest
 
 from quorate.contract.labels import LABEL_KILL_UNREADY
-from quorate.operations.app import task_defaults
+from quorate.operations.app.stack_file import task_defaults
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.site import routed

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from quorate.operations.app.application import find_application
-from quorate.operations.app.near_misses import environment_near_misses
+from quorate.operations.app.checks.near_misses import environment_near_misses
 from quorate.operations.deploy.check.labels import invalid_labels
 
 from ....memory_swarm.cluster import service

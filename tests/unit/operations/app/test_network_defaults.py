@@ -41,8 +41,8 @@ def test_only_the_replaced_tasks_get_keepalives_and_fresh_lookups(shop):
 
     provision(shop, {record_managed_data.FILE_SYSTEM_ITEM: "fs-1.test"})
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("quorate.operations.app.task_defaults._with_keepalive", lambda spec: spec)
-        patch.setattr("quorate.operations.app.efs._with_fresh_lookups", dict)
+        patch.setattr("quorate.operations.app.stack_file.task_defaults._with_keepalive", lambda spec: spec)
+        patch.setattr("quorate.operations.app.storage.efs._with_fresh_lookups", dict)
         shop.given(services("1"), volumes=VOLUMES)
     before = len(shop.swarm.history)
 

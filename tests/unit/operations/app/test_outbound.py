@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import boto3
 import pytest
 
-from quorate.operations.app.outbound import check_outbound
+from quorate.operations.app.checks.outbound import check_outbound
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.faults import Fault
 

@@ -55,7 +55,9 @@ def test_the_check_of_an_image_counts_and_its_longer_period_stays(shop):
 
 def test_the_default_alone_restarts_nothing(shop):
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("quorate.operations.app.task_defaults.needs_recovery_period", lambda _: False)
+        patch.setattr(
+            "quorate.operations.app.stack_file.task_defaults.needs_recovery_period", lambda _: False
+        )
         shop.given({"db": database()}, **DATA)
 
     shop.given({"db": database()}, **DATA)

@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.app import private_folder, release
+from quorate.operations.app import private_folder
+from quorate.operations.app.release import command as release
 from quorate.operations.app.routes import RouteCheck, inside, verdict
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK, ROUTER
 from quorate.operations.deploy.deploy_lock import DeployLock

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.operations.app.release import _choose_fallback, _Fallback
-from quorate.operations.app.release_state import Ending
-from quorate.operations.app.restore import _plan_restore, _RestorePlan
-from quorate.operations.app.serving import StackHistory
-from quorate.operations.app.update_order import LABEL_CALLED
+from quorate.operations.app.release.command import _choose_fallback, _Fallback
+from quorate.operations.app.release.restore import _plan_restore, _RestorePlan
+from quorate.operations.app.release.serving import StackHistory
+from quorate.operations.app.release.state import Ending
+from quorate.operations.app.stack_file.update_order import LABEL_CALLED
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import UNSTORED, Revision
 from quorate.swarm.state.deployments import LogEntry, Stage

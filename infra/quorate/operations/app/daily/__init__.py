@@ -1,1 +1,9 @@
-"""Operate a deployed application: run a one-off command, restart, scale and remove."""
+"""Operate a deployed application.
+
+overview.py      `ps`; usage.py and recent_requests.py supply its figures
+serving.py       whether each route serves; serving_reader.py reads the facts
+one_off_task.py  `run`, with the spec of one_off_spec.py
+stack_change.py  `restart`, `scale` and `remove`; adjustments.py decides the specs
+log_readers.py   `logs`
+pause.py         `stop` and `start`; pause_rules.py chooses the services
+"""

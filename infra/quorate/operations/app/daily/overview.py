@@ -39,7 +39,7 @@ class Overview:
         """Whether more than databases run in a stopped application, as after an interrupted stop or start."""
         if not self.is_stopped:
             return False
-        from quorate.operations.app.pause_rules import is_database  # noqa: PLC0415 - it would slow every `ps`
+        from quorate.operations.app.daily.pause_rules import is_database  # noqa: PLC0415 - it would slow every `ps`
 
         return any(
             task.state == "running" and task.stays

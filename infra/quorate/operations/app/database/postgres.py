@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from quorate.contract.databases import MASTER_USER, OLDEST_VERSION, POSTGRES_PORT
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.swarm.data.record import POSTGRES_IMAGE
 
 _IMAGE = re.compile(

@@ -6,16 +6,16 @@ from pathlib import Path
 
 from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
 from quorate.contract.labels import LABEL_ZONE
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database.identity import (
     CHANGE,
     MASTER_SECRET,
     SETUP_SUFFIX,
     relayed_database,
 )
-from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.proxy_image import source_image
+from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.read.dependencies import Condition
 from quorate.operations.deploy.stack_specs import container_of

@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
-from quorate.operations.app.data import StackData
 from quorate.operations.app.database.clients import contents_of, variables_of
 from quorate.operations.app.database.identity import changes, identities, relayed_database
 from quorate.operations.app.database.login import Relay, Setting, Specs, login_of, relays
@@ -24,6 +23,7 @@ from quorate.operations.app.database.rebase import retargeted
 from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import Lockout, SetupRuns, logins_to_restore
 from quorate.operations.app.database.switch import prepare_switch
+from quorate.operations.app.storage.record import StackData
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import DeployPreview

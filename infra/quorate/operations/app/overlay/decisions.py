@@ -12,9 +12,8 @@ from pathlib import Path, PurePosixPath
 
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE, LABEL_STICKY
 from quorate.errors import UsageError
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database.postgres import is_postgres_server, major_version
-from quorate.operations.app.database_images import database_of
 from quorate.operations.app.overlay import site, zones
 from quorate.operations.app.overlay.image_contents import (
     ignore_rule,
@@ -32,7 +31,8 @@ from quorate.operations.app.overlay.volumes import (
     pin_of,
     storage_of,
 )
-from quorate.operations.app.storage import Volume, is_data, managed_volumes
+from quorate.operations.app.storage.database_images import database_of
+from quorate.operations.app.storage.drivers import Volume, is_data, managed_volumes
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import escaped, unescaped

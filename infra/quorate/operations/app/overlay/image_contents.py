@@ -17,7 +17,7 @@ from pathlib import Path, PurePosixPath
 from docker.utils.build import PatternMatcher
 
 from quorate.errors import UsageError
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.translate.sources import unescaped
 from quorate.yaml_limits import read_limited
 

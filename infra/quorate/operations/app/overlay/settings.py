@@ -10,7 +10,7 @@ from itertools import islice
 from pathlib import Path
 
 from quorate.errors import UsageError
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.overlay.image_contents import copied_paths, dockerfile_of, dockerfile_text
 from quorate.operations.app.translate.mounted_files import MAX_FILES
 from quorate.operations.app.translate.sources import unescaped

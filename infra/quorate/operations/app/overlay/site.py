@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 
-from quorate.operations.app.compose_cli import Model
-from quorate.operations.app.host_mentions import is_addressed
+from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.compose.host_mentions import is_addressed
 from quorate.operations.app.overlay.image_contents import declarations
 from quorate.operations.app.overlay.settings import image_names, instructions, settings_text, variables_text
 from quorate.operations.app.overlay.zones import is_data_server

@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 
 from quorate.errors import Failed, UsageError
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.overlay.image_contents import ignore_rule
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, PLACEHOLDERS, repository_of
 from quorate.operations.app.translate.sources import escaped, unescaped

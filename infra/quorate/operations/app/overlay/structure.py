@@ -9,9 +9,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from quorate.errors import UsageError
-from quorate.operations.app.compose_cli import ComposeOutput, InvalidModel, Model, run_config
+from quorate.operations.app.compose.cli import ComposeOutput, InvalidModel, Model, run_config
+from quorate.operations.app.compose.view import View
 from quorate.operations.app.overlay.selection import Selection
-from quorate.operations.app.view import View
 
 _PLACEHOLDER = "65533"
 """It is valid as a port, a count, a tag and a name."""

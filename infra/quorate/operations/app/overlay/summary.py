@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.overlay.decisions import Decisions, ServiceDecisions, Target
 from quorate.operations.app.overlay.volumes import Contents
-from quorate.operations.app.storage import DEFAULT_GIB
+from quorate.operations.app.storage.drivers import DEFAULT_GIB
 
 _SURVIVAL = {
     "durable": "survives its node. If its zone fails, it is down until the zone returns or you restore it",

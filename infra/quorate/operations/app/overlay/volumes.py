@@ -7,11 +7,11 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.overlay import zones
 from quorate.operations.app.overlay.settings import build_of, settings_text, variables_text
 from quorate.operations.app.overlay.site import clients_of, is_proxy
-from quorate.operations.app.storage import Volume
+from quorate.operations.app.storage.drivers import Volume
 
 PACKAGES = re.compile(
     r"/(node_modules|(site|dist)-packages|\.?venv|(local|vendor)/bundle|\.cache/(pip|uv|yarn)|\.m2|\.npm|go/pkg/mod)/?$"

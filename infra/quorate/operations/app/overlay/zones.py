@@ -7,12 +7,12 @@ from collections.abc import Mapping
 from pathlib import Path, PurePosixPath
 
 from quorate.contract.databases import DATABASE_NAME, LONGEST_DATABASE_NAME
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database import postgres
-from quorate.operations.app.database_images import database_of
 from quorate.operations.app.overlay.image_contents import dockerfile_text
 from quorate.operations.app.overlay.settings import image_names
-from quorate.operations.app.storage import Volume
+from quorate.operations.app.storage.database_images import database_of
+from quorate.operations.app.storage.drivers import Volume
 from quorate.operations.app.translate.mounted_files import sqlite_files
 from quorate.operations.app.translate.sources import unescaped
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.operations.app.database.identity import SETUP_SUFFIX, relayed_database
-from quorate.operations.app.efs import EFS_SERVICE
+from quorate.operations.app.storage.efs import EFS_SERVICE
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.state.migrations import is_migration

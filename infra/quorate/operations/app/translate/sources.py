@@ -11,7 +11,7 @@ from yaml import MappingNode, Node, SequenceNode
 
 from quorate.contract.databases import DATABASE_NAME
 from quorate.operations.app.application import EXTENSION, Application
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,

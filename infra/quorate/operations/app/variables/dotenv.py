@@ -10,8 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.errors import UsageError
+from quorate.operations.app.compose.view import View
 from quorate.operations.app.variables.names import references
-from quorate.operations.app.view import View
 from quorate.operations.deploy.read.env_files import read_env_text
 from quorate.operations.deploy.read.variables.env_syntax import Statement, compose_assignments, statements
 

@@ -15,7 +15,7 @@ from yaml import MappingNode, Node, SequenceNode
 
 from quorate.errors import UsageError
 from quorate.operations.app.application import Application
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.deploy.read.compose_document import entries, items, scalar
 from quorate.operations.deploy.read.env_files import read_env_text

@@ -12,13 +12,13 @@ from pathlib import Path
 
 from quorate.errors import Unknown, UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application
-from quorate.operations.app.compose_cli import Model, run_config
+from quorate.operations.app.compose.cli import Model, run_config
+from quorate.operations.app.compose.view import View
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, local_values, read_dotenv, view_with_dotenv
 from quorate.operations.app.variables.names import Usage, needed_names, read_usage, references, written_models
 from quorate.operations.app.variables.secrets import looks_secret, secret_values
 from quorate.operations.app.variables.store import StoredVariables
-from quorate.operations.app.view import View
 from quorate.operations.deploy.read.env_files import read_env_text
 from quorate.operations.masking import SecretMask
 

@@ -10,7 +10,7 @@ from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
 from quorate.operations.app.overlay.decisions import Target, decide
 from quorate.operations.app.overlay.image_contents import image_contains
-from quorate.operations.app.storage import assign_storage
+from quorate.operations.app.storage.drivers import assign_storage
 from quorate.operations.app.translate import translate
 
 from ..projects import draft_of, write

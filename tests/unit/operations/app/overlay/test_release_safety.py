@@ -5,9 +5,9 @@ import shutil
 import pytest
 
 from quorate.cli import init
+from quorate.operations.app.stack_file.update_order import choose_update_order
 from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.sources import Sources
-from quorate.operations.app.update_order import choose_update_order
 from quorate.resources import resource_path
 
 from .....sampling import sampled

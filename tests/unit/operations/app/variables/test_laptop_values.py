@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from quorate.operations.app.laptop_values import init_findings
+from quorate.operations.app.checks.laptop_values import init_findings
 from quorate.operations.app.variables.own_address import public_value
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 

@@ -3,8 +3,8 @@
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.app import release
 from quorate.operations.app.build import bake
+from quorate.operations.app.release import command as release
 
 from .....memory_swarm.cluster import IMAGE, service
 from ..projects import draft_of, write
@@ -14,7 +14,7 @@ from ..projects import draft_of, write
 def test_a_secret_that_only_the_build_uses_does_not_reach_the_swarm(shop, monkeypatch):
     write(shop.folder, {"Dockerfile": "FROM a", "npmrc": "private", "key": "key"})
     monkeypatch.setattr(release, "build_images", lambda *steps: steps[3]() or {"web": IMAGE})
-    monkeypatch.setattr("quorate.operations.app.steps.plan_images", lambda *_, **__: ())
+    monkeypatch.setattr("quorate.operations.app.stack_file.steps.plan_images", lambda *_, **__: ())
     web = service(build={"secrets": ["npmrc"]}, secrets=["key"])
 
     shop.given({"web": web}, secrets={"npmrc": {"file": "npmrc"}, "key": {"file": "key"}})

@@ -16,7 +16,7 @@ from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.labels import LABEL_INSTANCE
 from quorate.errors import Failed, Unknown
 from quorate.operations.app.daily.one_off_spec import plan_one_off
-from quorate.operations.app.efs import EFS_SERVICE
+from quorate.operations.app.storage.efs import EFS_SERVICE
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.stores import Context
 from quorate.operations.cluster.access.engine_api import EngineApi

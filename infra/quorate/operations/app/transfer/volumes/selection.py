@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from quorate.contract.inventory import MountKind
-from quorate.operations.app.pause_rules import is_database
+from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.transfer.stores import Context, Found, LeftOut
 from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
 from quorate.operations.app.transfer.volumes.store import VolumeStore

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 from quorate.errors import Failed
 from quorate.operations.app.daily.pause import Pause
-from quorate.operations.app.release_session import ReleaseSession
+from quorate.operations.app.release.session import ReleaseSession
 from quorate.swarm.data.record import Copy, Switch
 
 

@@ -13,11 +13,11 @@ from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS, REATTACHE
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.volume_options import DRIVER
-from quorate.operations.app import efs
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE
-from quorate.operations.app.compose_cli import Model
-from quorate.operations.app.database_images import database_of
-from quorate.operations.app.draft import Draft
+from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.storage import efs
+from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.data.store import NotPermitted, RecordStore
 from quorate.operations.deploy.findings import Finding

@@ -9,7 +9,12 @@ from functools import cached_property, partial
 from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
-from quorate.operations.app.removed_stack import forget_databases, may_exist, removed_data, revised_files
+from quorate.operations.app.storage.removed_stack import (
+    forget_databases,
+    may_exist,
+    removed_data,
+    revised_files,
+)
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.data.store import NotPermitted, RecordStore

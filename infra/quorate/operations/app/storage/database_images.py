@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 
 _REGISTRY_OR_DIGEST = re.compile(
     r"^(docker\.io/|public\.ecr\.aws/docker/)?(library/)?"  # the prefix of Docker Hub or its mirror

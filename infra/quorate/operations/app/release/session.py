@@ -13,19 +13,19 @@ from boto3 import Session
 from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.pull_access import PullAccess
-from quorate.operations.app.candidate import Candidate
-from quorate.operations.app.data import StackData
+from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.database.login import password_risks
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.app.database.setup_runs import SetupRuns
-from quorate.operations.app.pause_rules import is_database
-from quorate.operations.app.release_state import ReleaseOutput, ReleaseState
-from quorate.operations.app.rollback import downgrades, own_servers
+from quorate.operations.app.release.candidate import Candidate
+from quorate.operations.app.release.rollback import downgrades, own_servers
+from quorate.operations.app.release.serving import StackHistory
+from quorate.operations.app.release.state import ReleaseOutput, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck
 from quorate.operations.app.routes.publishing import set_routes
-from quorate.operations.app.serving import StackHistory
+from quorate.operations.app.storage.record import StackData
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.probe_output import ProbeOutput
 from quorate.operations.cluster.request_table import RequestTable

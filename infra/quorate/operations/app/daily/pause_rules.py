@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 
 from quorate.contract.labels import LABEL_PORT, LABEL_STOPPED
 from quorate.operations.app.database.identity import identities
-from quorate.operations.app.database_images import database_of
+from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.deploy.check.volumes import exclusive_volumes
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.state.first_runs import is_done

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.contract.labels import LABEL_PORT
-from quorate.operations.app.update_order import needed_services
+from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.scaled_counts import as_released

@@ -7,15 +7,20 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from quorate.errors import QuorateError, Unknown
-from quorate.operations.app.candidate import from_revision
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes
-from quorate.operations.app.release_session import ReleaseSession
-from quorate.operations.app.release_state import Ending, Outcome
-from quorate.operations.app.rollback import former_one_shots, own_servers, to_restore, without_one_shots
+from quorate.operations.app.release.candidate import from_revision
+from quorate.operations.app.release.rollback import (
+    former_one_shots,
+    own_servers,
+    to_restore,
+    without_one_shots,
+)
+from quorate.operations.app.release.session import ReleaseSession
+from quorate.operations.app.release.state import Ending, Outcome
 from quorate.operations.app.routes import routes_of
 from quorate.operations.app.routes.verdict import RouteVerdict
-from quorate.operations.app.update_order import needed_services
+from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.follow.convergence import is_ready

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.operations.app.compose_cli import Model
+from quorate.operations.app.compose.cli import Model
 
 
 @dataclass(frozen=True)
