@@ -140,3 +140,16 @@ def test_the_compatibility_check_accepts_a_signature_that_allows_more_calls(new)
 @pytest.mark.parametrize("new", ["a b * c=", "a d= b= * c=", "x b= * c=", "a b=", "a * b= c=", "a b= * c= d"])
 def test_the_compatibility_check_rejects_a_narrower_or_reordered_signature(new):
     assert not accepts_old_calls("a b= * c=", new)
+
+
+def test_the_recorder_leaves_out_private_modules(monkeypatch):
+    paths = ["quorate.errors", "quorate.operations.deploy._events"]
+    monkeypatch.setattr(interface, "module_paths", lambda: paths)
+    monkeypatch.setattr(interface, "documented_names", dict)
+    monkeypatch.setattr(interface, "json_documents", dict)
+    monkeypatch.setattr(interface, "LAYOUT_CALLS", ())
+    assert list(interface.record()["modules"]) == ["quorate.errors"]
+
+
+def test_the_recorder_finds_the_keys_of_a_database():
+    assert {"databases.protect", "databases.maintenanceWindow"} <= interface.config_keys()
