@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.operations.app.application import Application
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes import draft_routes, plan_routes, routing
 from quorate.operations.app.routes.readiness import with_probe
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.findings import Level

@@ -34,7 +34,7 @@ PRINTED = {
     "contract.published_ports": "ProxyBackend",
     "operations.app.daily.recent_requests": "RouteRequests",
     "operations.app.daily.serving": "RouteState Serving",
-    "operations.app.storage.overview": "DataRow",
+    "operations.app.transfer.overview": "DataRow",
     "operations.app.overlay.decisions": "Decisions ServiceDecisions",
     "operations.app.routes.verification": "RouteCheck",
     "operations.app.transfer.exports": "ExportedFile",

@@ -149,7 +149,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
         warnings.append(selection_warning(overlay, check=arguments.check))
-        from quorate.operations.app.checks.overlay_review import overlay_warnings
+        from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 
         warnings += overlay_warnings(overlay)
     for name in [name for name in ignore_files if is_utf_16(root / name)]:

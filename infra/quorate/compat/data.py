@@ -1,11 +1,11 @@
-"""The functions with which version 0.5.0 inferred a stack's data. Use `operations.app.storage.record`."""
+"""The functions with which version 0.5.0 inferred a stack's data. Use `operations.app.deployed.record`."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
 from quorate.operations.app.application import Application
-from quorate.operations.app.storage.removed_stack import (
+from quorate.operations.app.deployed.removed_stack import (
     forget_databases,
     remember_databases,
     removed_data,

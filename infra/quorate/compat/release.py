@@ -14,14 +14,14 @@ from quorate.contract.labels import LABEL_HOST, LABEL_PORT
 from quorate.contract.plan import Plan
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import Application
+from quorate.operations.app.deployed.serving import StackHistory, find_serving
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.release.command import ReleaseCommand
-from quorate.operations.app.release.serving import StackHistory, find_serving
 from quorate.operations.app.release.state import Ending, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck, publish_routes, routes_of
 from quorate.operations.app.routes.ingress import Say
 from quorate.operations.app.routes.publishing import delete_route_record, set_routes
 from quorate.operations.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET, outdated_nodes
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import LeaderCalls

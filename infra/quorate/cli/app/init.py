@@ -14,12 +14,12 @@ from quorate.cli.confirmation import is_confirmed
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
 from quorate.operations.app.application import OVERLAY_FILE
-from quorate.operations.app.checks.overlay_review import overlay_warnings
 from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.overlay.file import Overlay, plan_overlay
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.volumes import Pin
 from quorate.operations.app.overlay.warnings import pin_question
+from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 from quorate.operations.cluster.find_cluster import find_target
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.init.files import write_files

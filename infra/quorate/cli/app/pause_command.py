@@ -17,8 +17,8 @@ from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.routes import RouteCheck
-from quorate.operations.app.storage.record import StackData
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import SwarmService

@@ -34,8 +34,8 @@ def run(argv: Sequence[str]) -> int:
 
     from quorate.operations.app.daily.stack_change import named_volumes
     from quorate.operations.app.database.identity import relayed_database
+    from quorate.operations.app.deployed.record import Specs, StackData
     from quorate.operations.app.routes import publish_routes
-    from quorate.operations.app.storage.record import Specs, StackData
     from quorate.swarm.retry import Deadline
 
     stack = application.stack

@@ -58,7 +58,7 @@ def run(argv: Sequence[str]) -> int:
     from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
     from quorate.operations.app.daily.services import select_services
     from quorate.operations.app.database.identity import relayed_database
-    from quorate.operations.app.storage.record import StackData
+    from quorate.operations.app.deployed.record import StackData
     from quorate.operations.deploy.findings import RefusalPolicy
     from quorate.swarm.state.migrations import is_migration
     from quorate.swarm.state.paused_services import any_paused

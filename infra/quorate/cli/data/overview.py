@@ -16,7 +16,7 @@ from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
     from quorate.operations.app.database.instances import StackInstances
-    from quorate.operations.app.storage.overview import DataRow
+    from quorate.operations.app.transfer.overview import DataRow
 
 _DESCRIPTION = """\
 List each database and volume: where it is, which failure it survives, and its
@@ -33,7 +33,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     from quorate.operations.app.database.instances import StackInstances
-    from quorate.operations.app.storage.overview import data_rows
+    from quorate.operations.app.transfer.overview import data_rows
 
     application, table = common.open_application(arguments)
     with common.open_leader(table) as leader:

@@ -5,9 +5,10 @@ Start with release/command.py, which uses these parts in order:
 application.py  find the repository's Compose files, its cluster and its stack
 variables/      choose between the stored variables and `.env`
 compose/        let Docker Compose read the files
-stack_file/     turn Compose's model into a stack file with safe defaults; translate/ converts its keys
+deployed/       read what is serving, and its data; ownership.py checks that the stack is ours
+stack_file/     turn Compose's model into the stack file of draft.py; translate/ converts its keys
 checks/         report likely mistakes
-storage/        place the volumes, and record the stack's data
+storage/        place the volumes
 database/       run PostgreSQL on RDS
 build/          build and push the images
 routes/         route host names to services, and request their URLs

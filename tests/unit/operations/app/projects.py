@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.compose.cli import read_model
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 
 
 @dataclass

@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.agent.steward.registry.login_rules import LoginStep, RenewalContext, next_step
-from quorate.operations.app.checks.ownership import LABEL_PROJECT
+from quorate.operations.app.ownership import LABEL_PROJECT
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 TEMPLATE = {"ContainerSpec": {"Image": "registry.example.com/web:1"}}

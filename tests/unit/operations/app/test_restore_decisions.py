@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.release.command import _choose_fallback, _Fallback
 from quorate.operations.app.release.restore import _plan_restore, _RestorePlan
-from quorate.operations.app.release.serving import StackHistory
 from quorate.operations.app.release.state import Ending
 from quorate.operations.app.stack_file.update_order import LABEL_CALLED
 from quorate.operations.deploy.findings import Finding

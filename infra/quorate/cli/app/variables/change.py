@@ -13,7 +13,7 @@ from quorate.cli.command import complain, nearest, on_interrupt
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.checks.near_misses import environment_near_misses
-from quorate.operations.app.checks.ownership import LABEL_PROJECT, require_owner
+from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable

@@ -15,8 +15,8 @@ from typing import Any
 from quorate.contract.repositories import repository_path
 from quorate.errors import Failed
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.app.variables.secrets import secret_values
 from quorate.operations.deploy._events import BuildEvent

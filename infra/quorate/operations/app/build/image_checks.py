@@ -10,9 +10,9 @@ from pathlib import Path, PurePosixPath
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.build.image_files import ImageFile
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.image_contents import ignore_rule
 from quorate.operations.app.overlay.source_mounts import data_directories, needed_files
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.mounted_files import PLACEHOLDERS, repository_of
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.deploy.findings import Finding

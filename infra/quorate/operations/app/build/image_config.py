@@ -7,7 +7,7 @@ from contextlib import closing
 from quorate.errors import QuorateError
 from quorate.operations.app.build.plan import UNBUILT_TAG
 from quorate.operations.app.build.repositories import Repositories
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
 from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
 from quorate.operations.cluster.verify.probe_engine import ProbeEngine

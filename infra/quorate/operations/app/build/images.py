@@ -17,8 +17,8 @@ from quorate.operations.app.build.lab_images import builds_outside_lab, has_engi
 from quorate.operations.app.build.plan import BuiltImages, image_sources
 from quorate.operations.app.build.pruning import new_tag
 from quorate.operations.app.build.repositories import Repositories
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import lab_helper
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.deploy._events import BuildEvent
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of

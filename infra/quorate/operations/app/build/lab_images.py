@@ -12,9 +12,9 @@ from tempfile import TemporaryFile
 from docker.auth import INDEX_NAME, split_repo_name
 
 from quorate.operations.app.build.plan import image_sources
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.image_contents import dockerfile_text
 from quorate.operations.app.routes.lab_helper import lab_helper
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.deploy.findings import Finding
 
 _OFFLINE = "QUORATE_LAB_OFFLINE"

@@ -14,8 +14,8 @@ from quorate.operations.app.build.image_checks import (
     unstored_data,
 )
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.image_contents import dockerfile_of, paths_in_image
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.deploy.findings import Finding
 

@@ -18,7 +18,7 @@ from collections.abc import Callable, Mapping
 
 from quorate.errors import QuorateError
 from quorate.operations.app.build.repositories import Repositories
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.revisions import LABEL_REVISION_OF, read_revisions
 from quorate.plurals import counted

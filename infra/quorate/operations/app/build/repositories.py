@@ -14,7 +14,7 @@ from urllib.request import urlopen
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.repositories import repository_path
 from quorate.errors import Unknown
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.https import https_context

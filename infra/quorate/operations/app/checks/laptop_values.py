@@ -16,12 +16,12 @@ from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.settings import variables_text
 from quorate.operations.app.overlay.structure import read_structure
 from quorate.operations.app.overlay.zones import is_data_server, is_database_server
 from quorate.operations.app.routes import draft_routes
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models

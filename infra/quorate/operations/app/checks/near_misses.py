@@ -10,8 +10,8 @@ from difflib import get_close_matches
 from yaml import MappingNode, Node
 
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import compose_file_setting
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import entries, pairs, scalar

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.errors import Unknown
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.deploy.findings import Finding

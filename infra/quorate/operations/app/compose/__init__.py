@@ -2,6 +2,5 @@
 
 cli.py            run Docker Compose
 view.py           show it a repository in which some files are replaced
-locations.py      find the line that causes a finding
 host_mentions.py  find a service's host name in other services
 """

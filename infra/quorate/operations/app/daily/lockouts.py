@@ -13,7 +13,7 @@ from quorate.operations.app.database.login import Relay, Specs, password_risks, 
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD, Lockout, SetupRuns
-from quorate.operations.app.release.serving import StackHistory
+from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.deploy_stack import StackDeploy

@@ -16,10 +16,10 @@ from quorate.operations.app.daily.pause_rules import (
     stop_obstacle,
 )
 from quorate.operations.app.daily.stack_change import StackChange
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.routes import RouteCheck, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
-from quorate.operations.app.storage.record import StackData
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.deploy_stack import POLLS
 from quorate.operations.deploy.findings import Finding, RefusalPolicy

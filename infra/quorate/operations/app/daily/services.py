@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import Application
-from quorate.operations.app.checks.ownership import require_owner
+from quorate.operations.app.ownership import require_owner
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 

@@ -10,12 +10,12 @@ from functools import partial
 from quorate.contract.labels import LABEL_PORT
 from quorate.errors import Failed
 from quorate.operations.app.application import Application
-from quorate.operations.app.checks.ownership import remember_owner, require_owner
 from quorate.operations.app.daily.adjustments import volume_findings
 from quorate.operations.app.daily.services import select_services
+from quorate.operations.app.deployed.removed_stack import remember_databases
+from quorate.operations.app.ownership import remember_owner, require_owner
 from quorate.operations.app.routes.publishing import delete_route_record
 from quorate.operations.app.stack_file.task_defaults import WATCH_SECONDS
-from quorate.operations.app.storage.removed_stack import remember_databases
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import POLLS, StackDeploy

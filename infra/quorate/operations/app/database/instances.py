@@ -15,10 +15,10 @@ from functools import cached_property, partial
 from quorate.contract.databases import LONGEST_DATABASE_NAME, ManagedDatabase, ManagedDatabases
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.app.application import Application
-from quorate.operations.app.checks.ownership import require_owner
 from quorate.operations.app.database.identity import SETUP_SUFFIX, relayed_database
-from quorate.operations.app.release.serving import StackHistory
-from quorate.operations.app.storage.record import Specs, StackData
+from quorate.operations.app.deployed.record import Specs, StackData
+from quorate.operations.app.deployed.serving import StackHistory
+from quorate.operations.app.ownership import require_owner
 from quorate.operations.cluster.databases import DatabaseState, database_state, read_databases
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.data.store import RecordStore

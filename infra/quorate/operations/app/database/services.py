@@ -13,9 +13,9 @@ from quorate.operations.app.database.identity import (
     SETUP_SUFFIX,
     relayed_database,
 )
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.proxy_image import source_image
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.read.dependencies import Condition
 from quorate.operations.deploy.stack_specs import container_of

@@ -20,10 +20,10 @@ from quorate.operations.app.database.identity import (
     relayed_database,
 )
 from quorate.operations.app.database.services import replace_service
+from quorate.operations.app.deployed.record import StackData
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.storage.drivers import stored_volumes
-from quorate.operations.app.storage.record import StackData
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.data.store import NotPermitted, RecordStore, Unreadable

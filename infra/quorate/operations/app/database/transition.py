@@ -23,7 +23,7 @@ from quorate.operations.app.database.rebase import retargeted
 from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import Lockout, SetupRuns, logins_to_restore
 from quorate.operations.app.database.switch import prepare_switch
-from quorate.operations.app.storage.record import StackData
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import DeployPreview

@@ -4,6 +4,6 @@ command.py    the steps in order; start here
 candidate.py  the files or the earlier revision to release
 session.py    the options, and the steps that a release shares with its restore
 state.py      the progress and the result
-serving.py    record what is serving
-restore.py    restore that after a failure; rollback.py decides whether it is safe
+restore.py    restore what was serving; rollback.py decides whether that is safe
+switch_pause.py  stop the application while its database moves to another instance
 """

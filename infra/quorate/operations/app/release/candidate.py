@@ -7,10 +7,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from quorate.operations.app.database.identity import identities
+from quorate.operations.app.deployed.serving import StackHistory
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.release.rollback import without_one_shots
-from quorate.operations.app.release.serving import StackHistory
 from quorate.operations.app.routes import Route, draft_routes, routes_of
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.stack_file.task_defaults import WATCH_SECONDS, TaskDefaults, may_run_once
 from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.app.storage.efs import creators

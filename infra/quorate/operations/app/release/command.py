@@ -20,30 +20,30 @@ from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.app.build.images import build_images
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
-from quorate.operations.app.checks.ownership import forget_owner, inherited_volumes, require_owner
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
 from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
 from quorate.operations.app.database.rebase import rebased, retargeted, with_databases
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD
-from quorate.operations.app.database.switch_pause import stopped_for_switch
 from quorate.operations.app.database.transition import Transition
-from quorate.operations.app.private_folder import private_folder
-from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
-from quorate.operations.app.release.restore import restore
-from quorate.operations.app.release.rollback import former_one_shots, previous_release
-from quorate.operations.app.release.serving import (
+from quorate.operations.app.deployed.serving import (
     StackHistory,
     content_digest,
     find_serving,
     store_serving,
     unfinished_attempt,
 )
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
+from quorate.operations.app.private_folder import private_folder
+from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
+from quorate.operations.app.release.restore import restore
+from quorate.operations.app.release.rollback import former_one_shots, previous_release
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome
+from quorate.operations.app.release.switch_pause import stopped_for_switch
 from quorate.operations.app.routes import routes_of, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.stack_file.steps import for_user, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
 from quorate.operations.app.variables.resolve import Resolved, resolve

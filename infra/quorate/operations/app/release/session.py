@@ -19,13 +19,13 @@ from quorate.operations.app.database.login import password_risks
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.app.database.setup_runs import SetupRuns
+from quorate.operations.app.deployed.record import StackData
+from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.release.candidate import Candidate
 from quorate.operations.app.release.rollback import downgrades, own_servers
-from quorate.operations.app.release.serving import StackHistory
 from quorate.operations.app.release.state import ReleaseOutput, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck
 from quorate.operations.app.routes.publishing import set_routes
-from quorate.operations.app.storage.record import StackData
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.probe_output import ProbeOutput
 from quorate.operations.cluster.request_table import RequestTable

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.contract.labels import LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
 from quorate.domains import covers
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import has_fixed_timeout, https_listener, ingress_obstacle
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.labels import (
@@ -20,7 +21,6 @@ from quorate.operations.app.routes.labels import (
     taken_hosts,
 )
 from quorate.operations.app.routes.upstreams import stale_upstreams
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.cluster.ingress.certificates import certificate_domains
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
 from quorate.operations.deploy.findings import Finding

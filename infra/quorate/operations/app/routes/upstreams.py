@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.deploy.findings import Finding
 
 _SEARCHED_CHARACTERS = 100_000

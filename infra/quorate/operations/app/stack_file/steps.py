@@ -16,15 +16,15 @@ from quorate.operations.app.build.plan import check_builds, plan_images
 from quorate.operations.app.checks.laptop_values import check_laptop_values
 from quorate.operations.app.checks.near_misses import near_misses
 from quorate.operations.app.checks.outbound import check_outbound
-from quorate.operations.app.checks.ownership import claim_stack
-from quorate.operations.app.compose.locations import located
 from quorate.operations.app.database.step import use_databases
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.ownership import claim_stack
 from quorate.operations.app.routes import plan_routes
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.stack_file.update_order import choose_update_order
 from quorate.operations.app.storage.drivers import assign_storage, unmanaged_data
 from quorate.operations.app.storage.efs import complete_creators
 from quorate.operations.app.translate import translate
+from quorate.operations.app.translate.locations import located
 from quorate.operations.app.translate.services import hidden_variables
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.variables.resolve import Resolved

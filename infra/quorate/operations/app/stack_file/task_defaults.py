@@ -17,6 +17,7 @@ from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_KILL_UNR
 from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
     outdated_nodes,
@@ -31,7 +32,6 @@ from quorate.operations.app.stack_file._recovery_period import (
     with_recovery_period,
     would_delay_autoscaling,
 )
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.stack_file.update_order import LABEL_CALLED, called_services
 from quorate.operations.app.storage.efs import finished_creators, with_present_lookups
 from quorate.operations.deploy.findings import Finding

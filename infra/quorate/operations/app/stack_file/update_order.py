@@ -11,7 +11,7 @@ from quorate.operations.app.build.image_config import has_health_check
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.compose.host_mentions import is_addressed
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of, published, referenced

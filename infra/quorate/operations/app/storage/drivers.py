@@ -15,7 +15,7 @@ from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.volume_options import DRIVER
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.storage import efs
 from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.app.translate.sources import Sources

@@ -11,9 +11,9 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_DISPOSABLE
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.readiness import PROBE_LABEL, PROBE_SOURCE, PROBE_TARGET
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.dependencies import Condition

@@ -14,7 +14,7 @@ from quorate.operations.app.daily.one_off_task import OneOffTask
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
 from quorate.operations.app.daily.stack_change import StackChange
-from quorate.operations.app.storage.record import StackData
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.transfer import postgres, tasks, volumes
 from quorate.operations.app.transfer.meter import Meter
 from quorate.operations.app.transfer.shell import Shell

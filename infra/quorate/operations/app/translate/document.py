@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from quorate.operations.app.application import OVERLAY_FILE
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.mounts import private_file, translate_mounts
 from quorate.operations.app.translate.services import add_aliases, translate_service
 from quorate.operations.app.translate.sources import Sources, escaped, unescaped

@@ -13,7 +13,7 @@ from docker.utils import parse_bytes
 
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.mounted_files import WEB_ROOT, MountedFile, read_mounted, repository_of
 from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding

@@ -10,7 +10,7 @@ from yaml import Node
 from quorate.contract.labels import LABEL_HOST, LABEL_PORT
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.health_check import check_own_task
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.findings import Finding

@@ -6,7 +6,7 @@ import os
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, local_values
 from quorate.operations.app.variables.resolve import Resolved

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from quorate.errors import QuorateError
 from quorate.operations.app.application import OVERLAY_FILE, find_application
-from quorate.operations.app.stack_file.draft import Draft
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, has_joined_lines, local_values
 from quorate.operations.app.variables.names import Usage

@@ -11,9 +11,9 @@ from quorate.cli import init
 from quorate.cli.app.init import prepare_overlay
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.items import PLAN_ITEM
-from quorate.operations.app.checks.overlay_review import overlay_warnings
 from quorate.operations.app.database.postgres import obstacles
 from quorate.operations.app.overlay.decisions import Target
+from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 from quorate.operations.app.stack_file.update_order import choose_update_order
 from quorate.operations.app.translate import translate
 from quorate.operations.app.translate.sources import Sources

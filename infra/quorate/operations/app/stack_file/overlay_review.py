@@ -12,12 +12,12 @@ from typing import Any, cast
 from quorate.errors import UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.checks.laptop_values import init_findings
+from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay import site
 from quorate.operations.app.overlay.file import Overlay
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.structure import Structure, read_structure, read_with_gaps
 from quorate.operations.app.overlay.warnings import decision_warnings, unrouted
-from quorate.operations.app.stack_file.draft import Draft
 from quorate.operations.app.stack_file.steps import check_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.variables.dotenv import local_values

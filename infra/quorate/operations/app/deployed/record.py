@@ -9,7 +9,7 @@ from functools import cached_property, partial
 from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
-from quorate.operations.app.storage.removed_stack import (
+from quorate.operations.app.deployed.removed_stack import (
     forget_databases,
     may_exist,
     removed_data,

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.storage.record import StackData
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.cluster import ClusterReaders

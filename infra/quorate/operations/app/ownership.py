@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator
 
 from quorate.errors import Failed
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
-from quorate.operations.app.stack_file.draft import Draft
-from quorate.operations.app.storage.removed_stack import LABEL_OWNER_OF, may_exist
+from quorate.operations.app.deployed.removed_stack import LABEL_OWNER_OF, may_exist
+from quorate.operations.app.draft import Draft
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import read_revisions
 from quorate.operations.deploy.stack_specs import mounts_of
