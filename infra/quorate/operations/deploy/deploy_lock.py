@@ -35,6 +35,8 @@ class DeployLock:
         self._clock = clock
         self._nonce = secrets.token_hex(16).encode()
         self._renewed = 0.0
+        self._renewed_wall_time = 0.0
+        self._renewed_through: StackEngine | None = None
         self._has_tried = False
         self._last_seen: tuple[object, ...] = ()
         self._unchanged_since = 0.0
@@ -64,12 +66,14 @@ class DeployLock:
                 if refusal.status != HTTPStatus.CONFLICT:
                     raise
                 return self.take(engine) if is_first else "a concurrent client"
-        self._renewed = self._clock()
+        self._note_renewal(engine)
         return None
 
     def renew(self, engine: StackEngine) -> None:
-        """Renew the lock if a renewal is due. Raises Failed if the lock was lost."""
-        if self._clock() - self._renewed < RENEWAL_SECONDS:
+        """Renew the lock if that is due, or the connection is new. Raises Failed if the lock was lost."""
+        # The monotonic clock stands still while a laptop sleeps.
+        elapsed = max(self._clock() - self._renewed, abs(time.time() - self._renewed_wall_time))
+        if elapsed < RENEWAL_SECONDS and engine is self._renewed_through:
             return
         config = self._find(engine)
         if config is None or config.data != self._nonce:
@@ -79,13 +83,18 @@ class DeployLock:
                 "compare the services with the file"
             )
         engine.label_config(config, {LABEL_HEARTBEAT: str(config.version)})
-        self._renewed = self._clock()
+        self._note_renewal(engine)
 
     def release(self, engine: StackEngine) -> None:
         """Release the lock if this client holds it."""
         config = self._find(engine)
         if config and config.data == self._nonce:
             engine.remove_config(config)
+
+    def _note_renewal(self, engine: StackEngine) -> None:
+        self._renewed = self._clock()
+        self._renewed_wall_time = time.time()
+        self._renewed_through = engine
 
     def _find(self, engine: StackEngine) -> SwarmConfig | None:
         configs = engine.configs(LABEL_LOCK_OF, self._stack)

@@ -291,8 +291,7 @@ class StackDeploy:
 
     def _continue(self, engine: StackEngine) -> None:
         """Enforce the timeout while the CLI runs, and renew the lock, which also detects a lost leader."""
-        for renew in self.leader.renewals:
-            renew(engine)
+        engine.renew_locks()
         if self.deadline.passed:
             raise Failed(
                 f"`docker stack deploy` timed out after {self.deadline.seconds:g} s. Increase --timeout"

@@ -207,8 +207,7 @@ class Deployment:
         outcome.added = history.former is not None and bool(present - history.former.specs.keys())
 
         def finish(engine: StackEngine) -> None:
-            for renew in self._leader.renewals:
-                renew(engine)  # It raises if the stack belongs to another deployment by now.
+            engine.renew_locks()  # It raises if the stack belongs to another deployment by now.
             unfinished = () if stage is Stage.CONVERGED else self._prepared.preview.migrations
             withdrawn = withdraw_stalled(engine, self._request.stack, unfinished)
             outcome.services = list(outcome.services)

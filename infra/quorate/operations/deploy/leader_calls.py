@@ -74,8 +74,7 @@ class LeaderCalls:
         deadline = None
         for _ in PAUSES.rounds():
             try:
-                for renew in self.renewals:
-                    renew(self._connected())
+                self._connected().renew_locks()
                 return call(self._connected())
             except (Unknown, EngineRefused) as error:
                 if isinstance(error, EngineRefused) and not _is_transient(error):
@@ -94,6 +93,10 @@ class LeaderCalls:
             f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers "
             "with `quorate cluster status`, then run the same command again to resume"
         ) from last_error
+
+    def keep_locks(self) -> None:
+        """Renew the locks during other work. Raises Failed if one is lost."""
+        self.ask(StackEngine.renew_locks)
 
     def ask_once(self, call: Callable[[StackEngine], None]) -> None:
         """Make a final call if a connection is open, without reconnecting."""
@@ -131,6 +134,7 @@ class LeaderCalls:
             self._early = None
             self.docker_host = self.connection.docker_host
             self._engine = StackEngine(self.docker_host, CALL_SECONDS)
+            self._engine.renewals = self.renewals
             self._open.callback(self._engine.close)
         return self._engine
 

@@ -47,6 +47,12 @@ class StackEngine(Engine):
     """A client for a manager's engine. Methods raise Unknown (no response) or EngineRefused."""
 
     _client_type = BatchingClient
+    renewals: Sequence[Callable[[StackEngine], None]] = ()
+
+    def renew_locks(self) -> None:
+        """Raises Failed if a lock is lost. Service writes call it, since a laptop can sleep after a read."""
+        for renew in self.renewals:
+            renew(self)
 
     def close(self) -> None:
         if self._api is not None:
@@ -158,6 +164,7 @@ class StackEngine(Engine):
 
     def write_service(self, service: SwarmService | None, spec: Raw, login: str) -> list[str]:
         """Update `service`, or create one if it is None. Return the engine's warnings."""
+        self.renew_locks()
         path = f"/services/{service.id}/update?version={service.version}" if service else "/services/create"
         action = f"service {'update' if service else 'create'} {spec['Name']}"
         result = self._post(action, path, spec, self._timeout, {"X-Registry-Auth": login} if login else None)
@@ -244,7 +251,7 @@ class StackEngine(Engine):
         return int(dump.text.count("/manager/orchestrator/jobs.(*Orchestrator).run("))
 
     def create_service(self, spec: Raw) -> None:
-        self._post(f"service create {spec['Name']}", "/services/create", spec, self._timeout)
+        self.write_service(None, spec, login="")
 
     def remove_service(self, service_id: str) -> None:
         """Remove a service if it exists."""

@@ -259,6 +259,7 @@ class StackChange(StackDeploy):
         running = DataRecord(data_of(specs))
         remember_databases(engine, self.stack, running.identities)
         for service in services:
+            engine.renew_locks()
             engine.remove_service(service.id)
             self.say(service.name, "removed")
 

@@ -81,7 +81,7 @@ class InsideClient:
         statuses: dict[Route, int] = {}
         problem = ""
         for _ in eager_polls(3.0, _RETRY_SECONDS):
-            self.leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
+            self.leader.keep_locks()
             if self._proxy is None:
                 nodes, port = self._find_proxies()  # Its errors are not retried.
             try:

@@ -129,7 +129,7 @@ def _verify(
     failure = None
     limit = max(_RETRY_SECONDS, warm_up_seconds)
     for attempt, elapsed in enumerate(eager_polls(3.0)):
-        leader.ask(lambda _: None)  # Any call renews the locks that the release holds.
+        leader.keep_locks()
         check = _request_either_way(route, router_id, balancer, _REQUEST_SECONDS)
         if check.state == "ok" or check.load_balancer:
             return check

@@ -185,7 +185,7 @@ class DataSession:
         return f"`{' '.join(('quorate', *words, *env))}`"
 
     def _tick(self) -> None:
-        self._leader.ask(lambda _engine: None)  # Each call renews the locks that are due.
+        self._leader.keep_locks()
         if self._meter:
             self._meter.report_if_due()
 

@@ -78,7 +78,7 @@ class HealthStops:
 
     def _inspect(self, task: FailedTask) -> Raw:
         if inspect := self.request.readers.inspect_tasks:
-            self.request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
+            self.request.ask(StackEngine.renew_locks)
             with suppress(QuorateError):  # Swarm's own error remains.
                 return inspect(task.node, [task.id])[task.id]
         return {}

@@ -63,7 +63,7 @@ def read_anonymous_volumes(
             task_ids = [task.id for task in tasks.values()]
             sessions.append((tasks, pool.submit(inspect, hostname, task_ids)))
         while wait([session for _, session in sessions], _RENEWAL_SECONDS).not_done:
-            request.ask(StackEngine.api_version)  # Any call renews the deployment's lock.
+            request.ask(StackEngine.renew_locks)
     finally:
         pool.shutdown(wait=False, cancel_futures=True)
     for tasks, session in sessions:
