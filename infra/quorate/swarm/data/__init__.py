@@ -1,5 +1,6 @@
 """Keep one record of each stack's data outside the swarm. Services are renamed and restored; data is not.
 
-record.py   the record, and the data that service specs use
-consent.py  the rule for leaving recorded data, and the record afterwards: start reading here
+_identity.py  the parts of a database's identity
+record.py     the record, and the data that service specs use
+consent.py    the rule for leaving recorded data, and the record afterwards: start reading here
 """

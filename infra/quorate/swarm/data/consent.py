@@ -144,14 +144,18 @@ def _leaves_database(
         successors = [new for new in wanted if new.key == old.key or new in arrivals]
     if any(new.identity == old.identity for new in successors):
         return None
+    if not successors and not (is_running and old.storage is Storage.RDS):
+        return None
     service = min(old.services, default=old.name)
-    if successors:
-        cause = f"{service} would switch from {_describe(old)} to {_describe(successors[0], old)}"
-        return Departure(old, successors[0], Hazard(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
-    if is_running and old.storage is Storage.RDS:
-        cause = f"{service} serves {_describe(old)}, which this release would no longer use"
-        return Departure(old, None, Hazard(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
-    return None
+    successor = successors[0] if successors else None
+    cause = database_change(service, old, successor)
+    return Departure(old, successor, Hazard(DATABASE_CHANGE, service, cause, MOVE_REMEDY))
+
+
+def database_change(service: str, old: Data, new: Data | None) -> str:
+    if new is None:
+        return f"{service} serves {_describe(old)}, which this release would no longer use"
+    return f"{service} would switch from {_describe(old)} to {_describe(new, old)}"
 
 
 def _leaves_volume(

@@ -12,6 +12,7 @@ from quorate.contract.codec import Record
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import repository_path
 from quorate.contract.volume_options import DRIVER
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
@@ -101,12 +102,11 @@ class Data:
     @property
     def instance(self) -> str:
         """The key in `databases`, or an empty string if the data is not on RDS."""
-        return self.identity.partition("/")[0]
+        return DatabaseIdentity.parse(self.identity).instance
 
     @property
     def resource_id(self) -> str:
-        _, _, rest = self.identity.partition("/")
-        return rest.partition("/")[0]
+        return DatabaseIdentity.parse(self.identity).resource_id
 
 
 @dataclass(frozen=True)
@@ -135,6 +135,16 @@ class Switch:
     """Whether the application is to be started afterwards."""
     is_renamed: bool = False
     """True once the data is consistent again, and only the start remains."""
+
+    @classmethod
+    def pending_start(cls, instance: str, time: float) -> Switch:
+        """Record only that the application must start after its move to another instance."""
+        nothing = Copy(name="", time=time, cause="", stores=())
+        return cls(instance, nothing, request="", starts=True, is_renamed=True)
+
+    @property
+    def is_pending_start(self) -> bool:
+        return not self.kept.stores
 
 
 @dataclass(frozen=True)

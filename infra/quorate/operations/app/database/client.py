@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from quorate.contract.databases import LABEL_DATABASE
 from quorate.errors import Failed
 from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.identity import MASTER_SECRET, SETUP_SUFFIX
-from quorate.operations.app.database.login import Relay, setup_identity, with_variables
+from quorate.operations.app.database.login import Relay, relay_identity, setup_identity, with_variables
 from quorate.operations.app.database.setup_plan import CANDIDATES, candidate_lines
 from quorate.operations.deploy.stack_specs import as_literal, container_of, with_container
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.state.services import SwarmService
 
 
@@ -24,7 +24,7 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
         )
     container = container_of(setup.spec)
     identity = setup_identity(setup.spec)
-    if identity and _database_digest(identity) != _database_digest(relay.labels[LABEL_DATABASE]):
+    if identity and DatabaseIdentity.parse(identity).name_digest != relay_identity(relay.spec).name_digest:
         raise Failed(
             f"{setup.name} has the POSTGRES_DB of an unfinished release, not the application's. "
             "Run `quorate deploy`"
@@ -47,9 +47,3 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
     )
     secrets = [entry for entry in container["Secrets"] if entry["File"]["Name"] != MASTER_SECRET]
     return replace(setup, spec=with_container(client, {"Secrets": secrets}))
-
-
-def _database_digest(identity: str) -> str:
-    """Return the part of an identity that stands for POSTGRES_DB; see `identity_of`."""
-    _, _, digest = identity.rpartition("/")
-    return digest

@@ -5,18 +5,18 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Mapping
 
-from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
+from quorate.contract.databases import ManagedDatabase
 from quorate.operations.app.database import login
 from quorate.operations.deploy.findings import Finding
-from quorate.swarm.data.record import data_of
+from quorate.swarm.data import consent, record
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.state.services import Raw
 
-CHANGE = "database-change"
-CONTAINER = ""
-"""The identity of a server that keeps its own data."""
+CHANGE = consent.DATABASE_CHANGE
+CONTAINER = record.CONTAINER
 SETUP_SUFFIX = login.SETUP_SUFFIX
 MASTER_SECRET = "quorate-master-password"  # noqa: S105 - a file name
-MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs import change-storage`"
+MOVE_REMEDY = consent.MOVE_REMEDY
 
 Identities = Mapping[str, str]
 """The identity of each database service, by its name in the swarm."""
@@ -24,18 +24,16 @@ Identities = Mapping[str, str]
 
 def identity_of(instance: ManagedDatabase, database: str) -> str:
     digest = hashlib.sha256(database.encode(errors="replace")).hexdigest()[:12]
-    return f"{instance.name}/{instance.resource_id}/{digest}"
+    return str(DatabaseIdentity(instance.name, instance.resource_id, digest))
 
 
 def relayed_database(spec: Raw) -> str:
     """Return the key in `databases` that a relay serves, or an empty string for any other service."""
-    labels = spec.get("Labels") or {}
-    return _instance_name(str(labels.get(LABEL_DATABASE, "")))
+    return login.relay_identity(spec).instance
 
 
 def identities(specs: Mapping[str, Raw]) -> dict[str, str]:
-    databases = (entry for entry in data_of(specs) if entry.is_database)
-    return {user.service: entry.identity for entry in databases for user in entry.users}
+    return record.DataRecord(record.data_of(specs)).identities
 
 
 def changes(before: Identities, after: Identities) -> Iterator[Finding]:
@@ -46,9 +44,8 @@ def changes(before: Identities, after: Identities) -> Iterator[Finding]:
         successors = [after[name]] if name in after else added
         if old in successors or (old == CONTAINER and not successors):
             continue
-        cause = f"{name} serves {_describe(old)}, which this release would no longer use"
-        if successors:
-            cause = f"{name} would switch from {_describe(old)} to {_describe(successors[0], old)}"
+        new = record.database(name, successors[0]) if successors else None
+        cause = consent.database_change(name, record.database(name, old), new)
         yield Finding(CHANGE, name, cause, MOVE_REMEDY)
 
 
@@ -77,24 +74,3 @@ def database_risks(running: Mapping[str, Raw], target: Mapping[str, Raw]) -> Ite
     """Compare two releases by their specs alone."""
     yield from changes(identities(running), identities(target))
     yield from login.password_risks(running, target)
-
-
-def _describe(identity: str, former: str = CONTAINER) -> str:
-    name = _instance_name(identity)
-    if identity == CONTAINER:
-        return "the data of a container"
-    if _instance(identity) == _instance(former):
-        return "another POSTGRES_DB"
-    if name == _instance_name(former):
-        return "a new instance of that name"
-    return f"database {name} on RDS"
-
-
-def _instance_name(identity: str) -> str:
-    name, _, _ = identity.partition("/")
-    return name
-
-
-def _instance(identity: str) -> list[str]:
-    """Return the instance's name and resource ID, without the digest of POSTGRES_DB."""
-    return identity.split("/")[:2]

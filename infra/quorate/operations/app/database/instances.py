@@ -142,7 +142,7 @@ class StackInstances:
         """Return whether the relay uses an instance, and nothing remains of the switch to it."""
         good = self.history.last_good.specs if self.history.last_good else {}
         is_used = self.relays[relay] == relayed_database(good.get(relay, {})) == instance
-        awaits_start = self.record.switch is not None and not self.record.switch.kept.stores
+        awaits_start = self.record.switch is not None and self.record.switch.is_pending_start
         return is_used and not self.record.pending and not awaits_start
 
     def former_instance(self, relay: str, target: str) -> str:

@@ -19,6 +19,7 @@ from quorate.operations.deploy.stack_specs import (
     referenced,
     with_container,
 )
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.state.services import Raw
 
 PASSWORD_CHANGE = "database-password"  # noqa: S105 - a code
@@ -49,6 +50,10 @@ class Relay:
     @property
     def identity(self) -> str:
         return str(self.specs[self.name]["Labels"][LABEL_DATABASE])
+
+    @property
+    def database(self) -> DatabaseIdentity:
+        return DatabaseIdentity.parse(self.identity)
 
     @property
     def setup(self) -> Raw:
@@ -115,12 +120,11 @@ class Relay:
 
         All databases of an instance share its logins.
         """
-        instance, _, _ = self.identity.rpartition("/")
         return {
             name: spec
             for name, spec in running.items()
-            if setup_identity(spec)
-            and (name == self.setup["Name"] or setup_identity(spec).startswith(f"{instance}/"))
+            if (stored := setup_identity(spec))
+            and (name == self.setup["Name"] or self.database.shares_instance(DatabaseIdentity.parse(stored)))
         }
 
     def declares_other_password(self, running: Specs) -> bool:
@@ -173,6 +177,10 @@ def password_risks(running: Specs, target: Specs) -> Iterator[Finding]:
 
 def password_changes(risks: Iterable[Finding]) -> set[str]:
     return {risk.subject for risk in risks if risk.code == PASSWORD_CHANGE}
+
+
+def relay_identity(spec: Raw) -> DatabaseIdentity:
+    return DatabaseIdentity.parse((spec.get("Labels") or {}).get(LABEL_DATABASE, ""))
 
 
 def setup_identity(spec: Raw) -> str:

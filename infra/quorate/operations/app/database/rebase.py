@@ -13,6 +13,7 @@ from quorate.operations.app.database.login import (
     Setting,
     Specs,
     login_of,
+    relay_identity,
     setting,
     with_variables,
 )
@@ -28,9 +29,9 @@ def rebased(revision: Revision, current: Specs) -> Revision:
     for name, successor in _successors(revision.specs, current):
         server = current[successor]
         if relayed_database(specs[name]) and relayed_database(server):
-            identity = server["Labels"][LABEL_DATABASE]
-            if identity.rpartition("/")[2] == specs[name]["Labels"][LABEL_DATABASE].rpartition("/")[2]:
-                specs = retargeted(specs, name, identity, variables_of(server)["DATABASE_HOST"])
+            identity = relay_identity(server)
+            if identity.name_digest == relay_identity(specs[name]).name_digest:
+                specs = retargeted(specs, name, str(identity), variables_of(server)["DATABASE_HOST"])
         elif name == successor and LABEL_SWITCHING not in server["Labels"]:
             move = _on_relay if relayed_database(server) else _on_container
             specs = move(specs, name, current)

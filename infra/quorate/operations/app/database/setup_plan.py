@@ -155,9 +155,8 @@ class SetupPlanner:
 
     def instance(self, relay: Relay) -> ManagedDatabase | None:
         """Return None if the relay's instance was deleted or replaced."""
-        name, resource_id, _ = relay.identity.split("/")
-        instance = self._cluster.named(name)
-        return instance if instance and instance.resource_id == resource_id else None
+        instance = self._cluster.named(relay.database.instance)
+        return instance if instance and instance.resource_id == relay.database.resource_id else None
 
     @cached_property
     def _cluster(self) -> ManagedDatabases:

@@ -182,7 +182,7 @@ class Transition:
         serving = relay.predecessor(self.good)
         if serving is None or login_of(serving.setup)[0] == login_of(relay.setup)[0]:
             return
-        if serving.name == relay.name and serving.identity.split("/")[2] == relay.identity.split("/")[2]:
+        if serving.name == relay.name and serving.database.name_digest == relay.database.name_digest:
             specs = retargeted(serving.specs, serving.name, relay.identity, host="")
             self.runs.copy_login(replace(serving, specs=specs), self._running)
 

@@ -23,6 +23,7 @@ from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.cluster import read_volume_facts
 from quorate.swarm.data import consent
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.data.record import (
     CONTAINER,
     Copy,
@@ -351,8 +352,7 @@ def _with_restored_instances(record: DataRecord, instances: Sequence[ManagedData
         heirs = [instance for instance in restored if instance.name == entry.instance] or renamed
         if len(heirs) != 1:
             return entry
-        _, _, digest = entry.identity.rpartition("/")
-        return replace(entry, name=f"{heirs[0].name}/{heirs[0].resource_id}/{digest}")
+        return replace(entry, name=str(DatabaseIdentity.parse(entry.identity).moved_to(heirs[0])))
 
     return replace(record, data=merged(map(follow, record.data)))
 

@@ -53,6 +53,7 @@ from quorate.operations.deploy.deployment import Deployment
 from quorate.operations.deploy.findings import Finding, InvalidFiles
 from quorate.operations.deploy.read.specs import fingerprints_of
 from quorate.operations.deploy.revisions import Revision, mark_unverified, mark_verified
+from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.deployments import Stage
@@ -153,8 +154,7 @@ class ReleaseCommand(ReleaseSession):
             if serving is None or not (present := identities(serving.specs).get(relay)):
                 raise Failed(f"no good release has {relay} on RDS. Run `quorate deploy`")
             serving = self.on_current_data(serving, before)
-            _, _, database = present.rpartition("/")
-            identity = f"{instance.name}/{instance.resource_id}/{database}"
+            identity = str(DatabaseIdentity.parse(present).moved_to(instance))
             target = with_databases(serving, retargeted(serving.specs, relay, identity, instance.host))
             with nullcontext() if self.check else stopped_for_switch(self, instance.name):
                 self._return_to(target, self.look(), history)

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from quorate.errors import Failed
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.release.session import ReleaseSession
-from quorate.swarm.data.record import Copy, Switch
+from quorate.swarm.data.record import Switch
 
 
 @contextmanager
@@ -30,9 +30,7 @@ def stopped_for_switch(session: ReleaseSession, instance: str) -> Iterator[None]
     starts = record.switch is not None or not pause.is_stopped()
     if starts:
         # The release records its own progress, so a repeated command needs to know only of the start.
-        nothing = Copy(name="", time=time.time(), cause="", stores=())
-        start = Switch(instance, nothing, request="", starts=True, is_renamed=True)
-        session.data.record_copies(specs, record.copies, start)
+        session.data.record_copies(specs, record.copies, Switch.pending_start(instance, time.time()))
     pause.stop()
     try:
         yield
