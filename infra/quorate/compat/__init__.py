@@ -12,6 +12,7 @@ signed_polls.py  the earlier client for repeated reads
 deploy.py      the earlier checks and planner of deployments
 release.py     the earlier callbacks and routing steps of releases
 data.py        the earlier inference of a stack's data
+database_images.py  the earlier recognition of databases
 node_changes.py  the earlier comparison of node lists
 merged_fields.py  lets a dataclass accept and serve its earlier fields too
 signatures.py  lets a function accept its earlier parameters too

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import PurePosixPath
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.deployed.removed_stack import (
@@ -11,6 +12,8 @@ from quorate.operations.app.deployed.removed_stack import (
     removed_data,
     revised_files,
 )
+from quorate.operations.app.overlay.zones import holds_uploads
+from quorate.operations.app.storage.drivers import Volume
 from quorate.swarm.data.record import DataRecord, Storage, data_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
@@ -30,3 +33,11 @@ def former_shared_volumes(engine: StackEngine, application: Application) -> set[
     stack = application.stack
     data = (*data_of(engine.stack(stack).specs), *revised_files(engine, stack), *removed_data(engine, stack))
     return {entry.name for entry in data if entry.storage is Storage.SHARED}
+
+
+def holds_shared_uploads(volume: Volume) -> bool:
+    """Rails and Laravel keep uploads in `storage`, which the web server shares with its workers."""
+    targets = {name: PurePosixPath(target) for name, target in volume.mounts}
+    if len(targets) <= 1:
+        return False
+    return holds_uploads(volume) or all(target.name == "storage" for target in targets.values())

@@ -137,7 +137,7 @@ MOVED_MODULES: dict[str, str | tuple[str, ...]] = {
     "quorate.operations.app.compose_cli": "quorate.operations.app.compose.cli",
     "quorate.operations.app.data": "quorate.operations.app.deployed.record",
     "quorate.operations.app.data_overview": "quorate.operations.app.transfer.overview",
-    "quorate.operations.app.database_images": "quorate.operations.app.storage.database_images",
+    "quorate.operations.app.database_images": "quorate.compat.database_images",
     "quorate.operations.app.efs": "quorate.operations.app.storage.efs",
     "quorate.operations.app.host_mentions": "quorate.operations.app.compose.host_mentions",
     "quorate.operations.app.laptop_values": "quorate.operations.app.checks.laptop_values",

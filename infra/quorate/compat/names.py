@@ -11,6 +11,11 @@ Module paths may be old ones. A renamed method or field needs an alias in its cl
 MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.cli.app.release_report": {"reported_release": "quorate.compat.release"},
     "quorate.cli.cluster.render.deploy_outcome": {"require_converged": "quorate.operations.deploy.outcome"},
+    "quorate.swarm.data.record": {"POSTGRES_IMAGE": "quorate.compat.database_images"},
+    "quorate.operations.app.database.postgres": dict.fromkeys(
+        ("is_postgres_image", "is_postgres_server"), "quorate.compat.database_images"
+    ),
+    "quorate.operations.app.overlay.zones": {"holds_shared_uploads": "quorate.compat.data"},
     "quorate.operations.app.database.switch": dict.fromkeys(
         ("record_identities", "recorded_identities", "forget_identities"), "quorate.compat.data"
     ),

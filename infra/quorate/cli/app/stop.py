@@ -36,6 +36,8 @@ def run(argv: Sequence[str]) -> int:
         policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
         stack_change.report_findings(application, command.findings, policy)
         command.announce(pause.services(), "stopped")
+        for name in pause.databases():
+            command.print(f"{application.short_name(name)} is a database, and keeps running")
         if not arguments.check:
             pause.forget_pending_start()
             pause.stop()

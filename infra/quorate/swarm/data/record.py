@@ -13,6 +13,8 @@ from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import repository_path
 from quorate.contract.volume_options import DRIVER
 from quorate.swarm.data._identity import DatabaseIdentity
+from quorate.swarm.data._servers import Program, holds_pgdata
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
@@ -20,10 +22,6 @@ from quorate.swarm.state.volumes import VolumePlace, volume_place
 
 CONTAINER = ""
 """The identity of a database server that keeps its own data."""
-POSTGRES_IMAGE = re.compile(
-    r"(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)"  # the end of the repository's name
-    r"([:@]|$)"  # then a tag, a digest or nothing
-)
 
 
 class Storage(StrEnum):
@@ -187,6 +185,17 @@ def data_of(specs: Mapping[str, Raw]) -> tuple[Data, ...]:
     return merged(entry for name in services for entry in _used_by(name, specs[name], on_efs))
 
 
+def without_false_databases(record: DataRecord, running: Mapping[str, Raw]) -> DataRecord:
+    """Drop the services that 0.6.0 mistook for servers. Every volume and instance stays recorded."""
+    users = (user for entry in record.data for user in entry.users)
+    former = {user.service for user in users if user.writes and holds_pgdata(user.path)}
+    others = running.keys() - DataRecord(data_of(running)).identities.keys() - former
+    mistaken = {(Storage.CONTAINER, name) for name in others if not is_held(running[name])}
+    data = tuple(entry for entry in record.data if entry.key not in mistaken)
+    pending = tuple(entry for entry in record.pending if entry.key not in mistaken)
+    return replace(record, data=data, pending=pending)
+
+
 def efs_addresses(specs: Mapping[str, Raw]) -> dict[str, str]:
     """Map the volumes on a cluster's file system to its address. The user's NFS servers have other ones."""
     addresses = {}
@@ -219,7 +228,7 @@ def user_of(service: str, spec: Raw, mount: Raw) -> User:
 
 def _used_by(service: str, spec: Raw, on_efs: Collection[str]) -> Iterator[Data]:
     identity = (spec.get("Labels") or {}).get(LABEL_DATABASE, CONTAINER)
-    if identity or _is_database_server(spec):
+    if identity or Program.of_spec(spec).is_postgres:
         yield database(service, identity)
     for mount in _container(spec).get("Mounts") or ():
         place = volume_place(mount)
@@ -247,18 +256,6 @@ def _export(mount: Raw) -> str:
         return ""
     export = f"{address[1]}{device}"
     return "" if "{{" in export else export
-
-
-def _is_database_server(spec: Raw) -> bool:
-    container = _container(spec)
-    if any(
-        mount.get("Source") and "/postgresql" in mount["Target"]
-        for mount in _container(spec).get("Mounts") or ()
-    ):
-        return True
-    command = container.get("Command") or container.get("Args")
-    runs_server = not command or command[0].startswith("-") or command[0] == "postgres"
-    return bool(POSTGRES_IMAGE.search(container.get("Image", ""))) and runs_server
 
 
 def _is_efs_root(mount: Raw) -> bool:

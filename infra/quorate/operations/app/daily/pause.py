@@ -10,6 +10,7 @@ from functools import partial
 
 from quorate.errors import Failed
 from quorate.operations.app.daily.pause_rules import (
+    is_database,
     pausable_services,
     spec_to_stop,
     start_obstacle,
@@ -67,6 +68,12 @@ class Pause:
         """Return the services that are stopped, or that `stop` would stop."""
         state = self._look()
         return pausable_services(state, self._migrations(state))
+
+    def databases(self) -> list[str]:
+        """Name the services that `stop` leaves running."""
+        state = self._look()
+        databases = (service for service in state.services if is_database(service.spec))
+        return sorted(own.name for own in databases if any(map(is_unfinished, state.tasks_of(own))))
 
     def hazards(self, delete_volumes: Sequence[str] = ()) -> Sequence[Finding]:
         """Report the data that stopping would delete, or that a new task might not find."""

@@ -6,9 +6,8 @@ from collections.abc import Collection, Sequence
 
 from quorate.contract.labels import LABEL_PORT, LABEL_STOPPED
 from quorate.operations.app.database.identity import identities
-from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.deploy.check.volumes import exclusive_volumes
-from quorate.operations.deploy.stack_specs import container_of
+from quorate.swarm.data._servers import Program
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.job_runs import is_unfinished, schedule_of
 from quorate.swarm.state.one_off import LABEL_TRANSFER, one_off_of
@@ -22,13 +21,7 @@ from quorate.swarm.state.start_first import restored_spec
 
 def is_database(spec: Raw) -> bool:
     """Return whether a service keeps running while its application is stopped."""
-    container = container_of(spec)
-    model = {
-        "image": container.get("Image", ""),
-        "entrypoint": container.get("Command"),
-        "command": container.get("Args"),
-    }
-    return bool(identities({spec["Name"]: spec})) or database_of(model) is not None
+    return bool(identities({spec["Name"]: spec}) or Program.of_spec(spec).official_server)
 
 
 def pausable_services(state: StackState, migrations: Collection[str]) -> list[SwarmService]:

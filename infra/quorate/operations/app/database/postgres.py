@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 
 from quorate.contract.databases import MASTER_USER, OLDEST_VERSION, POSTGRES_PORT
 from quorate.operations.app.compose.cli import Model
-from quorate.swarm.data.record import POSTGRES_IMAGE
+from quorate.swarm.data._servers import POSTGRES, Program, holds_pgdata
 
+_VERSION_WITH_NEW_PATH = 18
 _IMAGE = re.compile(
     r"(?:.*/library/|library/|docker\.io/)?postgres"  # the official image, also from a mirror
     r"|(?:.*/)?(?:postgis/postgis|pgvector/pgvector)"  # or these two, from any registry
@@ -21,51 +22,55 @@ _DEFAULT_INITDB = re.compile(
 )
 
 
-def is_postgres_image(image: str) -> bool:
-    """Also true for variants that RDS cannot replace."""
-    return bool(POSTGRES_IMAGE.search(image))
-
-
-def is_postgres_server(service: Model) -> bool:
-    """False for a client that only borrows the image."""
-    command = service.get("entrypoint") or service.get("command")
-    is_server = not command or command[0].startswith("-") or command[0] == "postgres"
-    has_data = any(mount["target"].startswith("/var/lib/postgresql") for mount in service.get("volumes", ()))
-    return is_server and (has_data or is_postgres_image(service.get("image", "")))
-
-
 def major_version(service: Model) -> int:
     """Return 0 if the image's tag has none."""
-    _, tag = _repository_and_tag(service)
+    program = Program.of_compose(service)
+    tag, _, _ = program.image.removeprefix(program.repository).removeprefix(":").partition("@")
     # Tags look like 0.8.0-pg17 or 17.2-alpine.
     match = re.search(r"pg(\d{1,2})\b", tag) or re.match(r"(\d{1,2})\b", tag)
     return int(match[1]) if match else 0
 
 
+def image_volume(version: int) -> str:
+    """Return the path that the official image declares with VOLUME. Version 0 is the latest."""
+    return "/var/lib/postgresql/data" if 0 < version < _VERSION_WITH_NEW_PATH else "/var/lib/postgresql"
+
+
+def data_path(service: Model) -> str:
+    """Return the path at which an official image of any database needs a named volume, if that is known."""
+    program = Program.of_compose(service)
+    if (server := program.official_server) is not POSTGRES:
+        return server.data if server else ""
+    version = major_version(service)
+    if not version and "@" in program.image:
+        return ""  # The path depends on the version, which a digest does not show.
+    default = image_volume(version)
+    is_elsewhere = program.pgdata.startswith("/") and not holds_pgdata(default, program.pgdata)
+    return program.pgdata if is_elsewhere else default
+
+
 def data_volumes(service: Model) -> set[str]:
     """Return the named volumes in which the container would keep its database."""
-    pgdata = (service.get("environment") or {}).get("PGDATA") or ""
-    volumes = set()
-    for mount in _named_mounts(service):
-        directory = mount["target"].rstrip("/")
-        contains_pgdata = f"{pgdata}/".startswith(f"{directory}/")
-        if contains_pgdata or directory.startswith("/var/lib/postgresql"):
-            volumes.add(mount["source"])
-    return volumes
+    pgdata = Program.of_compose(service).pgdata
+    return {
+        mount["source"]
+        for mount in _named_mounts(service)
+        if holds_pgdata(mount["target"], pgdata) or f"{mount['target']}/".startswith("/var/lib/postgresql/")
+    }
 
 
 def obstacles(name: str, services: Mapping[str, Model]) -> Iterator[str]:
     """Yield each reason why the application could not work with RDS."""
     service = services[name]
     variables = service.get("environment") or {}
-    repository, _ = _repository_and_tag(service)
-    if "build" in service or not _IMAGE.fullmatch(repository):
+    program = Program.of_compose(service)
+    if "build" in service or not _IMAGE.fullmatch(program.repository):
         yield "its image is not postgres, pgvector/pgvector or postgis/postgis"
     elif not major_version(service):
         yield "its image's tag has no major version, as in postgres:17"
     elif major_version(service) < OLDEST_VERSION:
         yield f"its version is older than PostgreSQL {OLDEST_VERSION}"
-    elif not is_postgres_server(service):
+    elif not program.runs_server:
         yield "it runs its own command or entrypoint"
     if variables.get("POSTGRES_HOST_AUTH_METHOD") == "trust":
         yield "it accepts logins without a password (POSTGRES_HOST_AUTH_METHOD)"
@@ -101,9 +106,3 @@ def _named_mounts(service: Model) -> list[Model]:
     return [
         mount for mount in service.get("volumes", ()) if mount["type"] == "volume" and mount.get("source")
     ]
-
-
-def _repository_and_tag(service: Model) -> tuple[str, str]:
-    image: str = service.get("image", "").partition("@")[0]
-    repository, colon, tag = image.rpartition(":")
-    return (repository, tag) if colon and "/" not in tag else (image, "")

@@ -13,6 +13,7 @@ from quorate.operations.app.database.identity import (
     SETUP_SUFFIX,
     relayed_database,
 )
+from quorate.operations.app.database.postgres import image_volume
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.proxy_image import source_image
@@ -23,7 +24,6 @@ from quorate.operations.deploy.stack_specs import container_of
 SETUP_SCRIPT = "/.quorate/setup.sh"
 _RELAY_CONFIG = "/etc/haproxy/relay.cfg"
 _PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
-_VERSION_WITH_NEW_PATH = 18
 _SYSCTLS = {
     "net.ipv4.tcp_retries2": "6",
     "net.ipv4.tcp_syn_retries": "3",
@@ -112,7 +112,7 @@ def _setup(draft: Draft, name: str, instance: ManagedDatabase, identity: str) ->
     if CHANGE in draft.allowed:
         variables["QUORATE_ALLOW_CHANGE"] = "true"
     # This replaces the image's VOLUME, which would look like data to a drain.
-    data = "/var/lib/postgresql" if instance.version >= _VERSION_WITH_NEW_PATH else "/var/lib/postgresql/data"
+    data = image_volume(instance.version)
     mounts = [
         mount for mount in original.get("volumes", ()) if mount["type"] == "tmpfs" and mount["target"] != data
     ]

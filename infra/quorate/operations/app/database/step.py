@@ -29,6 +29,7 @@ from quorate.operations.cluster.databases import read_databases
 from quorate.operations.data.store import NotPermitted, RecordStore, Unreadable
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.read.compose_document import read_document
+from quorate.swarm.data._servers import Program
 from quorate.swarm.data.record import State
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -53,9 +54,8 @@ def use_databases(draft: Draft) -> list[Finding]:
             instances[name] = instance
     if problems:
         return problems
-    wanted = {
-        service(name): CONTAINER for name, own in draft.services.items() if postgres.is_postgres_server(own)
-    }
+    servers = [name for name, own in draft.services.items() if Program.of_compose(own).is_postgres]
+    wanted = {service(name): CONTAINER for name in servers}
     for name, instance in instances.items():
         database = (
             _setting(draft, name, "POSTGRES_DB") or _setting(draft, name, "POSTGRES_USER") or "postgres"
@@ -127,7 +127,7 @@ def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) 
     servers = {
         application.service(name)
         for name, own in draft.services.items()
-        if postgres.is_postgres_image(own.get("image", "")) or postgres.data_volumes(own)
+        if Program.of_compose(own).has_postgres_image or postgres.data_volumes(own)
     }.union(wanted)
     if not servers:
         return

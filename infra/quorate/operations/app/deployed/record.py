@@ -35,6 +35,7 @@ from quorate.swarm.data.record import (
     database,
     efs_addresses,
     merged,
+    without_false_databases,
 )
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
@@ -199,7 +200,8 @@ class StackData:
             self._go_without_record(error)
         if self._stored:
             self._unwritten = self._ask(partial(read_unwritten, stack=self._stack, version=self._version))
-            self._record = self._resume(_latest(self._stored, self._unwritten, running), running)
+            latest = self._resume(_latest(self._stored, self._unwritten, running), running)
+            self._record = without_false_databases(latest, running)
         else:
             self._record = self._adopt(running)
         return self._record

@@ -13,7 +13,7 @@ from pathlib import Path, PurePosixPath
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE, LABEL_STICKY
 from quorate.errors import UsageError
 from quorate.operations.app.compose.cli import Model
-from quorate.operations.app.database.postgres import is_postgres_server, major_version
+from quorate.operations.app.database.postgres import data_path, major_version
 from quorate.operations.app.overlay import site, zones
 from quorate.operations.app.overlay.image_contents import (
     ignore_rule,
@@ -31,12 +31,12 @@ from quorate.operations.app.overlay.volumes import (
     pin_of,
     storage_of,
 )
-from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.app.storage.drivers import Volume, is_data, managed_volumes
 from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, repository_of, sqlite_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import escaped, unescaped
 from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.data._servers import Program
 
 ChoosePublic = Callable[[Mapping[str, int]], str | None]
 """Takes the port of each service that could be public, and returns one of their names or None."""
@@ -333,7 +333,7 @@ def _choose_databases(
 ) -> dict[str, int]:
     databases: dict[str, int] = {}
     for name, service in services.items():
-        if not is_postgres_server(service):
+        if not Program.of_compose(service).is_postgres:
             continue
         decided[name].stays_container = target.without_rds or zones.why_not_on_rds(name, services)
         if not decided[name].stays_container:
@@ -474,8 +474,7 @@ def _replace_data_directories(root: Path, model: Model, decided: Mapping[str, Se
 
 def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: ServiceDecisions) -> None:
     service = services[name]
-    databases = (database_of(other) for other in services.values())
-    has_server = any(database.data for database in databases if database)
+    has_server = any(map(data_path, services.values()))
     dropped = []
     for mount, build in _copied_mounts(services, service):
         is_ignored = ignore_rule(build)
@@ -520,13 +519,14 @@ def _keeps_sqlite(service: Model, mount: Model) -> bool:
 def _name_anonymous_volumes(model: Model, name: str, decided: ServiceDecisions) -> None:
     """Compose keeps an anonymous volume when it replaces a container, but Swarm deletes it."""
     service = model["services"][name]
-    if database := database_of(service):
+    if database := Program.of_compose(service).official_server:
+        data = data_path(service)
         targets = [mount["target"] for mount in service["volumes"]]
         targets += [entry.split(":")[0] for entry in service.get("tmpfs", ())]
-        has_outer_mount = any(f"{database.data}/".startswith(f"{target}/") for target in targets)
-        has_inner_mount = any(target.startswith(database.data) for target in targets)
-        if database.data and not has_outer_mount and not has_inner_mount:
-            service["volumes"].append({"type": "volume", "target": database.data})
+        has_outer_mount = any(f"{data}/".startswith(f"{target}/") for target in targets)
+        has_inner_mount = any(target.startswith(data) for target in targets)
+        if data and not has_outer_mount and not has_inner_mount:
+            service["volumes"].append({"type": "volume", "target": data})
         if database.disposable not in targets and LABEL_DISPOSABLE not in service["deploy"]["labels"]:
             decided.disposable = database.disposable
     for mount in service["volumes"]:

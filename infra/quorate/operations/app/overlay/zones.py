@@ -11,10 +11,10 @@ from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database import postgres
 from quorate.operations.app.overlay.image_contents import dockerfile_text
 from quorate.operations.app.overlay.settings import image_names
-from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.app.storage.drivers import Volume
 from quorate.operations.app.translate.mounted_files import sqlite_files
 from quorate.operations.app.translate.sources import unescaped
+from quorate.swarm.data._servers import Program, servers_named
 
 _NEWEST_VERSION = 18
 _UPLOADS = re.compile(
@@ -26,11 +26,6 @@ _UPLOADS = re.compile(
 _PLAIN_FILES = re.compile(
     r"(?<![a-z])(static|asset|template|theme|log|backup|dump|export|import|download)(s|files)?(?![a-z])"
 )
-_DATA_SERVER = re.compile(
-    r"(.*-)?(cassandra|clickhouse|couchdb|elasticsearch|etcd|influxdb|kafka|mariadb|meilisearch|minio|mongo(db)?"
-    r"|mysql|neo4j|opensearch|postgres(ql)?|prometheus|qdrant|rabbitmq|redis|solr|typesense|valkey)(-server)?"
-)
-"""The images of databases, search engines and brokers, whoever has packaged them."""
 _DATA_DIRECTORY = re.compile(r"data|^/(var/lib|bitnami)/")
 _DATABASE_PATH = re.compile(
     r"sqlite"  # anywhere
@@ -62,14 +57,15 @@ def database_key(service: str, taken: Mapping[str, int]) -> str:
 
 def is_database_server(service: Model) -> bool:
     """A cache does not count: beside one, an application still keeps its records somewhere else."""
-    database = database_of(service)
-    return bool(database and not database.disposable) or postgres.is_postgres_server(service)
+    program = Program.of_compose(service)
+    server = program.official_server
+    return bool(server and not server.disposable) or program.is_postgres
 
 
 def is_data_server(service: Model) -> bool:
     """Return whether a service is a database, cache, search engine or broker."""
-    has_image = bool(_DATA_SERVER.fullmatch(image_names(service)[-1]))
-    return has_image or bool(database_of(service)) or is_database_server(service)
+    program = Program.of_compose(service)
+    return bool(servers_named(image_names(service)[-1]) or program.official_server) or program.is_postgres
 
 
 def is_data_directory(service: Model, target: str) -> bool:
@@ -98,14 +94,6 @@ def is_named_for_files(volume: Volume) -> bool:
 def has_directories_for_files(volume: Volume) -> bool:
     """Every user must agree, because a backup service may mount a database at /backup."""
     return all(_suggests_files(target.name) for _, target in _targets(volume))
-
-
-def holds_shared_uploads(volume: Volume) -> bool:
-    """Rails and Laravel keep uploads in `storage`, which the web server shares with its workers."""
-    targets = dict(_targets(volume))
-    if len(targets) <= 1:
-        return False
-    return holds_uploads(volume) or all(target.name == "storage" for target in targets.values())
 
 
 def holds_database(volume: Volume, original: Mapping[str, Model]) -> bool:

@@ -1,5 +1,4 @@
 """Place an application's volumes.
 
-drivers.py          choose where each volume is stored; efs.py gives it a directory on EFS
-database_images.py  recognize database images
+drivers.py  choose where each volume is stored; efs.py gives it a directory on EFS
 """

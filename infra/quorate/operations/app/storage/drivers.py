@@ -17,7 +17,6 @@ from quorate.operations.app.application import EXTENSION, OVERLAY_FILE
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.storage import efs
-from quorate.operations.app.storage.database_images import database_of
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.data.store import NotPermitted, RecordStore
 from quorate.operations.deploy.findings import Finding
@@ -26,6 +25,7 @@ from quorate.operations.deploy.revisions import read_revisions
 from quorate.operations.deploy.stack_specs import driver_of, mounts_of
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.data._servers import Program
 from quorate.swarm.data.record import Storage
 from quorate.swarm.state.durable_mounts import DurableMount
 from quorate.swarm.state.held_services import is_held
@@ -253,7 +253,7 @@ class _Assignment:
         """Report a new volume that may have had files on EFS in a cluster that has left no record."""
         draft = self.draft
         stack = draft.application.stack
-        if any(database_of(draft.model["services"][user]) for user, _ in volume.users):
+        if any(Program.of_compose(draft.model["services"][user]).official_server for user, _ in volume.users):
             return
         if not draft.table.read_item(FILE_SYSTEM_ITEM, str):
             return

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from pathlib import PurePosixPath
 from typing import assert_never
 
 from quorate.contract.durable_volumes import TAG_REQUEST, VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.volume_requests import OF_RETIRED
 from quorate.errors import Unknown
-from quorate.operations.app.database.clients import variables_of
 from quorate.operations.app.database.instances import StackInstances
 from quorate.operations.cluster.databases import database_state
 from quorate.operations.cluster.efs_backups import latest_efs_backup
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+from quorate.swarm.data._servers import Program, holds_pgdata
 from quorate.swarm.data.record import Data, State, Storage
 from quorate.timestamps import format_timestamp
 
@@ -80,15 +79,14 @@ def _on_rds(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
 
 def _in_container(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
     """Only the volume with the data directory counts. Another one may hold dumps or sockets."""
-    variables = variables_of(stack.running[entry.name]) if entry.name in stack.running else {}
-    directory = PurePosixPath(variables.get("PGDATA", "/var/lib/postgresql/data"))
+    pgdata = Program.of_spec(stack.running.get(entry.name, {})).pgdata
     mounts = {
         user.path: volume
         for volume in stack.record.data
         for user in volume.users
         if user.service == entry.name and user.path and volume.state is entry.state
     }
-    enclosing = [path for path in mounts if directory.is_relative_to(path)]
+    enclosing = [path for path in mounts if holds_pgdata(path, pgdata)]
     if not enclosing:
         return replace(row, location="a container")
     volume = _row(stack, mounts[max(enclosing, key=len)])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import posixpath
-import re
 from collections.abc import Iterable, Iterator
 
 from quorate.contract.inventory import MountKind
@@ -11,23 +10,11 @@ from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.transfer.stores import Context, Found, LeftOut
 from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
 from quorate.operations.app.transfer.volumes.store import VolumeStore
-from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of
+from quorate.operations.deploy.stack_specs import driver_of, mounts_of
+from quorate.swarm.data._servers import Program, holds_pgdata, servers_named
 from quorate.swarm.data.record import Data, Storage, User, user_of
-from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volume_marks import MountClass, classify_mount
 from quorate.swarm.state.volumes import local_mount
-
-_DUMP_COMMANDS = {
-    "mariadb": "mariadb-dump --single-transaction -u USER -p DATABASE",
-    "mysql|percona": "mysqldump --single-transaction -u USER -p DATABASE",
-    "mongo|mongodb": "mongodump --archive",
-    "redis|redis-stack": "redis-cli --rdb -",
-    "valkey": "valkey-cli --rdb -",
-    "cassandra|clickhouse|cockroach|couchdb|elasticsearch|influxdb|mssql|neo4j|opensearch|rabbitmq": "",
-}
-"""By the name of a server's image, or of its directory in /var/lib."""
-_DEFAULT_PGDATA = re.compile(r"/(var/lib|bitnami)/postgresql(/data|/\d+(/docker)?)?")
-"""The mount points that contain an image's default data directory."""
 
 
 def stores(context: Context) -> Found:
@@ -65,24 +52,17 @@ def _is_postgres_directory(context: Context, user: User) -> bool:
         return False
     spec = context.specs[user.service]
     paths = (posixpath.normpath(mount["Target"]) for mount in mounts_of(spec))
-    return [path for path in paths if _may_hold_pgdata(spec, path)] == [user.path]
-
-
-def _may_hold_pgdata(spec: Raw, path: str) -> bool:
-    for variable in container_of(spec).get("Env") or ():
-        if variable.startswith("PGDATA="):
-            return f"{variable}/".startswith(f"PGDATA={path}/")
-    return bool(_DEFAULT_PGDATA.fullmatch(path))
+    return [path for path in paths if holds_pgdata(path, Program.of_spec(spec).pgdata)] == [user.path]
 
 
 def _database_files(context: Context, users: Iterable[User], name: str) -> LeftOut | None:
     for user in users:
-        names = (user.image.removesuffix("-server"), user.path.removeprefix("/var/lib/"))
-        for servers, command in _DUMP_COMMANDS.items():
-            if any(re.fullmatch(servers, candidate) for candidate in names):
-                reason = f"it has the database files of {context.application.short_name(user.service)}"
-                remedy = _dump(context, user, command) if command else "Use that server's own backup tool"
-                return LeftOut(name, reason, remedy)
+        for server in servers_named(user.image, user.path):
+            reason = f"it has the database files of {context.application.short_name(user.service)}"
+            if server.dump:
+                return LeftOut(name, reason, _dump(context, user, server.dump))
+            if not server.is_exported:
+                return LeftOut(name, reason, "Use that server's own backup tool")
     return None
 
 

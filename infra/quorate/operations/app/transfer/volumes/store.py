@@ -14,7 +14,9 @@ from quorate.operations.app.transfer.volumes import node_program
 from quorate.operations.app.transfer.volumes.places import Place
 from quorate.operations.app.transfer.volumes.uploads import first_directory, upload
 from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.swarm.data._servers import Program, holds_pgdata, servers_named
 from quorate.swarm.data.record import Data, Storage
+from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _VERBS = {"copies": "list the copies of", "delete": "delete a copy of", "send": "read", "receive": "load"}
@@ -31,6 +33,7 @@ class VolumeStore:
 
     def export(self, write: Write, progress: Progress) -> None:
         """An exit status does not prove that the output has arrived, so the node also reports its size."""
+        self._warn_of_servers()
         sent: list[int] = []
         received = 0
 
@@ -46,6 +49,15 @@ class VolumeStore:
                 f"cannot export volume {self.data.name}: {received} bytes have arrived, but its node has not "
                 "confirmed that size"
             )
+
+    def _warn_of_servers(self) -> None:
+        for user in self.data.users:
+            spec = self._context.specs[user.service]
+            program = Program.of_spec(spec)
+            is_server = bool(servers_named(user.image)) and program.runs_server
+            if user.writes and not is_paused(spec) and (is_server or holds_pgdata(user.path, program.pgdata)):
+                warning = f"the files of {user.service} may be inconsistent unless the application is stopped"
+                self._context.say(self.name, f"warning: {warning}")
 
     def left_out(self) -> list[LeftOut]:
         return []

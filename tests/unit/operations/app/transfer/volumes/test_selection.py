@@ -77,3 +77,22 @@ def test_a_volume_that_another_stack_mounts_is_not_restored(find, tmp_path):
 )
 def test_a_mount_without_data_of_its_own_is_not_named(find, settings):
     assert not find(service(**settings)).left_out
+
+
+@pytest.mark.parametrize(
+    ("settings", "warns"),
+    [
+        ({"image": "getmeili/meilisearch:v1"}, True),
+        ({"path": "/db", "env": ["PGDATA=/db"]}, True),
+        ({"image": "postgres-backup", "path": "/backups/postgresql"}, False),
+    ],
+)
+def test_a_server_that_stop_stops_is_exported_with_a_warning(find, notes, tmp_path, settings, warns):
+    (store,) = find(service(**settings)).stores
+    (tmp_path / "shop_uploads").mkdir()
+    chunks = []
+
+    store.export(chunks.append, lambda _: None)
+
+    assert chunks
+    assert any("may be inconsistent" in note for note in notes) == warns
