@@ -33,6 +33,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 
 from .engine import API_VERSION, ApiError, MemoryEngine
+from .suggestions import without_environment
 
 IMAGE = "registry.example.com/shop:1"
 CALLER = "arn:aws:sts::123456789012:assumed-role/deploy/pipeline"
@@ -105,7 +106,10 @@ class MemoryCluster:
             patch.setattr(command, "_describe_fault", raise_fault)
             with pytest.raises(SystemExit) as end:
                 command.run_command(f"quorate {arguments[0]}", main.run)
-        return Result(end.value.code, stdout.getvalue(), stderr.getvalue())
+        result = Result(end.value.code, stdout.getvalue(), stderr.getvalue())
+        wrong = without_environment(arguments, result.output)
+        assert not wrong, f"these suggestions lack the command's --env: {wrong}\n{result.output}"
+        return result
 
     def sleep(self, seconds):
         self.swarm.advance(seconds)

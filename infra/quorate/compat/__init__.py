@@ -8,7 +8,8 @@ constants.py   constants that Quorate no longer uses
 table.py       the earlier readers of table items
 documents.py   the operator's earlier client for single documents
 signed_polls.py  the earlier client for repeated reads
-*_cli.py       the earlier ways to register subcommands
+*_cli.py       the earlier ways to register and run subcommands
+pause_command.py  the earlier session of `stop` and `start`
 deploy.py      the earlier checks and planner of deployments
 release.py     the earlier callbacks and routing steps of releases
 data.py        the earlier inference of a stack's data

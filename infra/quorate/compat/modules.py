@@ -9,6 +9,7 @@ A target may have a row of its own, so a second move needs no change to the firs
 """
 
 MOVED_MODULES: dict[str, str | tuple[str, ...]] = {
+    "quorate.cli.app.pause_command": "quorate.compat.pause_command",
     "quorate.agent.ending": "quorate.agent.dissolve_without_leader",
     "quorate.agent.join.certificate": "quorate.agent.join.cluster_id_check",
     "quorate.agent.join.claim": "quorate.agent.join.init_claim",

@@ -9,6 +9,7 @@ Module paths may be old ones. A renamed method or field needs an alias in its cl
 """
 
 MOVED_NAMES: dict[str, dict[str, str]] = {
+    "quorate.cli.app.stack_change": dict.fromkeys(("new_change", "print_document"), "quorate.compat.app_cli"),
     "quorate.cli.app.release_report": {"reported_release": "quorate.compat.release"},
     "quorate.cli.cluster.render.deploy_outcome": {"require_converged": "quorate.operations.deploy.outcome"},
     "quorate.swarm.data.record": {"POSTGRES_IMAGE": "quorate.compat.database_images"},
@@ -457,6 +458,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.cluster.ssh_proxy": {"COMMAND": "quorate.compat.constants"},
     "quorate.operations.deploy.convergence": {"found_whole": ":has_converged"},
     "quorate.operations.deploy.deploy_stack": {
+        "T": "quorate.operations.deploy._stack_access",
         "LOOKS": ":POLLS",
         "progress_text": "quorate.operations.deploy.convergence",
     },

@@ -57,7 +57,7 @@ def _hazard(code: str) -> str:
     if code not in HAZARDS:
         raise UsageError(
             f"invalid --allow {code!r:.80}{command.nearest(code, HAZARDS)}: expected the code of a hazard, "
-            "which `quorate deploy --check` prints in brackets"
+            "which --check prints in brackets"
         )
     return code
 

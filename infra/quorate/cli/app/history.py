@@ -27,16 +27,17 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.cli.app._command import open_command
     from quorate.cli.cluster.render.deploy_outcome import revision_document
     from quorate.operations.app.release.rollback import is_running
     from quorate.operations.deploy.history import read_log
     from quorate.operations.deploy.revisions import read_revisions
 
-    application, table = common.open_application(arguments)
-    stack = application.stack
-    with common.open_leader(table) as leader:
-        revisions, state = leader.ask(lambda engine: (read_revisions(engine, stack), engine.stack(stack)))
-        log = leader.ask(lambda engine: read_log(engine, stack))
+    with open_command(arguments) as command:
+        stack = command.stack
+        revisions = command.leader.ask(lambda engine: read_revisions(engine, stack))
+        state = command.look()
+        log = command.leader.ask(lambda engine: read_log(engine, stack))
     running = [revision for revision in revisions if is_running(revision, state)]
     # A failed release has the same services as a good one if it changed only a migration.
     good = [revision for revision in running if revision.converged]
@@ -45,7 +46,7 @@ def run(argv: Sequence[str]) -> int:
         listed = [revision_document(revision) | {"unverified": revision.unverified} for revision in revisions]
         print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))
     elif not revisions:
-        print(f"{stack} has no releases. Run `{common.suggest(arguments, 'deploy')}`")
+        command.print(f"{stack} has no releases. Run `quorate deploy`")
     else:
         rows = [["REVISION", "DEPLOYED", "RESULT", "COMMIT", "BY"]]
         for revision in revisions:

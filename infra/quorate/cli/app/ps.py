@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors, for_application
+from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
@@ -49,15 +49,17 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _list_services(arguments: argparse.Namespace) -> int:
-    application, table = common.open_application(arguments)
-
+    from quorate.cli.app._command import open_command
     from quorate.operations.app.daily.overview import read_overview
     from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
     from quorate.operations.app.daily.usage import read_usage
     from quorate.operations.app.database.overview import with_database
     from quorate.operations.cluster.verify.background import in_background
 
-    with application_errors(application), common.open_leader(table) as leader:
+    with open_command(arguments) as command:
+        application = command.application
+        table = command.table
+        leader = command.leader
         pending = leader.ask(lambda _: in_background(lambda: read_recent_requests(leader.docker_host)))
         overview = leader.ask(lambda engine: read_overview(engine, application, arguments.services))
         shell = cast("EngineTunnel", leader.connection).run
@@ -71,6 +73,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
         complain("quorate ps", f"warning: cannot read the usage on {node}: {error}")
     rows = [with_database(row, overview.databases.get(row.name, ""), table) for row in overview.rows]
     if arguments.json:
+        rows = [replace(row, cause=row.cause and for_application(application, row.cause)) for row in rows]
         listed = [
             asdict(row) | asdict(usage[row.name]) | {"service": application.short_name(row.name)}
             for row in rows

@@ -12,10 +12,10 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
-from quorate.cli.app import common
+from quorate.cli.app._command import open_command
 from quorate.cli.app._release_failure import Statement, failure_text
 from quorate.cli.app._seen_notes import remember_notes, without_seen_notes
-from quorate.cli.app.suggestions import for_application
+from quorate.cli.app.suggestions import application_errors, finding_documents, for_application
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs
@@ -44,27 +44,33 @@ _IMAGE_NOISE = re.compile(r"\d{12}\.dkr\.ecr\.[\w.-]+/(?=\S+@)|(?<=@sha256:[0-9a
 
 @contextmanager
 def release_command(
-    arguments: argparse.Namespace, document: dict[str, Any] | None = None, *, live: bool = True
+    arguments: argparse.Namespace,
+    document: dict[str, Any] | None = None,
+    *,
+    live: bool = True,
+    agreed: str = "",
 ) -> Iterator[ReleaseCommand]:
     """Yield the release for these options. Raises Failed afterwards unless it has succeeded.
 
     After a success, `document` is filled with the result that --json would print. `live` allows
-    the live display on a terminal.
+    the live display on a terminal. If the release is a step of another command, which prints the JSON,
+    `agreed` is the hazard for which that command has consent.
     """
     delete_volumes = volumes_to_delete(arguments)
-    application, table = common.open_application(arguments)
-    names = NodeNames(table)
-    state = ReleaseState()
-    policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()), rules=application.rules)
-    report = _Report(arguments, application, policy, names, state)
-    error = None
-    with common.open_leader(table) as leader, names.in_errors():
+    with open_command(arguments) as command:
+        application = command.application
+        names = NodeNames(command.table)
+        state = ReleaseState()
+        allowed = frozenset(filter(None, [agreed, *(arguments.allow or ())]))
+        policy = RefusalPolicy(strict=True, allowed=allowed, rules=application.rules)
+        report = _Report(arguments, application, policy, names, state, agreed)
+        error = None
         try:
-            with report.showing_progress(live=live):
+            with application_errors(application), report.showing_progress(live=live):
                 yield ReleaseCommand(
                     application=application,
-                    table=table,
-                    leader=leader,
+                    table=command.table,
+                    leader=command.leader,
                     policy=policy,
                     timeout=arguments.timeout,
                     check=arguments.check,
@@ -75,11 +81,11 @@ def release_command(
                     state=state,
                 )
         except QuorateError as raised:
-            raised.args = (for_application(application, str(raised)),)
             error = raised
         except KeyboardInterrupt:
             raise KeyboardInterrupt(report.interruption()) from None
-        report.finish(error)
+        with names.in_errors():
+            report.finish(error)
         if document is not None:
             document.update(report.document(None))
         elif report.steps or (report.display and state.deployment.new_stack):
@@ -106,6 +112,7 @@ class _Report:
     policy: RefusalPolicy
     names: Callable[[str], str]
     state: ReleaseState
+    agreed: str = ""
     steps: Steps | None = None
     """The timer below the full output of --check and --verbose on a terminal."""
     display: ReleaseDisplay | None = None
@@ -151,6 +158,7 @@ class _Report:
             print(f"{printable(self.application.short_name(subject))}: {text}", file=sys.stderr, flush=True)
 
     def preview(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
+        findings = [finding for finding in findings if finding.code != self.agreed]
         if preview:
             # An outcome has no reasons if no node remains. `init` has said that one zone survives nothing.
             losses = {
@@ -163,7 +171,7 @@ class _Report:
             findings = without_seen_notes(self.application, findings)
         changes = preview_lines(preview, rollback=bool(self.state.target)) if preview else ()
         self._print(_IMAGE_NOISE.sub("", line) for line in changes)
-        lines = [for_application(self.application, line) for line in finding_lines(findings, self.policy)]
+        lines = list(finding_lines(findings, self.policy))
         if lab_helper() and any(found.code in ("image-missing", "image-unchecked") for found in findings):
             lines.append(f"note: {LAB_IS_OFFLINE}")
         if self.display:
@@ -184,7 +192,7 @@ class _Report:
     def next_step(self) -> str:
         if self.arguments.check:
             return "Nothing was changed. Next: run this command without --check."
-        ps, logs = (common.suggest(self.arguments, name) for name in ("ps", "logs"))
+        ps, logs = (self.application.command(name) for name in ("ps", "logs"))
         return f"Next: `{ps}` lists the services, and `{logs}` shows their output."
 
     def tasks(self, deployment: DeployOutcome) -> None:
@@ -216,17 +224,17 @@ class _Report:
         state = self.state
         if error and state.deployment.written:
             kind = Unknown if isinstance(error, Unknown) else Failed
-            error = kind(self._failure(error))
+            error = kind(for_application(self.application, self._failure(error)))
         if error is None and not self.arguments.check:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
             self._print(f"warning: {url.message}" if url.is_warning else url.message for url in state.urls)
             if state.is_stopped:
-                start = common.suggest(self.arguments, "start")
+                start = self.application.command("start")
                 self._print([f"The application is stopped, so the release is not verified. Run `{start}`"])
         elif error is None and state.target:
             self._print([f"{self.application.stack}: this would restore revision {state.target}"])
-        if self.arguments.json:
+        if self.arguments.json and not self.agreed:
             print(json.dumps(self.document(error)))
         if error:
             raise error
@@ -235,8 +243,7 @@ class _Report:
         if not self._is_interactive:
             return ". ".join([str(error), *(text for _, text in self._aftermath())])
         aftermath = self._aftermath(hidden=self._internal)
-        text = failure_text(error, self.state, aftermath, self.application.short_name)
-        return for_application(self.application, text)
+        return failure_text(error, self.state, aftermath, self.application.short_name)
 
     def _aftermath(self, hidden: Collection[str] = ()) -> Iterator[Statement]:
         """Say in which state a failure has left the application, apart from the `hidden` migrations."""
@@ -261,13 +268,13 @@ class _Report:
         elif outcome.ending is Ending.NOT_RESTORED:
             yield "State", f"Not rolled back: {outcome.reason}"
         if self.state.has_switched:
-            former = common.suggest(self.arguments, "rollback", str(outcome.serving), "--allow", CHANGE)
+            former = self.application.command("rollback", str(outcome.serving), "--allow", CHANGE)
             yield "Kept", "The application stays on the new database"
             if not self._rollback_command():
                 yield "Next", f"To return to the old one: {former}"
         if setup := self.state.rerun_to_repair:
             allow = [f"--allow={code}" for code in sorted(self.policy.allowed)]
-            repair = common.suggest(self.arguments, "deploy", "--rerun", setup, *allow)
+            repair = self.application.command("deploy", "--rerun", setup, *allow)
             yield "Next", f"If that password is right, the database must get it. To repair it: {repair}"
         if back := self._rollback_command():
             if PASSWORD_CHANGE in outcome.allow:
@@ -280,13 +287,13 @@ class _Report:
         if not self.state.deployment.written or is_serving or outcome.serving in {0, self.state.target}:
             return None
         allow = [word for code in outcome.allow for word in ("--allow", code)]
-        return common.suggest(self.arguments, "rollback", str(outcome.serving), *allow)
+        return self.application.command("rollback", str(outcome.serving), *allow)
 
     def document(self, error: QuorateError | None) -> dict[str, Any]:
         state = self.state
         return outcome_document(self.application.stack, state.deployment, self._rollback_command(), error) | {
             "outcome": state.outcome.ending.value,
-            "findings": [finding.to_json() for finding in (*state.findings, *state.deployment.findings)],
+            "findings": finding_documents(self.application, [*state.findings, *state.deployment.findings]),
             "urls": [url.to_json() for url in state.urls],
             "restored_revision": state.outcome.serving if state.outcome.ending is Ending.RESTORED else None,
             "applied_migrations": state.migrated,
@@ -296,5 +303,5 @@ class _Report:
     def _print(self, lines: Iterable[str], style: int | None = None) -> None:
         stream = sys.stderr if self.arguments.json else sys.stdout
         for line in lines:
-            text = printable(self.names(line))
+            text = printable(self.names(for_application(self.application, line)))
             print(paint(text, style, stream) if style else paint_label(text, stream), file=stream, flush=True)

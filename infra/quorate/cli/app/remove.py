@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Sequence
-from functools import partial
 
-from quorate.cli.app import common, stack_change
-from quorate.cli.app.suggestions import application_errors
-from quorate.cli.command import Parser, on_interrupt, printable
+from quorate.cli.app import stack_change
+from quorate.cli.command import Parser, on_interrupt
 from quorate.cli.confirmation import is_confirmed
-from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
+from quorate.errors import EXIT_SUCCESS, Failed
 from quorate.operations.deploy.findings import RefusalPolicy
 
 DESCRIPTION = """\
@@ -30,60 +27,50 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    application, table = common.open_application(arguments)
 
-    from quorate.operations.app.daily.stack_change import named_volumes
+    from quorate.cli.app._command import open_command
+    from quorate.operations.app.daily.stack_change import StackChange, named_volumes
     from quorate.operations.app.database.identity import relayed_database
-    from quorate.operations.app.deployed.record import Specs, StackData
+    from quorate.operations.app.deployed.record import Specs
     from quorate.operations.app.routes import publish_routes
     from quorate.swarm.retry import Deadline
 
-    stack = application.stack
-    services = []
-    volumes = []
-    error = None
-    report = partial(print, file=sys.stderr if arguments.json else sys.stdout, flush=True)
-    with common.open_leader(table) as leader:
-        job = stack_change.new_change(application, table, leader, arguments, prune=True)
-        data = StackData(table, leader.ask, stack, RefusalPolicy(), job.say)
+    services: list[str] = []
+    volumes: list[str] = []
+    with open_command(arguments) as command:
+        application = command.application
+        stack = command.stack
+        job = StackChange.of(command.access(), command.table, command.delete_volumes, prune=True)
+        command.result = lambda: {
+            **stack_change.change_result(application, job.outcome),
+            "services": services,
+            "kept_volumes": volumes,
+        }
 
         def record_data(specs: Specs) -> None:
-            data.refresh()
-            data.require_no_switch(specs, application.env)
-            data.save(specs)
+            command.data.refresh()
+            command.data.require_no_switch(specs, application.env)
+            command.data.save(specs)
 
-        try:
-            with application_errors(application):
-                state, findings = job.check_removal(application)
-                data.require_no_switch(state.specs, application.env)
-                services, volumes = list(state.specs), named_volumes(state)
-                stack_change.report_findings(application, findings, RefusalPolicy())
-                names = ", ".join(map(application.short_name, services))
-                report(f"Services to remove from {stack}: {names}" if names else f"{stack} has no services")
-                if volumes:
-                    report(printable(f"Volumes to keep: {', '.join(volumes)}"))
-                if instances := sorted(set(map(relayed_database, state.specs.values())) - {""}):
-                    report(printable(f"RDS instances to keep, which AWS bills: {', '.join(instances)}"))
-                if not arguments.check:
-                    if services and not arguments.yes:
-                        _confirm(stack, table.cluster)
-                    job.deadline = Deadline(arguments.timeout)
-                    with on_interrupt("Run the same command again to finish"):
-                        job.remove(
-                            application, findings, lambda: publish_routes(leader, job.say), record_data
-                        )
-        except QuorateError as raised:
-            error = raised
-    if arguments.json:
-        stack_change.print_document(job, error, services=services, kept_volumes=volumes)
-    if error:
-        raise error
-    if services and not arguments.check:
-        deploy = common.suggest(arguments, "deploy")
-        report(f"Removed {stack}. Its volumes, variables and images are kept, and `{deploy}` uses them again")
+        state, findings = job.check_removal(application)
+        command.data.require_no_switch(state.specs, application.env)
+        services, volumes = list(state.specs), named_volumes(state)
+        stack_change.report_findings(application, findings, RefusalPolicy())
+        names = ", ".join(map(application.short_name, services))
+        command.print(f"Services to remove from {stack}: {names}" if names else f"{stack} has no services")
+        if volumes:
+            command.print(f"Volumes to keep: {', '.join(volumes)}")
+        if instances := sorted(set(map(relayed_database, state.specs.values())) - {""}):
+            command.print(f"RDS instances to keep, which AWS bills: {', '.join(instances)}")
+        if arguments.check:
+            return EXIT_SUCCESS
+        question = f"Remove {stack} from cluster {command.table.cluster}?"
+        if services and not arguments.yes and not is_confirmed(question):
+            raise Failed("not confirmed, so nothing was removed. Pass --yes to continue")
+        job.deadline = Deadline(arguments.timeout)
+        with on_interrupt("Run the same command again to finish"):
+            job.remove(application, findings, lambda: publish_routes(command.leader, job.say), record_data)
+    if services:
+        kept = "Its volumes, variables and images are kept, and `quorate deploy` uses them again"
+        command.print(f"Removed {stack}. {kept}")
     return EXIT_SUCCESS
-
-
-def _confirm(stack: str, cluster: str) -> None:
-    if not is_confirmed(f"Remove {stack} from cluster {cluster}?"):
-        raise Failed("not confirmed, so nothing was removed. Pass --yes to continue")

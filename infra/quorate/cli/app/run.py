@@ -10,7 +10,6 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors
 from quorate.cli.cluster import access, execute, run_job
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser, complain, on_interrupt, printable
@@ -52,18 +51,17 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = execute.parse_command(parser(), argv, "web")
-    application, table = common.open_application(arguments)
 
-    from quorate.cli.output import print_event
+    from quorate.cli.app._command import open_command
     from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
     from quorate.operations.app.daily.services import select_services
     from quorate.operations.app.database.identity import relayed_database
-    from quorate.operations.app.deployed.record import StackData
-    from quorate.operations.deploy.findings import RefusalPolicy
     from quorate.swarm.state.migrations import is_migration
     from quorate.swarm.state.paused_services import any_paused
 
-    with application_errors(application), common.open_leader(table) as leader:
+    with open_command(arguments) as command:
+        application = command.application
+        leader = command.leader
         services = leader.ask(lambda engine: engine.services())
         (service,) = select_services(application, services, [arguments.service])
         if not arguments.words and is_migration(service):
@@ -85,12 +83,11 @@ def run(argv: Sequence[str]) -> int:
             # A shell without input would succeed, as if the service's own command had run.
             raise UsageError(f"{arguments.service} is not a job. Name a command after `--`, such as sh")
         if any_paused(own := select_services(application, services)):
-            data = StackData(table, leader.ask, application.stack, RefusalPolicy(), print_event)
-            data.require_consistent({entry.name: entry.spec for entry in own}, application.env)
+            command.data.require_consistent({entry.name: entry.spec for entry in own}, application.env)
         plan = partial(
             read_plan, application=application, name=arguments.service, volumes=not arguments.no_volumes
         )
-        task = OneOffTask(table, leader, leader.ask(plan), partial(complain, _PROGRAM))
+        task = OneOffTask(command.table, leader, leader.ask(plan), partial(complain, _PROGRAM))
         if not arguments.check:
             task.reserve_volumes(application.stack, arguments.timeout, plan)
         for note in task.plan.notes:

@@ -29,19 +29,26 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app.pause_command import pause_command
+    from quorate.cli.app._command import open_command
+    from quorate.operations.app.daily.pause import Pause
     from quorate.swarm.state.paused_services import is_paused
 
-    with pause_command(arguments, "Run `quorate start` again to finish") as command:
-        pause = command.pause
-        pause.check_start(command.application.env)
-        command.announce([service for service in pause.services() if is_paused(service.spec)], "started")
-        if not command.services:
-            command.print(f"{pause.stack} is not stopped")
-        if not arguments.check:
+    result: dict[str, object] = {"findings": [], "services": [], "urls": []}
+    with open_command(arguments, "Run `quorate start` again to finish") as command:
+        pause = Pause.of(command)
+        command.result = lambda: {"written": pause.written, **result}
+        with command.deployed():
+            pause.check_start(command.application.env)
+            stopped = [service.name for service in pause.services() if is_paused(service.spec)]
+            names = list(map(command.application.short_name, stopped))
+            result["services"] = names
+            command.print(f"{', '.join(names)} will be started" if names else f"{pause.stack} is not stopped")
+            if arguments.check:
+                return EXIT_SUCCESS
             pause.forget_pending_start()
-            command.urls = pause.start()
-            command.print(f"{pause.stack} is running")
-        for url in command.urls:
+            urls = pause.start()
+        result["urls"] = [url.to_json() for url in urls]
+        command.print(f"{pause.stack} is running")
+        for url in urls:
             command.print(f"warning: {url.message}" if url.is_warning else url.message)
     return EXIT_SUCCESS

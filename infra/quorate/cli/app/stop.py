@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.app import stack_change
+from quorate.cli.app.suggestions import finding_documents
 from quorate.cli.command import Parser
 from quorate.errors import EXIT_SUCCESS
 from quorate.operations.deploy.findings import RefusalPolicy
@@ -25,23 +26,30 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app.pause_command import pause_command
+    from quorate.cli.app._command import open_command
+    from quorate.operations.app.daily.pause import Pause
 
     interrupted = "Run `quorate stop` again to finish, or `quorate start` to undo it"
-    with pause_command(arguments, interrupted) as command:
+    result: dict[str, object] = {"findings": [], "services": [], "urls": []}
+    with open_command(arguments, interrupted) as command:
         application = command.application
-        pause = command.pause
-        volumes = [application.short_name(name) for name in arguments.delete_volumes or ()]
-        command.findings = pause.hazards([application.service(name) for name in volumes])
-        policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
-        stack_change.report_findings(application, command.findings, policy)
-        command.announce(pause.services(), "stopped")
-        for name in pause.databases():
-            command.print(f"{application.short_name(name)} is a database, and keeps running")
-        if not arguments.check:
-            pause.forget_pending_start()
-            pause.stop()
-        if not command.services:
+        pause = Pause.of(command)
+        command.result = lambda: {"written": pause.written, **result}
+        with command.deployed():
+            findings = pause.hazards(command.delete_volumes)
+            result["findings"] = finding_documents(application, findings)
+            policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
+            stack_change.report_findings(application, findings, policy)
+            names = [application.short_name(service.name) for service in pause.services()]
+            result["services"] = names
+            if names:
+                command.print(f"{', '.join(names)} will be stopped")
+            for name in pause.databases():
+                command.print(f"{application.short_name(name)} is a database, and keeps running")
+            if not arguments.check:
+                pause.forget_pending_start()
+                pause.stop()
+        if not names:
             command.print(f"{application.stack} has only databases and finished services")
         elif not arguments.check:
             command.print(f"{application.stack} is stopped. To start it, run `quorate start`")

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
 
 from quorate.errors import QuorateError
 
 if TYPE_CHECKING:
     from quorate.operations.app.application import Application
+    from quorate.operations.deploy.findings import Finding
 
 _COMMAND = re.compile(
     r"`quorate (?:cluster (?=services|logs|exec|run))?"
-    r"(services|ps|logs|exec|run|scale|restart|stop|start|deploy|rollback|history|variables \w+)\b"
+    r"(services|ps|logs|exec|run|scale|restart|stop|start|deploy|rollback|history|status|remove|variables \w+"
+    r"|data(?: [a-z]+)?)\b"
     r"(?![^`]*--(?:env|help))([^`]*)`"
 )
 _SELECTION = re.compile(r" --(?:cluster|region) \S+")
@@ -23,10 +27,18 @@ _SELECTION = re.compile(r" --(?:cluster|region) \S+")
 def for_application(application: Application, message: str) -> str:
     def rewrite(match: re.Match[str]) -> str:
         words = [application.short_name(word) for word in _SELECTION.sub("", match[2]).split()]
-        env = ["--env", application.env] if application.env else []
-        return f"`{' '.join(['quorate', match[1].replace('services', 'ps'), *env, *words])}`"
+        command = application.command(*match[1].replace("services", "ps").split())
+        return f"`{' '.join([command, *words])}`"
 
     return _COMMAND.sub(rewrite, message)
+
+
+def finding_documents(application: Application, findings: Iterable[Finding]) -> list[dict[str, Any]]:
+    rewrite = partial(for_application, application)
+    return [
+        replace(found, cause=rewrite(found.cause), remedy=rewrite(found.remedy)).to_json()
+        for found in findings
+    ]
 
 
 @contextmanager

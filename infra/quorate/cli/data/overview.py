@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
@@ -10,7 +9,8 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.app import common
-from quorate.cli.command import Parser, printable
+from quorate.cli.app.suggestions import for_application
+from quorate.cli.command import Parser
 from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
@@ -32,13 +32,14 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.cli.app._command import open_command
     from quorate.operations.app.database.instances import StackInstances
     from quorate.operations.app.transfer.overview import data_rows
 
-    application, table = common.open_application(arguments)
-    with common.open_leader(table) as leader:
-        stack = StackInstances.read(application, table, leader.ask, output.print_event)
-        warnings = list(_warnings(arguments, stack))
+    with open_command(arguments) as command:
+        application = command.application
+        stack = StackInstances.read(application, command.table, command.leader.ask, command.say)
+        warnings = [for_application(application, warning) for warning in _warnings(stack)]
     rows = data_rows(stack)
     copies = list(_copies(stack))
     if arguments.json:
@@ -47,9 +48,10 @@ def run(argv: Sequence[str]) -> int:
         return EXIT_SUCCESS
     lines = list(_data_lines(rows)) if rows else [f"{application.stack} has no database or volume"]
     if copies:
-        lines += ["", *_copy_lines(arguments, copies)]
+        lines += ["", *_copy_lines(copies)]
     lines += [f"warning: {warning}" for warning in warnings]
-    print(*map(printable, lines), sep="\n")
+    for line in lines:
+        command.print(line)
     return EXIT_SUCCESS
 
 
@@ -74,12 +76,12 @@ def _copies(stack: StackInstances) -> Iterator[dict[str, Any]]:
         }
 
 
-def _warnings(arguments: argparse.Namespace, stack: StackInstances) -> Iterator[str]:
+def _warnings(stack: StackInstances) -> Iterator[str]:
     record = stack.record
     yield from (finding.message for finding in stack.data.disagreements(stack.running))
     if record.switch:
         copy = record.switch.incoming
-        finish = common.suggest(arguments, "data", "restore", copy)
+        finish = stack.application.command("data", "restore", copy)
         if record.switch.is_renamed:
             yield f"copy {copy} is now the live data, but the restart is unfinished. To finish it: {finish}"
         else:
@@ -97,11 +99,10 @@ def _data_lines(rows: Sequence[DataRow]) -> Iterator[str]:
     yield from dict.fromkeys(f"note: {row.note}" for row in rows if row.note)
 
 
-def _copy_lines(arguments: argparse.Namespace, copies: Sequence[dict[str, Any]]) -> Iterator[str]:
+def _copy_lines(copies: Sequence[dict[str, Any]]) -> Iterator[str]:
     cells = [("COPY", "KEPT", "OF", "CONTENT")]
     for copy in copies:
         content = copy["cause"] if copy["complete"] else f"incomplete: {copy['cause']}"
         cells.append((copy["name"], copy["time"] or "-", ", ".join(copy["of"]), content))
     yield from output.table(cells)
-    restore, delete = (common.suggest(arguments, "data", verb, "COPY") for verb in ("restore", "delete"))
-    yield f"`{restore}` returns to a copy, and `{delete}` deletes it."
+    yield "`quorate data restore COPY` returns to a copy, and `quorate data delete COPY` deletes it."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from quorate.cli.app import common
 from quorate.cli.cluster.deploy import add_delete_volumes
 from quorate.cli.command import Parser
 from quorate.cli.data import restore_time, shared
@@ -31,7 +32,8 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     if (arguments.copy is None) == (arguments.time is None):
-        raise UsageError("expected either COPY or --time. `quorate data` lists the copies and the backups")
+        listing = common.suggest(arguments, "data")
+        raise UsageError(f"expected either COPY or --time. `{listing}` lists the copies and the backups")
 
     from quorate.cli.data.replacing import run_plan
     from quorate.operations.app.transfer.plans import plan_restore

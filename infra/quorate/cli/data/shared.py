@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli import output
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors, for_application
 from quorate.cli.cluster import access
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser, printable
-from quorate.errors import QuorateError
 
 if TYPE_CHECKING:
     from quorate.operations.app.transfer.session import DataSession
@@ -45,26 +41,16 @@ def may_be_instance(copy: str) -> bool:
 @contextmanager
 def open_session(arguments: argparse.Namespace, document: dict[str, object]) -> Iterator[DataSession]:
     """With --json, print `document` after the block, whether it has succeeded or failed."""
-    application, table = common.open_application(arguments)
-
+    from quorate.cli.app._command import open_command
     from quorate.operations.app.transfer.session import DataSession
 
-    def say(subject: str, text: str) -> None:
-        output.print_event(application.short_name(subject), for_application(application, text))
-
-    error = None
-    try:
-        with application_errors(application), common.open_leader(table) as leader:
-            session = DataSession(application, table, leader, say, arguments.timeout)
-            session.read()
-            yield session
-    except QuorateError as raised:
-        error = raised
-    if arguments.json:
-        head = {"schema": 1, "stack": application.stack, "check": arguments.check}
-        print(json.dumps({**head, "error": error and str(error), **document}))
-    if error:
-        raise error
+    with open_command(arguments) as command:
+        command.result = lambda: document
+        session = DataSession(
+            command.application, command.table, command.leader, command.say, command.timeout
+        )
+        session.read()
+        yield session
 
 
 def report(arguments: argparse.Namespace, line: str) -> None:

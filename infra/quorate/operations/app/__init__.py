@@ -3,6 +3,7 @@
 Start with release/command.py, which uses these parts in order:
 
 application.py  find the repository's Compose files, its cluster and its stack
+_session.py     every command's connection, lock, waits and suggested commands
 variables/      choose between the stored variables and `.env`
 compose/        let Docker Compose read the files
 deployed/       read what is serving, and its data; ownership.py checks that the stack is ours

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -66,6 +67,15 @@ class Application:
     def owner(self) -> str:
         """Identifies the project and the environment, because two of those can have the same stack name."""
         return f"{self.project}/{self.env}" if self.env else self.project
+
+    @property
+    def env_option(self) -> str:
+        """The text that selects this environment in a suggested command."""
+        return f" --env {self.env}" if self.env else ""
+
+    def command(self, *words: str) -> str:
+        """Return a command for this environment, quoted for a shell."""
+        return shlex.join(["quorate", *words]) + self.env_option
 
     def service(self, name: str) -> str:
         """Return the swarm's name for a service of the Compose file."""

@@ -15,6 +15,6 @@ catalogue/       the level, meaning and remedy of each finding; codes.py groups 
 stack_specs.py   the specs of a stack and their references
 revisions.py     store previous specs in the swarm
 history.py       record each deployment, and choose the release to roll back to
-deploy_lock.py   allow one deployment per stack at a time
+deploy_lock.py   allow one deployment per stack at a time; _stack_access.py takes the lock, and waits
 leader_calls.py  retry engine calls across leader changes
 """

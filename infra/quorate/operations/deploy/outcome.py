@@ -64,7 +64,9 @@ class NotConverged(Failed):
 
 
 def require_converged(
-    outcome: DeployOutcome, timeout: float, where_to_look: Callable[[str, bool], str]
+    outcome: DeployOutcome,
+    timeout: float,
+    where_to_look: Callable[[str, bool], str] = lambda service, _: f"See `quorate logs {service}`",
 ) -> None:
     """Raise Failed unless all have converged. `where_to_look` takes a service and whether it migrates."""
     unconverged = [progress for progress in outcome.services if progress.state != "converged"]

@@ -29,6 +29,6 @@ def run(argv: Sequence[str]) -> int:
     elif stored.values:
         print("\n".join(stored.values))
     else:
-        source = "" if stored.in_use else ", so `quorate deploy` uses .env"
+        source = "" if stored.in_use else f", so `{application.command('deploy')}` uses .env"
         print(f"{application.stack} has no stored variables{source}", file=sys.stderr)
     return EXIT_SUCCESS

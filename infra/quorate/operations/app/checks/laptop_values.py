@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -123,7 +122,6 @@ class _Review:
         self._application = application
         self._model = model
         self._is_stored = is_stored
-        self._env_option = f" --env {application.env}" if application.env else ""
         self._settings = [
             _Setting(service, name, unescaped(value))
             for service, definition in model["services"].items()
@@ -140,7 +138,7 @@ class _Review:
         overlay = f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
         for (name, right), settings in groups.items():
             if self._is_stored and all(map(self._variable, settings)):
-                remedy = f"Run `quorate variables set {shlex.quote(f'{name}={right}')}{self._env_option}`"
+                remedy = f"Run `{self._application.command('variables', 'set', f'{name}={right}')}`"
             else:
                 remedy = f"In {overlay}, set {_places(settings)} to `{right}` under `environment`"
             cause = f"{name} gives a local address as the site's own"
@@ -206,9 +204,9 @@ class _Review:
             steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
         if not self._is_stored:  # The first stored variable replaces these files.
             for file in filter(os.path.isfile, self._application.dotenv_files):
-                path = shlex.quote(os.path.relpath(file, self._application.root))
-                steps.append(f"run `quorate variables import {path}{self._env_option}` once")
-        command = f"quorate variables set {shlex.quote(name)}{self._env_option}"
+                path = os.path.relpath(file, self._application.root)
+                steps.append(f"run `{self._application.command('variables', 'import', path)}` once")
+        command = self._application.command("variables", "set", name)
         source = generator(name)
         steps.append(f"run `{source} | {command}`" if source else f"run `{command}`")
         urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]

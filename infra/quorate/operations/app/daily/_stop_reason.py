@@ -17,8 +17,5 @@ def stop_reason(table: RequestTable, application: Application) -> str:
     if record is None or record.open_switch is None:
         return ""
     copy = record.open_switch.incoming
-    option = f" --env {application.env}" if application.env else ""
-    return (
-        f"its switch to copy {copy} is unfinished. If that command has ended, "
-        f"run `quorate data restore {copy}{option}`"
-    )
+    finish = application.command("data", "restore", copy)
+    return f"its switch to copy {copy} is unfinished. If that command has ended, run `{finish}`"

@@ -16,11 +16,10 @@ from quorate.operations.cluster.access.engine_api import EngineApi
 from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
 from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, find_service
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy._stack_access import StackAccess
 from quorate.operations.deploy.check.volumes import exclusive_volumes
-from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.revisions import UNSTORED
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
@@ -49,15 +48,8 @@ class OneOffTask:
         Later deployments and one-off tasks then see that service, so the command needs no lock.
         """
         if exclusive_volumes(self.plan.spec):
-            job = StackDeploy(
-                self.leader,
-                stack,
-                UNSTORED,
-                prune=False,
-                deadline=Deadline(timeout),
-                say=lambda _, text: self.say(text),
-            )
-            with job.locked():
+            access = StackAccess(self.leader, stack, Deadline(timeout), lambda _, text: self.say(text))
+            with access.locked():
                 self.plan = self.leader.ask(plan_again)
                 self.leader.ask(self._create)
 

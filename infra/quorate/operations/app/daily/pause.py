@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from quorate.errors import Failed
+from quorate.operations.app._session import AppSession
 from quorate.operations.app.daily.pause_rules import (
     is_database,
     pausable_services,
@@ -22,13 +23,12 @@ from quorate.operations.app.routes import RouteCheck, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.deploy_stack import POLLS
+from quorate.operations.deploy._stack_access import StackAccess
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
-from quorate.operations.deploy.follow.convergence import ServiceProgress, progress_text
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.outcome import DeployOutcome, NotConverged, require_converged
 from quorate.operations.deploy.plan.migrations import known_migrations
-from quorate.operations.deploy.read.cluster import cluster_readers
-from quorate.operations.deploy.revisions import UNSTORED, mark_verified, read_revisions
+from quorate.operations.deploy.revisions import mark_verified, read_revisions
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import HELD_REASON, is_held
@@ -57,8 +57,12 @@ class Pause:
     timeout: float
     written: bool = field(default=False, init=False)
 
+    @classmethod
+    def of(cls, session: AppSession) -> Pause:
+        return cls(session.table, session.leader, session.stack, session.data, session.say, session.timeout)
+
     def locked(self) -> AbstractContextManager[None]:
-        return self._change().locked()
+        return self._access().locked()
 
     def is_stopped(self) -> bool:
         """An interrupted stop or start counts too, so only `stop` proves that nothing writes."""
@@ -78,11 +82,11 @@ class Pause:
     def hazards(self, delete_volumes: Sequence[str] = ()) -> Sequence[Finding]:
         """Report the data that stopping would delete, or that a new task might not find."""
         running = [service for service in self.services() if not is_paused(service.spec)]
-        return self._change(delete_volumes).check_stop(running)
+        return StackChange.of(self._access(), self.table, delete_volumes).check_stop(running)
 
     def wait_until_stoppable(self) -> None:
         """Wait for one-off tasks and migrations while the site serves. Raises Failed on timeout."""
-        migrations = self._migrations(self._change().wait_until_idle())
+        migrations = self._migrations(self._access().wait_until_idle())
         self._wait(partial(self._stop_obstacle, migrations=migrations), "Nothing was stopped")
 
     def stop(self) -> None:
@@ -115,11 +119,15 @@ class Pause:
         # A repeated command verifies the services that an interrupted one has started.
         names = [service.name for service in pausable_services(before, self._migrations(before))]
         self.leader.ask(self._resume)
-        self._require_converged(self._change().follow_start(names, before))
+        services = StackChange.of(self._access(), self.table).follow_start(names, before)
+        try:
+            require_converged(DeployOutcome(services=services), self.timeout)
+        except NotConverged as error:
+            raise self._failed_start(str(error)) from None
         with closing(InsideClient(self.table, self.leader)) as client:
             verdict = RouteVerdict(client, self.stack, RefusalPolicy(), self.report)
             for failure in verdict.failures(before.specs):
-                raise self._failed_start(failure.service, failure.detail)
+                raise self._failed_start(f"{failure.detail}. See `quorate logs {failure.service}`")
         self.leader.ask(partial(mark_verified, stack=self.stack))
         return verify_routes(self.leader, self.stack, self.report, self.table)
 
@@ -174,33 +182,15 @@ class Pause:
                 self.written = True
                 engine.write_service(service, resumed_spec(service.spec), login="")
 
-    def _require_converged(self, services: Sequence[ServiceProgress]) -> None:
-        for progress in sorted(services, key=lambda progress: progress.state != "failed"):
-            if progress.state != "converged":
-                name = progress.service
-                result = "has failed" if progress.state == "failed" else f"is not ready in {self.timeout:g} s"
-                raise self._failed_start(name, f"{name} {result}: {progress_text(progress)}")
-
-    def _failed_start(self, service: str, cause: str) -> Failed:
-        message = f"{self.stack} was started, but {cause}. See `quorate logs {service}`"
+    def _failed_start(self, cause: str) -> Failed:
+        message = f"{self.stack} was started, but {cause}"
         revisions = self.leader.ask(partial(read_revisions, stack=self.stack))
         if revisions and revisions[-1].unverified:
             message += ". This release has not run before. If it is at fault, run `quorate rollback`"
         return Failed(message)
 
     def _wait(self, find_obstacle: Callable[[StackEngine], str], consequence: str) -> None:
-        reported = ""
-        for _ in POLLS.rounds(Deadline(self.timeout)):
-            obstacle = self.leader.ask(find_obstacle)
-            if not obstacle:
-                return
-            if obstacle != reported:
-                self.report(self.stack, f"waiting for {obstacle}")
-            reported = obstacle
-        raise Failed(
-            f"{self.stack}: timed out after {self.timeout:g} s waiting for {reported}. {consequence}. "
-            "Run the command again, or increase --timeout"
-        )
+        self._access().wait(partial(self.leader.ask, find_obstacle), consequence)
 
     def _look(self) -> StackState:
         return self.leader.ask(partial(StackEngine.stack, name=self.stack))
@@ -212,14 +202,5 @@ class Pause:
     def _migrations(self, state: StackState) -> set[str]:
         return known_migrations(state, self.leader.ask(partial(read_revisions, stack=self.stack)))
 
-    def _change(self, delete_volumes: Sequence[str] = ()) -> StackChange:
-        return StackChange(
-            self.leader,
-            self.stack,
-            UNSTORED,
-            prune=False,
-            deadline=Deadline(self.timeout),
-            say=self.report,
-            readers=cluster_readers(self.table),
-            delete_volumes=delete_volumes,
-        )
+    def _access(self) -> StackAccess:
+        return StackAccess(self.leader, self.stack, Deadline(self.timeout), self.report)

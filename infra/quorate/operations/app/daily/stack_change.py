@@ -17,8 +17,10 @@ from quorate.operations.app.ownership import remember_owner, require_owner
 from quorate.operations.app.routes.publishing import delete_route_record
 from quorate.operations.app.stack_file.task_defaults import WATCH_SECONDS
 from quorate.operations.app.variables.usage import released_mask
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy._stack_access import POLLS, StackAccess
 from quorate.operations.deploy.check.prepare import Prepared
-from quorate.operations.deploy.deploy_stack import POLLS, StackDeploy
+from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.findings import Finding, Level
 from quorate.operations.deploy.follow.convergence import (
     STABLE_SECONDS,
@@ -31,6 +33,7 @@ from quorate.operations.deploy.follow.stopping import has_stopping_tasks, shrink
 from quorate.operations.deploy.follow.task_containers import HealthStops
 from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.deploy.read.cluster import cluster_readers
 from quorate.operations.deploy.read.dependencies import Condition, Dependency
 from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
@@ -55,6 +58,27 @@ _DATA_LOSS = {"anonymous-volume", "volume-deleted", "volumes-unchecked"}
 
 class StackChange(StackDeploy):
     """A change that is not a release, and so leaves the revisions and the deployment log as they are."""
+
+    @classmethod
+    def of(
+        cls,
+        access: StackAccess,
+        table: RequestTable,
+        delete_volumes: Sequence[str] = (),
+        *,
+        prune: bool = False,
+    ) -> StackChange:
+        """A change has no source, because each method plans from the running specs."""
+        return cls(
+            access.leader,
+            access.stack,
+            UNSTORED,
+            prune,
+            access.deadline,
+            access.say,
+            readers=cluster_readers(table),
+            delete_volumes=delete_volumes,
+        )
 
     def adjust(
         self,

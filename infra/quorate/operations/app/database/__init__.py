@@ -17,6 +17,7 @@ old_passwords.py  the settings that a new password has missed
 setup_plan.py     whether the migration has work, and its spec
 setup_runs.py     its runs outside a rollout
 client.py         the one-off task of `exec` and `run`
+_restore.py       the plan of `data restore --time`, from the facts in instances.py
 overview.py       the instance's state for `ps`
 logs.py           the server's log for `logs`
 """

@@ -199,9 +199,7 @@ def _password_remedy(draft: Draft) -> str:
     text = "\n".join(read_document(str(file)).text for file in application.files)
     variables = _PASSWORD_VARIABLE.findall(text)
     variable = variables[-1] if variables else "POSTGRES_PASSWORD"
-    command = f"openssl rand -hex 16 | quorate variables set {variable}"
-    if application.env:
-        command += f" --env {application.env}"
+    command = f"openssl rand -hex 16 | quorate variables set {variable}{application.env_option}"
     if variables or "POSTGRES_PASSWORD" in draft.variables:
         return f"Run `{command}`, update any variable that repeats the password, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"

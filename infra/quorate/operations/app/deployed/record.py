@@ -37,6 +37,7 @@ from quorate.swarm.data.record import (
     merged,
     without_false_databases,
 )
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
 
@@ -311,6 +312,7 @@ class StackData:
             self._unwritten = record
 
     def _write_parameter(self, record: DataRecord) -> None:
+        self._ask(StackEngine.renew_locks)  # A command that has lost its lock must not write.
         try:
             self._store.write(self._stack, record)
         except NotPermitted as error:

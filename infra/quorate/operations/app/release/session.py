@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
-from contextlib import AbstractContextManager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import cast
 
 from boto3 import Session
 
 from quorate.errors import Failed
-from quorate.operations.app.application import Application
+from quorate.operations.app._session import AppSession
 from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.daily.pause_rules import is_database
 from quorate.operations.app.database.identity import identities
@@ -19,7 +18,6 @@ from quorate.operations.app.database.login import password_risks
 from quorate.operations.app.database.rebase import rebased
 from quorate.operations.app.database.setup_plan import SetupPlanner
 from quorate.operations.app.database.setup_runs import SetupRuns
-from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.release.candidate import Candidate
 from quorate.operations.app.release.rollback import downgrades, own_servers
@@ -28,21 +26,18 @@ from quorate.operations.app.routes import Route, RouteCheck
 from quorate.operations.app.routes.publishing import set_routes
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.probe_output import ProbeOutput
-from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.verify.background import SharedSession
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
-from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy
+from quorate.operations.deploy.findings import Finding, Level
 from quorate.operations.deploy.follow.convergence import with_probe_output
-from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.outcome import DeployOutcome, require_converged
 from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.read.cluster import ClusterReaders, cluster_readers
 from quorate.operations.deploy.read.origin import read_origin
-from quorate.operations.deploy.revisions import UNSTORED, Origin, Revision
+from quorate.operations.deploy.revisions import Origin, Revision
 from quorate.plurals import counted
-from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.stacks import StackState
 
@@ -51,25 +46,20 @@ _MIN_SETUP_SECONDS = 300.0
 
 
 @dataclass(kw_only=True)
-class ReleaseSession:
+class ReleaseSession(AppSession):
     """The options and connections of one `deploy` or `rollback` command.
 
     With `check`, the release only shows its preview.
     """
 
-    application: Application
-    table: RequestTable
-    leader: LeaderCalls
-    policy: RefusalPolicy
-    timeout: float
+    say: Callable[[str, str], None] = field(init=False)
     check: bool
     delete_volumes: Sequence[str]
     output: ReleaseOutput
     state: ReleaseState
 
-    @property
-    def stack(self) -> str:
-        return self.application.stack
+    def __post_init__(self) -> None:
+        self.say = self.output.event
 
     @cached_property
     def pull_access(self) -> PullAccess:
@@ -82,10 +72,6 @@ class ReleaseSession:
     @cached_property
     def origin(self) -> Origin:
         return read_origin(self.table, [str(self.application.files[0])])
-
-    @cached_property
-    def data(self) -> StackData:
-        return StackData(self.table, self.leader.ask, self.stack, self.policy, self.output.event)
 
     @cached_property
     def setups(self) -> SetupRuns:
@@ -107,26 +93,20 @@ class ReleaseSession:
         self.table.session = cast(Session, SharedSession(self.table.session))
         self.leader.connect_early()
 
-    def look(self) -> StackState:
-        return self.leader.ask(partial(StackEngine.stack, name=self.stack))
-
     def history(self) -> StackHistory:
         return self.leader.ask(partial(StackHistory.read, stack=self.stack))
-
-    def locked(self) -> AbstractContextManager[None]:
-        """Hold the stack's lock. Every call to the leader renews it."""
-        return self._plain_job().locked()
-
-    def wait_until_idle(self) -> StackState:
-        return self._plain_job().wait_until_idle()
 
     def job(self, candidate: Candidate) -> StackDeploy:
         rules = candidate.rules
         if self.state.is_stopped:
             rules = replace(rules, stays_stopped=lambda spec: not is_database(spec))
-        return replace(
-            self._plain_job(),
-            source=candidate.source,
+        return StackDeploy(
+            self.leader,
+            self.stack,
+            candidate.source,
+            prune=True,
+            deadline=Deadline(self.timeout),
+            say=self.say,
             rules=rules,
             readers=self.readers,
             delete_volumes=self.delete_volumes,
@@ -197,14 +177,3 @@ class ReleaseSession:
             return f"See `quorate logs {name}`"
 
         require_converged(outcome, self.timeout, where_to_look)
-
-    def _plain_job(self) -> StackDeploy:
-        """Return a deployment with a placeholder as its source, which is enough to lock and to wait."""
-        return StackDeploy(
-            self.leader,
-            self.stack,
-            UNSTORED,
-            prune=True,
-            deadline=Deadline(self.timeout),
-            say=self.output.event,
-        )

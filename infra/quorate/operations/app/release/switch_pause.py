@@ -18,9 +18,7 @@ from quorate.swarm.data.record import Switch
 @contextmanager
 def stopped_for_switch(session: ReleaseSession, instance: str) -> Iterator[None]:
     """Requires the lock. An application that its user has stopped stays stopped."""
-    pause = Pause(
-        session.table, session.leader, session.stack, session.data, session.output.event, session.timeout
-    )
+    pause = Pause.of(session)
     specs = session.look().specs
     session.data.require_no_switch(specs, session.application.env)
     if refused := list(filter(session.policy.refuses, pause.hazards(session.delete_volumes))):

@@ -112,7 +112,7 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
     selected = selection.stores(session)
     source = session.read_source(stack)
     if source.record.open_switch:
-        raise Failed(f"{stack} is in the middle of a switch. Finish that first: see its `quorate data`")
+        raise Failed(f"{stack} is in the middle of a switch. List its data to see how to finish that first")
     offered = [role_of(store, source.application) for store in source.stores]
     replacements = []
     left_out = list(source.left_out)

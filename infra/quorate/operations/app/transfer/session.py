@@ -2,69 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from quorate.errors import Failed
-from quorate.operations.app.application import Application
+from quorate.operations.app._session import AppSession
 from quorate.operations.app.daily.one_off_spec import OneOff
 from quorate.operations.app.daily.one_off_task import OneOffTask
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
-from quorate.operations.app.daily.stack_change import StackChange
-from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.transfer import postgres, tasks, volumes
 from quorate.operations.app.transfer.meter import Meter
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Store
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.findings import RefusalPolicy
-from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.read.cluster import cluster_readers
-from quorate.operations.deploy.revisions import UNSTORED
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.data.record import Copy, Data, DataRecord, Switch
-from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import HELD_REASON, is_held
 from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw, SwarmService
 
 
-class DataSession:
+@dataclass(eq=False)
+class DataSession(AppSession):
     """A stack as it was at the last `read`. `timeout` limits each wait, but not a transfer."""
 
-    def __init__(
-        self,
-        application: Application,
-        table: RequestTable,
-        leader: LeaderCalls,
-        say: Callable[[str, str], None],
-        timeout: float,
-    ) -> None:
-        self.application = application
-        self.stack = application.stack
-        self.table = table
-        self.say = say
+    def __post_init__(self) -> None:
         self.services: Sequence[SwarmService] = ()
         self.stores: Sequence[Store] = ()
         self.left_out: Sequence[LeftOut] = ()
-        self._data = StackData(table, leader.ask, self.stack, RefusalPolicy(), say)
-        self.pause = Pause(table, leader, self.stack, self._data, say, timeout)
+        self.pause = Pause.of(self)
         self.source: DataSession | None = None
         """The stack that a copy reads from."""
-        self._leader = leader
-        self._timeout = timeout
-        self._job = StackChange(
-            leader,
-            self.stack,
-            UNSTORED,
-            prune=False,
-            deadline=Deadline(timeout),
-            say=say,
-            readers=cluster_readers(table),
-        )
         self._specs: dict[str, Raw] = {}
         self._is_own = True
         self._network = ""
@@ -74,13 +44,13 @@ class DataSession:
 
     def read(self) -> None:
         """Find the stores, without starting a task. Raises Failed unless the stack is deployed."""
-        services = self._leader.ask(lambda engine: engine.services())
+        services = self.leader.ask(lambda engine: engine.services())
         mounting = [service.id for service in services if mounts_of(service.spec)]
-        history = self._leader.ask(lambda engine: engine.task_history(mounting))
+        history = self.leader.ask(lambda engine: engine.task_history(mounting))
         context = Context(
             self.application,
             self.table,
-            self._leader,
+            self.leader,
             services,
             history,
             self._open_shell,
@@ -96,8 +66,8 @@ class DataSession:
             raise Failed(f"cluster {self.table.cluster} has no stack {self.stack}. Check --from")
         if any(map(is_held, self._specs.values())):
             raise Failed(f"cannot use the data of {self.stack}: {HELD_REASON}")
-        self._data.refresh()
-        for finding in self._data.disagreements(self._specs):
+        self.data.refresh()
+        for finding in self.data.disagreements(self._specs):
             raise Failed(finding.message)
         # Databases come first, so that every file that an exported row names was written before its export.
         databases = postgres.stores(context)
@@ -112,7 +82,7 @@ class DataSession:
             sibling = replace(self.application, env=stack.removeprefix(f"{self.application.name}-"))
             if sibling.stack == stack:
                 application = sibling
-            self.source = DataSession(application, self.table, self._leader, self.say, self._timeout)
+            self.source = DataSession(application, self.table, self.leader, self.say, self.timeout)
             self.source._is_own = False
             self.source.read()
         return self.source
@@ -120,11 +90,11 @@ class DataSession:
     @contextmanager
     def locked(self) -> Iterator[None]:
         """Take the lock and read the stack again. The stores' tasks end with the block."""
-        self._job.deadline = Deadline(self._timeout)
-        with self._job.locked(), ExitStack() as held:
-            self._job.wait_until_idle()
+        access = self.access()
+        with access.locked(), ExitStack() as held:
+            access.wait_until_idle()
             if self.source:
-                self._network = held.enter_context(tasks.copy_network(self._leader, self.stack))
+                self._network = held.enter_context(tasks.copy_network(self.leader, self.stack))
                 self.source._network = self._network
                 self._source_lock.enter_context(self.source.locked())
             with self._source_lock, self._resources:
@@ -147,17 +117,16 @@ class DataSession:
 
     @property
     def record(self) -> DataRecord:
-        return self._data.read(self._specs)
+        return self.data.read(self._specs)
 
     def write_record(self, copies: Iterable[Copy], switch: Switch | None = None) -> None:
-        self._tick()  # A command that has lost its lock must not write.
-        self._data.record_copies(self._specs, copies, switch)
+        self.data.record_copies(self._specs, copies, switch)
 
     def require_no_switch(self) -> None:
-        self._data.require_no_switch(self._specs, self.application.env)
+        self.data.require_no_switch(self._specs, self.application.env)
 
     def require_consistent(self) -> None:
-        self._data.require_consistent(self._specs, self.application.env)
+        self.data.require_consistent(self._specs, self.application.env)
 
     @property
     def is_stopped(self) -> bool:
@@ -179,16 +148,11 @@ class DataSession:
             self._meter = None
         self.say(store.name, f"{participle} {meter.summary}")
 
-    def suggest(self, *words: str) -> str:
-        """Return a command for this environment, in backticks."""
-        env = ("--env", self.application.env) if self.application.env else ()
-        return f"`{' '.join(('quorate', *words, *env))}`"
-
     def _tick(self) -> None:
-        self._leader.keep_locks()
+        self.leader.keep_locks()
         if self._meter:
             self._meter.report_if_due()
 
     def _open_shell(self, plan: OneOff) -> AbstractContextManager[Shell]:
-        task = OneOffTask(self.table, self._leader, plan, partial(self.say, self.stack))
+        task = OneOffTask(self.table, self.leader, plan, partial(self.say, self.stack))
         return tasks.open_shell(task, self._network, self._tick)

@@ -78,7 +78,7 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
         values = {name: resolved.values[name] for name in sorted(usage.among(resolved.values))}
         _record_names(draft, service, values)
         _record_secrets(draft, service, values, usage)
-    env = f" --env {draft.application.env}" if draft.application.env else ""
+    env = draft.application.env_option
     yield from _notes(draft, resolved, env)
     yield from _joined_lines(draft, resolved)
     yield from _missing(draft, resolved, env)

@@ -23,7 +23,7 @@ _LOGIN_VARIABLES = {"POSTGRES_PASSWORD", "POSTGRES_PASSWORD_FILE", "POSTGRES_HOS
 def stores(context: Context) -> Found:
     found = []
     left_out = []
-    option = f" --env {context.application.env}" if context.application.env else ""
+    option = context.application.env_option
     for data in context.data:
         if not data.is_database:
             continue

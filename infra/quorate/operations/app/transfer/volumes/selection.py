@@ -89,5 +89,5 @@ def _archive(context: Context, user: User) -> str:
 
 def _dump(context: Context, user: User, command: str) -> str:
     application = context.application
-    option = f" --env {application.env}" if application.env else ""
+    option = application.env_option
     return f"Run `quorate exec{option} {application.short_name(user.service)} -- {command} > FILE`"
