@@ -4,6 +4,7 @@ modules.py     the table of moved modules
 names.py       the table of moved and deprecated names
 aliases.py     resolves an old path or name through those tables
 deprecated.py  functions that Quorate no longer uses
+application.py  the same, for the application's commands
 constants.py   constants that Quorate no longer uses
 table.py       the earlier readers of table items
 documents.py   the operator's earlier client for single documents

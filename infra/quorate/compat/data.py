@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 
+from quorate.compat.application import holds_uploads
 from quorate.operations.app.application import Application
 from quorate.operations.app.deployed.removed_stack import (
     forget_databases,
@@ -12,7 +13,6 @@ from quorate.operations.app.deployed.removed_stack import (
     removed_data,
     revised_files,
 )
-from quorate.operations.app.overlay.zones import holds_uploads
 from quorate.operations.app.storage.drivers import Volume
 from quorate.swarm.data.record import DataRecord, Storage, data_of
 from quorate.swarm.docker.stack_client import StackEngine

@@ -16,7 +16,10 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.app.database.postgres": dict.fromkeys(
         ("is_postgres_image", "is_postgres_server"), "quorate.compat.database_images"
     ),
-    "quorate.operations.app.overlay.zones": {"holds_shared_uploads": "quorate.compat.data"},
+    "quorate.operations.app.overlay.zones": {
+        "holds_uploads": "quorate.compat.application",
+        "holds_shared_uploads": "quorate.compat.data",
+    },
     "quorate.operations.app.database.switch": dict.fromkeys(
         ("record_identities", "recorded_identities", "forget_identities"), "quorate.compat.data"
     ),
@@ -25,6 +28,14 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.app.routes": dict.fromkeys(("add_readiness", "routing"), "quorate.compat.release"),
     "quorate.operations.app.routes.publishing": {"routing": "quorate.compat.release"},
     "quorate.operations.app.routes.readiness": {"add_readiness": "quorate.compat.release"},
+    "quorate.operations.app.daily.overview": {"application_overview": "quorate.compat.application"},
+    "quorate.operations.app.overlay.file": {"require_compose_file": "quorate.compat.application"},
+    "quorate.operations.deploy.read.stack_file": {
+        "read_version": "quorate.compat.application",
+        "counts_file": "quorate.compat.application",
+    },
+    "quorate.operations.init.repository": {"is_application": "quorate.compat.application"},
+    "quorate.operations.github.workflows": {"requirement_warning": "quorate.compat.application"},
     "quorate.agent.time_peers": {"time_peers_for_ever": ":time_peers_forever"},
     "quorate.cli.cluster.render.replay": {"MOST_CHARACTERS": ":MAX_CHARACTERS"},
     "quorate.cli.cluster.roll": {"replacement_variables": "quorate.compat.deprecated"},

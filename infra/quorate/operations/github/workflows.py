@@ -78,13 +78,3 @@ def workflow_files(workflow: Workflow) -> dict[str, str]:
         for name in environment.list_templates()
         if name.startswith("quorate-")
     }
-
-
-def requirement_warning(line: str) -> str:
-    """Return a warning if a runner cannot install this line of requirements.txt, or an empty string."""
-    if re.match(r"[\w-]+ @ (git\+)?https://", line):
-        return ""
-    return (
-        "GitHub cannot install Quorate from the source in requirements.txt. Before you push, replace it with "
-        "an HTTPS URL, or commit the wheel beside that file and write ./NAME.whl."
-    )

@@ -30,11 +30,6 @@ from quorate.yaml_limits import read_limited
 _PATTERN = f"**/{PROJECT_FOLDER}".encode()
 
 
-def is_application(root: Path, *, implied: bool) -> bool:
-    """Return whether `root` is an application's repository. With `implied`, any Compose file makes it one."""
-    return why_no_application(root, implied=implied) is None
-
-
 def why_no_application(
     root: Path, *, implied: bool, serves: bool = False, files: Sequence[str] = ()
 ) -> str | None:

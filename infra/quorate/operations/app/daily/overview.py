@@ -49,13 +49,6 @@ class Overview:
         )
 
 
-def application_overview(
-    engine: StackEngine, application: Application, names: Sequence[str]
-) -> list[ServiceRow]:
-    """Return the rows of the named services, or of all. Raises like `select_services`."""
-    return read_overview(engine, application, names).rows
-
-
 def read_overview(engine: StackEngine, application: Application, names: Sequence[str]) -> Overview:
     own = {"label": [f"{LABEL_STACK}={application.stack}"]}
     with engine.snapshot(listing("services"), listing("tasks", **own), listing("nodes")):

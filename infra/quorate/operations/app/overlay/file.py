@@ -19,7 +19,7 @@ import yaml
 
 from quorate.contract.labels import LABEL_PORT
 from quorate.errors import Failed, UsageError
-from quorate.operations.app.application import OVERLAY_FILE, Application, find_application, find_compose_file
+from quorate.operations.app.application import OVERLAY_FILE, Application, find_application
 from quorate.operations.app.database.postgres import major_version
 from quorate.operations.app.overlay.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
 from quorate.operations.app.overlay.selection import Selection, select_files
@@ -167,12 +167,6 @@ def _require_recorded(existing: Application, selection: Selection, public: tuple
         labels = services.get(name, {}).get("deploy", {}).get("labels", {})
         if labels.get(LABEL_PORT) != str(port):
             raise Failed(f"{OVERLAY_FILE} does not route to port {port} of {name}, {remedy}")
-
-
-def require_compose_file(root: Path) -> Path:
-    if (compose_file := find_compose_file(root)) is None:
-        raise UsageError(f"{root} has no compose.yaml. Name the directory of the application's Compose file")
-    return compose_file
 
 
 def _stack_name(name: str) -> str:

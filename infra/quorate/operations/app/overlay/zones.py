@@ -82,10 +82,6 @@ def names_of(volume: Volume) -> list[str]:
     return [key, *(target.name for _, target in _targets(volume))]
 
 
-def holds_uploads(volume: Volume) -> bool:
-    return any(map(_UPLOADS.search, names_of(volume)))
-
-
 def is_named_for_files(volume: Volume) -> bool:
     key, *_directories = names_of(volume)
     return _suggests_files(key) or has_directories_for_files(volume)

@@ -43,19 +43,6 @@ def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
     }
 
 
-def read_version(printed: str) -> str:
-    """Return the Compose format version, which all files in one deployment must share."""
-    return str(_load(printed).get("version", ""))
-
-
-def counts_file(stack: str, version: str, counts: Mapping[str, int]) -> str:
-    """Return a Compose file that sets only replica counts. Deprecated: merging it can drop ports."""
-    services = {
-        name.removeprefix(f"{stack}_"): {"deploy": {"replicas": count}} for name, count in counts.items()
-    }
-    return json.dumps({"version": version, "services": services})
-
-
 def _load(printed: str) -> Raw:
     # Load all values as strings. Docker prints YAML 1.2, where `=` and `<<` are strings; PyYAML reads 1.1.
     return dict(yaml.load(printed, Loader=_Loader))  # noqa: S506  this loader makes no objects
