@@ -9,28 +9,24 @@ from contextlib import contextmanager
 from threading import Event
 from typing import Any
 
-from quorate.cli.app import common
+from quorate.cli.app._command import open_command
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.instance_update import open_update
-from quorate.cli.output import print_event
 from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
 from quorate.operations.app.database.instances import StackInstances
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.revisions import UNSTORED
 from quorate.operations.lifecycle.account import Account
-from quorate.swarm.retry import Deadline
 
 
 def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
     name = arguments.copy
-    application, table = common.open_application(arguments)
-    with common.open_leader(table) as leader:
+    with open_command(arguments) as command:
+        table = command.table
 
         def read() -> StackInstances:
-            return StackInstances.read(application, table, leader.ask, print_event)
+            return StackInstances.read(command.application, table, command.leader.ask, command.say)
 
         stack = read()
         if not stack.services_of(name):
@@ -47,10 +43,10 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
             is_recorded = any(entry.instance == name for entry in stack.record.data)
             if not (exists or is_recorded or update.is_declared):
                 return None
-            print(f"This deletes the RDS instance {name}, with its copies and its point-in-time backups.")
+            print(f"This deletes the RDS instance {name}, with its copies, logs and point-in-time backups.")
             print("RDS keeps a final snapshot, which is billed until you delete it.")
             result = {
-                "stack": application.stack,
+                "stack": command.stack,
                 "copy": name,
                 "deleted": not arguments.check,
                 "remains_in": [],
@@ -59,15 +55,12 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
                 update.require_nothing_else(deletes=True)
                 return result
             confirm(arguments, f"Delete database {name}?")
-            deadline = Deadline(arguments.timeout)
-            job = StackDeploy(
-                leader, application.stack, UNSTORED, prune=False, deadline=deadline, say=print_event
-            )
-            with job.locked():
+            with command.locked():
                 _require_unused(read(), name)
-                with _renewing(leader):
-                    if exists:
+                if exists:
+                    with _renewing(command.leader):
                         update.unprotect()
+                with _renewing(command.leader):
                     update.delete()
     if _exists(table, name):
         raise Unknown(f"RDS still lists database {name} after the update. Run `pulumi up --refresh`")
@@ -82,10 +75,9 @@ def _require_unused(stack: StackInstances, name: str) -> None:
         )
     for relay, current in stack.relays.items():
         if relay in stack.services_of(name) and not stack.has_switched(relay, current):
-            option = f" --env {stack.application.env}" if stack.application.env else ""
             raise Failed(
                 f"database {name} was not deleted, because the switch of {relay} is unfinished. Run "
-                f"`quorate data restore {current}{option}` first"
+                f"`quorate data restore {current}` first"
             )
 
 
@@ -100,12 +92,13 @@ def _exists(table: RequestTable, name: str) -> bool:
 
 @contextmanager
 def _renewing(leader: LeaderCalls) -> Iterator[None]:
-    """Keep the lock during a block that does not call the leader. Every call renews it."""
+    """Check the lock, and keep it during a block that does not call the leader."""
+    leader.keep_locks()
     ended = Event()
 
     def renew() -> None:
         while not ended.wait(1):
-            leader.ask(lambda _: None)
+            leader.keep_locks()
 
     with ThreadPoolExecutor(1) as pool:
         renewal = pool.submit(renew)

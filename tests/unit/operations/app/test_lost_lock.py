@@ -5,6 +5,7 @@ import requests
 
 from quorate.operations.app.daily import stack_change
 from quorate.operations.app.daily.pause import Pause
+from quorate.operations.app.deployed.record import StackData
 from quorate.operations.deploy.deploy_lock import EXPIRY_SECONDS, DeployLock
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
@@ -77,6 +78,20 @@ def test_a_laptop_that_wakes_between_a_read_and_its_write_changes_nothing(
 
     assert_lost(shop.run(*command.split()))
     assert shop.engine.services() == before
+
+
+def test_a_laptop_that_wakes_without_its_lock_leaves_the_data_record_alone(
+    shop, site, suspend_before, monkeypatch
+):
+    stacks = Stacks(shop, monkeypatch)
+    shop.given(SERVICES, volumes=VOLUMES)
+    stacks.write("exported")
+    shop.succeed("data", "export", "../export")
+    before = stacks.record()
+    suspend_before(StackData, "record_copies", lambda: take_over(shop))
+
+    assert_lost(shop.run("data", "import", "../export", "--yes"))
+    assert stacks.record() == before
 
 
 def test_a_laptop_that_wakes_with_its_lock_continues(shop, suspend_before):
