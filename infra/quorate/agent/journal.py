@@ -48,13 +48,15 @@ class Journal:
     hostnames: dict[str, str] = field(default_factory=dict)
     """By instance ID and node ID, the names that events use for nodes."""
 
-    def event(self, kind: EventKind, action: str, subject: str, reason: str, message: str) -> None:
-        """Add an entry to the history that `quorate cluster events` shows."""
+    def event(
+        self, kind: EventKind, action: str, subject: str, reason: str, message: str, *, age: float = 0.0
+    ) -> None:
+        """Add an entry to the history that `quorate cluster events` shows, dated `age` seconds ago."""
         if self.on_event:
             texts = (subject, with_hostnames(message, self.hostnames), self.hostnames.get(subject, ""))
             subject, message, node = (redact(text)[:MAX_TEXT_LENGTH] for text in texts)
             event_id = os.urandom(6).hex()
-            self.on_event(Event(event_id, time.time(), kind, action, subject, reason, message, node))
+            self.on_event(Event(event_id, time.time() - age, kind, action, subject, reason, message, node))
 
     def info(self, text: str, /, *, once: str | None = None, **fields: object) -> None:
         """Log normal progress."""

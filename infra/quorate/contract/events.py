@@ -33,6 +33,7 @@ class EventKind(StrEnum):
     SERVICE = "service"
     VOLUME = "volume"
     DEPLOYMENT = "deployment"
+    NODE = "node"
 
 
 @dataclass(frozen=True)

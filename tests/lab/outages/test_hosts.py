@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 import subprocess
+import time
 from operator import itemgetter
 
 import pytest
 
+from quorate.operations.cluster.events import EventHistory
 from quorate_lab.checkout import ROOT
 
 from ..cluster.conftest import IMAGE
@@ -76,7 +78,16 @@ def test_lab_outage_commands_reject_an_unknown_zone_or_host_and_list_the_valid_o
     five.wait_recovered()
 
 
-def test_lab_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: OutageWitness):
+def test_lab_zone_down_and_up_are_idempotent_and_each_leave_one_event(five: OutageWitness, monkeypatch):
+    for name, value in five.lab.environment().items():
+        monkeypatch.setenv(name, value)
+    history = EventHistory("quorate-lab", "us-east-1")
+    began = time.time()
+
+    def outages():
+        events = history.events(began, pytest.fail)
+        return [(event.action, event.subject) for event in events if event.kind == "node"]
+
     worker = next(h for h in five.lab.hosts() if h.role == "worker" and h.zone == "use1-az2")
     down = lab(five, "zone", "down", "use1-az2")
     assert (down.returncode, worker.name in down.stdout) == (0, True)
@@ -88,5 +99,8 @@ def test_lab_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: O
     assert status.returncode == 1
     assert json.loads(status.stdout)["healthy"] is False
     assert "zone use1-az2 has no power" in status.stderr
+    eventually(lambda: ("zone-down", "use1-az2") in outages())
     assert lab(five, "zone", "up", "use1-az2").returncode == 0
+    eventually(lambda: ("zone-up", "use1-az2") in outages())
+    assert ("down", worker.instance_id) not in outages()
     assert "is already up" in lab(five, "zone", "up", "use1-az2").stdout

@@ -1,4 +1,4 @@
-"""Turn the leader's completed actions, and changes of group size, into events."""
+"""Turn the leader's completed actions, changes of group size and outages into events."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from quorate.agent.journal import Journal
+from quorate.agent.steward._node_events import NodeEvents
 from quorate.agent.steward.state import actions
 from quorate.contract.events import EventKind
 from quorate.contract.hostnames import hostname_of
@@ -53,17 +54,21 @@ _DEPARTED_NAMES = 2000
 
 @dataclass
 class ActionEvents:
-    """The source of one leader's action and resize events."""
+    """The source of one leader's action, resize and outage events."""
 
     journal: Journal
     _desired: dict[str, int] = field(default_factory=dict)
     _completed: deque[actions.Action] = field(default_factory=lambda: deque(maxlen=100))
+
+    def __post_init__(self) -> None:
+        self._nodes = NodeEvents(self.journal)
 
     def record(self, snapshot: Snapshot, applied: Sequence[actions.Action]) -> None:
         """Queue the events of one decision. Never raises."""
         try:
             self._learn_hostnames(snapshot)
             self._record_sizes(snapshot)
+            self._nodes.observe(snapshot)
             for action in applied:
                 self._record_action(snapshot, action)
         except Exception as error:  # noqa: BLE001 - the history must not stop the steward

@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from quorate.contract.events import Event
 
 DESCRIPTION = """\
-Show deployments, rollbacks, leader changes, promotions, replacements, failed
-launches, drains, scaling and backups, with their reasons, oldest first. This
-works without a quorum."""
+Show deployments, rollbacks, node and zone outages, leader changes, promotions,
+replacements, failed launches, drains, scaling and backups, with their reasons,
+oldest first. This works without a quorum."""
 EXAMPLES = """\
 quorate cluster events
 quorate cluster events --since 7d --json

@@ -10,8 +10,9 @@ from quorate.agent.steward.action_events import ActionEvents
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.reporting.leader_events import LeaderEvents
 from quorate.agent.steward.state import actions
+from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.requests import Request, StewardAnswer
-from quorate.swarm.state.snapshot import Group, Node, Requests, Snapshot
+from quorate.swarm.state.snapshot import Group, GroupInstance, Node, Requests, Snapshot
 
 SNAPSHOT = Snapshot(0, "me", "i-0", "swarm", (Node("n1", "10.0.0.1", name="i-1"),))
 DRAIN = Request("r1", "drain", ("i-1",))
@@ -101,3 +102,47 @@ def test_events_name_a_node_by_hostname_even_after_its_removal(journal):
     requested, terminated = (call.args[0] for call in journal.on_event.mock_calls)
     assert requested.message.startswith("drain of ip-10-0-0-1,")
     assert (terminated.subject, terminated.node) == (node.name, "ip-10-0-0-1")
+
+
+def poll_zone(journal, polls):
+    """Poll every 20 s. A letter is a node: ready, down, unknown, terminating, or `-` once it is removed."""
+    events = ActionEvents(journal)
+    states = {"r": "ready", "d": "down", "u": "unknown", "t": "ready"}
+    for number, letters in enumerate(polls.split()):
+        listed = {f"i-{position}": letter for position, letter in enumerate(letters) if letter != "-"}
+        nodes = tuple(
+            Node(f"n{name}", "", state=states[letter], name=name, labels={LABEL_ZONE: "az1"})
+            for name, letter in listed.items()
+        )
+        leaving = tuple(GroupInstance(name, "Terminating:Wait") for name in listed if listed[name] == "t")
+        groups = {"web": Group("web", 2, leaving)}
+        events.record(replace(SNAPSHOT, now=20 * number, nodes=nodes, groups=groups), [])
+
+
+NODE_OUTAGE = ["down i-0 no-heartbeat", "up i-0 ready"]
+ZONE_OUTAGE = ["zone-down az1 no-heartbeat", "zone-up az1 ready"]
+OUTAGES = {
+    "an election": ("rr uu uu uu rr", []),
+    "a planned termination": ("rr tt dd dd dd --", []),
+    "a node": ("rr dr dr dr dr ur rr rr", NODE_OUTAGE),
+    "a node, briefly and twice": ("rr dr rr dr rr", NODE_OUTAGE * 2),
+    "a node that is removed": ("rr dr -r -r", NODE_OUTAGE[:1]),
+    "a zone's only node": ("r d d d r", NODE_OUTAGE),
+    "a zone, node by node": (f"rr dr {'dd ' * 9} rd rd rd rr", ZONE_OUTAGE),
+    "the previous leader's zone": ("uu uu du dd rr", ZONE_OUTAGE),
+    "a zone whose nodes are replaced": ("rr dd -d -- --r", ZONE_OUTAGE),
+    "a zone under a new leader": ("dd dd rr", ["zone-down az1 already-down", "zone-up az1 ready"]),
+    "a late node": (f"rr dd {'dr ' * 9} rr", [*ZONE_OUTAGE, "down i-0 still-down", "up i-0 ready"]),
+}
+
+
+@pytest.mark.parametrize(("polls", "expected"), OUTAGES.values(), ids=OUTAGES)
+def test_an_outage_and_its_end_are_each_recorded_as_one_event(journal, polls, expected):
+    poll_zone(journal, polls)
+    assert recorded(journal) == expected
+
+
+def test_a_node_outage_is_dated_when_the_leader_first_saw_it(journal, monkeypatch):
+    monkeypatch.setattr("time.time", lambda: 1000.0)
+    poll_zone(journal, "rr dr dr dr")
+    assert journal.on_event.call_args.args[0].at == 960
