@@ -78,6 +78,8 @@ class FragileServices:
     at: float = 0.0
     one_replica: tuple[str, ...] = ()
     one_zone: tuple[str, ...] = ()
+    usable_zones: int | None = None
+    """The number of zones with a schedulable node. An older leader does not say."""
 
 
 @dataclass(frozen=True)

@@ -33,6 +33,7 @@ def run(argv: Sequence[str]) -> int:
     counts = dict(arguments.counts)
     if repeated := [name for name, count in arguments.counts if counts[name] != count]:
         raise UsageError(f"{repeated[0]!r:.80} has two different counts. Name each service once")
+    _refuse_cluster_project()
     application, table = common.open_application(arguments)
 
     from quorate.operations.app.daily.adjustments import scale_specs
@@ -40,6 +41,17 @@ def run(argv: Sequence[str]) -> int:
     adjustment = partial(scale_specs, application, counts)
     stopped = [] if any(counts.values()) else list(counts)
     return stack_change.adjust(application, table, adjustment, arguments, "scaled", stopped=stopped)
+
+
+def _refuse_cluster_project() -> None:
+    from quorate.operations.app.application import find_root
+    from quorate.project import find_project
+
+    if find_root() is None and find_project() is not None:
+        raise UsageError(
+            "this project has a cluster but no application. To resize a worker pool, run "
+            "`quorate cluster scale POOL=N`. To scale a service, run this in the application's repository"
+        )
 
 
 def _count(text: str) -> tuple[str, int]:

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
 from quorate.contract.forecasts import ServiceForecast
-from quorate.contract.labels import LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
+from quorate.contract.labels import LABEL_DRAIN_ORDER, LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
 from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
-from quorate.swarm.state.services import Leaving
+from quorate.swarm.state.services import ONE_REPLICA_REASON, START_FIRST, Leaving
 
 _SEPARATOR = ". Also "
 """Joins obstacles in a response. Every release writes it, and commands show a line for each obstacle."""
@@ -46,6 +46,9 @@ def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> I
             next_step = "Pass --interrupt to allow that"
             if request.unattended and entry.fate == Leaving.INTERRUPTED:
                 next_step = f"To allow that, give it the label {LABEL_MAINTENANCE}={MAINTENANCE_INTERRUPT}"
+            if entry.reason == ONE_REPLICA_REASON:
+                label = f"{LABEL_DRAIN_ORDER}={START_FIRST}"
+                next_step += f". If two of its tasks may overlap, the label {label} avoids the interruption"
             reason = f"{effects[entry.fate]}, because {entry.reason}"
             yield Obstacle(ReasonCode.NEEDS_INTERRUPT, entry.service, reason, next_step)
 

@@ -33,6 +33,7 @@ PERIODIC_SECONDS = 60.0
 """The shortest restart delay that makes an exit with code 0 a scheduled run instead of a crash."""
 START_FIRST = "start-first"
 STOP_FIRST = "stop-first"
+ONE_REPLICA_REASON = "it has one replica, which stops before the next one starts"
 _RECORD_TYPES = {
     "nodes": list,
     "update": dict,
@@ -327,7 +328,7 @@ def _reason_to_stop_first(service: SwarmService) -> str | None:
         return f"it has an {error}"
     if LABEL_DRAIN_ORDER in service.labels:
         return f"it has the label {LABEL_DRAIN_ORDER}={STOP_FIRST}"
-    return "it has one replica, which stops before the next one starts"
+    return ONE_REPLICA_REASON
 
 
 def replacement_order(service: SwarmService) -> str:

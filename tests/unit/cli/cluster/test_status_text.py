@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.agent.steward.reporting.report import find_fragile
 from quorate.cli.cluster.render.status import ClusterState, shown, status_document
 from quorate.contract.backups import BackupConfig, BackupStatus
 from quorate.contract.node_reports import NodeReport
@@ -24,6 +25,7 @@ from quorate.operations.cluster.backups import BackupState
 from quorate.operations.cluster.image_ages import ImageAge
 from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.operations.cluster.stopped_voters import VoterStates
+from quorate.placement import NodeInfo, Occupancy
 
 NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)
 
@@ -188,6 +190,22 @@ def test_status_says_what_a_zone_outage_would_stop_unless_there_is_only_one_zone
     assert "stop all tasks of quorate-ingress_router" in line and "`quorate cluster rebalance`" in line
     assert "router" in shown(healthy(zones=1, fragile=fragile))  # Workers can be in other zones.
     assert "router" not in shown(healthy(zones=1, pools=0, fragile=fragile))
+
+
+@pytest.mark.parametrize(
+    ("other", "helps"),
+    [
+        ({"zone": "b"}, True),
+        ({"zone": "a"}, False),
+        ({"zone": "b", "active": False}, False),
+        ({"zone": "b", "ready": False}, False),
+    ],
+)
+def test_status_recommends_a_rebalance_only_if_another_zone_can_take_tasks(other, helps):
+    nodes = (NodeInfo("n1", zone="a"), NodeInfo("n2", **other))
+    fragile = replace(find_fragile(Occupancy(nodes, (), ()), NOW), one_zone=("web",))
+    text = shown(healthy(fragile=fragile))
+    assert ("rebalance" in text, "add or undrain" in text) == (helps, not helps)
 
 
 def test_status_offers_a_restore_only_for_a_volume_whose_zone_is_down():

@@ -279,7 +279,8 @@ def find_fragile(now: Occupancy, utc: float) -> FragileServices:
             one_replica.append(service.name)
         elif service.replicas and len(set(zones)) == 1 and zones[0]:
             one_zone.append(service.name)
-    return FragileServices(utc, shortened_texts(one_replica), shortened_texts(one_zone))
+    usable = {node.zone for node in now.nodes if node.ready and node.active and node.zone}
+    return FragileServices(utc, shortened_texts(one_replica), shortened_texts(one_zone), len(usable))
 
 
 def _unschedulable_reason(snapshot: Snapshot, node: Node) -> str:

@@ -27,7 +27,6 @@ from quorate.agent.steward.requests.roll_managers import ManagerRoll, begin_roll
 from quorate.agent.steward.requests.validation import (
     node_refusals,
     require_known,
-    require_schedulable,
     resolve_nodes,
 )
 from quorate.agent.steward.state.actions import WriteAnswer, WriteForecast
@@ -146,9 +145,10 @@ def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Dr
         return DrainForecast(check.id, services=services, changes=changes, notes=notes)
     nodes = resolve_nodes(view, check)
     if check.kind == "undrain":
-        require_schedulable(view, nodes)
+        nodes, skipped = _without_dedicated_managers(view, nodes)
         inactive = (node.hostname_or_id for node in nodes if node.availability != "active")
-        notes = tuple(_data_notes(view, nodes).values())
+        notes = tuple(f"{name}: {reason}" for name, reason in skipped.items())
+        notes += tuple(_data_notes(view, nodes).values())
         return DrainForecast(check.id, changes=tuple(dict.fromkeys(inactive)), notes=notes)
     forecast = forecast_nodes(view, check.id, nodes, draft)
     code, refused = summarize(
@@ -186,9 +186,23 @@ def _accept(
     nodes = resolve_nodes(view, request)
     if request.kind == "drain":
         return _begin_drain(view, request, nodes, moves, draft)
-    require_schedulable(view, nodes)
+    nodes, skipped = _without_dedicated_managers(view, nodes)
     response = replace(response, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
-    return _with_events(view, response, _data_notes(view, nodes))
+    return _with_events(view, response, skipped | _data_notes(view, nodes))
+
+
+def _without_dedicated_managers(
+    view: ClusterView, nodes: Sequence[Node]
+) -> tuple[list[Node], dict[str, str]]:
+    """Return the nodes that may run tasks, and a note for each other node.
+
+    A drain accepts dedicated managers and leaves them as they are, so an undrain does the same.
+    """
+    if view.plan.managers_schedulable:
+        return list(nodes), {}
+    note = "it stays drained, because this cluster's managers run no tasks"
+    workers = [node for node in nodes if not node.member]
+    return workers, {node.hostname_or_id: note for node in nodes if node.member}
 
 
 def _data_notes(view: ClusterView, nodes: Sequence[Node] | None = None) -> dict[str, str]:

@@ -106,7 +106,6 @@ def test_a_paused_node_stays_paused_while_the_table_is_unavailable() -> None:
         ("drain", ("w1", "w2", "w3", "w4"), "no other node is active"),
         ("drain", (), "no node was specified"),
         ("polish", ("w1",), "this steward supports drain, undrain, level"),
-        ("undrain", ("a1",), "managers run tasks only if managersSchedulable is set"),
     ],
 )
 def test_an_invalid_drain_request_is_refused_with_a_reason_and_changes_nothing(
@@ -151,6 +150,41 @@ def test_a_drain_can_start_a_task_first_with_a_task_id_template_but_not_task_slo
     service.spec["TaskTemplate"]["ContainerSpec"]["Env"] = [f"NAME={template}"]
     service.tasks[0].node = "n-w1"
     assert {service.service: service.fate for service in forecast(cluster, "w1").services}["web0"] == fate
+
+
+@pytest.mark.parametrize("workers", [(), ("w1",)])
+def test_an_undrain_accepts_the_managers_that_a_drain_accepted(workers):
+    cluster = DrainCluster(1)
+    cluster.ask("drain", "a1", *workers)
+    assert cluster.finish().state == "done"
+
+    cluster.check = Request("a check", "undrain", ("a1", *workers))
+    (action,) = decide(cluster.snapshot(), cluster.memory).actions
+    assert (action.forecast.refused, action.forecast.changes) == ("", workers)
+    cluster.check = None
+    cluster.ask("undrain", "a1", *workers)
+    response = cluster.finish()
+
+    assert (response.state, response.changed) == ("done", bool(workers))
+    assert response.nodes == tuple(f"n-{name}" for name in workers)
+    assert [event.about for event in response.events if "stays drained" in event.text] == ["a1"]
+    assert set(cluster.swarm.available.values()) == {"active"}
+
+
+def test_the_drain_refusal_for_a_single_replica_offers_a_label_that_works():
+    cluster = DrainCluster(2)
+    service = cluster.swarm.services["s-web0"]
+    service.spec["Mode"] = {"Replicated": {"Replicas": 1}}
+    service.tasks = service.tasks[:1]
+    service.tasks[0].node = "n-w1"
+    assert "quorate.drain.order=start-first" in forecast(cluster, "w1").refused
+
+    service.spec["Labels"] = {"quorate.drain.order": "start-first"}
+    assert not forecast(cluster, "w1").refused
+
+    service.spec["Labels"] = {}
+    service.spec["TaskTemplate"]["ContainerSpec"]["Env"] = ["NAME={{.Task.Slot}}"]
+    assert forecast(cluster, "w1").refused.endswith("Pass --interrupt to allow that")
 
 
 def test_drain_and_undrain_results_report_whether_anything_changed() -> None:
