@@ -8,15 +8,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from quorate.layout._cluster_rules import Egress
 from quorate.layout.bounds import MAX_ZONES, Spread, as_spread
 from quorate.layout.errors import LayoutError
 from quorate.layout.goals import Goal, meets
 from quorate.layout.spreads import even_spread
 
-PER_ZONE = "per-zone"
-SINGLE = "single"
-ENDPOINTS = "endpoints"
-EGRESS = (PER_ZONE, SINGLE, ENDPOINTS)
+PER_ZONE = Egress.PER_ZONE.value
+SINGLE = Egress.SINGLE.value
+ENDPOINTS = Egress.ENDPOINTS.value
+EGRESS = tuple(mode.value for mode in Egress)
 """The values of the config key `egress`."""
 INGRESS = {"none": (0, 0), "internet": (1, 0), "vpc": (0, 1), "both": (1, 1)}
 """The number of internet-facing and internal load balancers for each ingress source."""
@@ -156,7 +157,9 @@ class Bill(NamedTuple):
     @property
     def price_fields(self) -> set[str]:
         """The fields of `Prices` that this bill uses, besides the instance price."""
-        fields = {"interface_endpoint"} if self.egress == ENDPOINTS else {"nat_gateway", "public_address"}
+        fields = {"interface_endpoint"} if self.egress == ENDPOINTS else {"public_address"}
+        if self.egress in {PER_ZONE, SINGLE}:
+            fields.add("nat_gateway")
         public, internal = INGRESS[self.ingress]
         if public or internal:
             fields.add("load_balancer")
@@ -193,6 +196,7 @@ def monthly(spread: Spread, bill: Bill = USUAL, prices: Prices = LIST_PRICES) ->
         PER_ZONE: zones * gateway,
         SINGLE: gateway,
         ENDPOINTS: zones * endpoints * prices.interface_endpoint,
+        Egress.PUBLIC: sum(checked) * prices.public_address,
     }
     way_in = (public + internal) * prices.load_balancer + public * zones * prices.public_address
     return sum(checked) * manager + (ways_out[bill.egress] + way_in) * prices.hours

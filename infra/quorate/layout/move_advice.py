@@ -14,6 +14,8 @@ def advise_move(move: Move) -> tuple[str, ...]:
     if not move.unsafe_steps and not move.unsafe_catch_ups:
         return ()
     lines = []
+    if len(move.start) == 1:
+        lines.append("a single number means one zone: give the managers of each zone, such as 1,1,1")
     if not meets(move.end, move.goal):
         lines.append(f"the target layout does not survive the loss of {LOSSES[move.goal]}")
     if not meets(move.start, move.goal):

@@ -10,6 +10,7 @@ from ipaddress import IPv4Network
 
 from quorate.contract.architectures import ARM_FAMILY, architecture_of
 from quorate.layout import Goal, alternatives, even_spread, meets, quorum
+from quorate.layout._cluster_rules import SINGLE_GATEWAY_RISK, egress_meets
 from quorate.layout.goals import worst_loss
 from quorate.layout.spreads import LOSSES
 from quorate.plurals import counted
@@ -81,16 +82,12 @@ def _suitable_spreads(managers: int, zones: int, goal: Goal) -> str:
 
 def _egress(settings: Settings) -> Iterator[Problem]:
     """egress: single cannot be used if the cluster must survive a zone outage."""
-    if settings.egress is Egress.SINGLE and settings.survive in (
-        Goal.ZONE,
-        Goal.ZONE_AND_NODE,
-        Goal.TWO_ZONES,
-    ):
+    if not egress_meets(settings.egress, settings.survive):
         yield Problem(
             "egress",
             settings.egress.value,
             f"must be per-zone, public or endpoints with survive: {settings.survive}",
-            "an outage in the NAT gateway's zone would cut every manager off from AWS",
+            SINGLE_GATEWAY_RISK,
         )
 
 

@@ -146,9 +146,10 @@ def _print_layouts(
         rows = [["layout", "goal", "tolerates", "no quorum"]]
         for missed, _, layout, chance in rated:
             held = formatting.tolerated(tolerance(layout))
-            rows.append([text(layout), "fails" if missed else "holds", held, f"{chance:.3g}"])
+            rows.append([text(layout), "fails" if missed else "holds", held, formatting.a_year(chance)])
         lines = [
             formatting.wrapped(f"{refusal.capitalize()}." if rated[0].missed else best),
+            formatting.by_zone(rated[0].layout, names),
             "",
             *output.table(rows),
         ]

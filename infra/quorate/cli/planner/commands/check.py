@@ -10,6 +10,7 @@ from quorate.cli.planner.figures import Figures
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
+from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check, check
 from quorate.layout.cost import EXCLUDED
@@ -44,11 +45,11 @@ cost        197.42 USD a month (t3.small, egress per-zone, us-east-1, prices of
 3,2 does not survive the loss of any one zone.
 
 managers    5, of which 3 are a quorum
-tolerates   2 nodes, or no zone
+tolerates   2 nodes
 zones lost  1: survived 1 of 2   2: survived 0 of 1
 fails with  a
 no quorum   0.000103 of the time (54 min 1 s a year)
-durable     every write through 2 nodes or no zone destroyed
+durable     every write through 2 nodes destroyed
 cost        160.92 USD a month (t3.small, egress per-zone, us-east-1, prices of
             2026-06-17); excludes workers, traffic, CPU credits, KMS, other AWS
             services and tax
@@ -89,6 +90,8 @@ def run(given: Sequence[str]) -> int:
     over = arguments.zones(options, len(options.layout))
     terms = figures.terms(options, tuple(zone.name for zone in over), rates)
     found = check(options.layout, over, options.survive, options.node_outage)
+    refusals = program_refusals(found.layout, found.goal, options.egress)
+    found = found._replace(advice=(*refusals, *found.advice))
     computed = figures.compute(found, terms)
     if options.svg or options.html:
         from quorate.cli.planner.render import export
@@ -123,10 +126,10 @@ def shown(found: Check, computed: Figures) -> str:
 def _figures(found: Check, computed: Figures) -> list[str]:
     held = durability(found.layout)
     terms = computed.terms
-    lines = [
-        f"durable     every write through {formatting.count(held.nodes, 'node')} or "
-        f"{formatting.count(held.zones, 'zone')} destroyed",
-    ]
+    survived = formatting.count(held.nodes, "node")
+    if held.zones:
+        survived += f" or {formatting.count(held.zones, 'zone')}"
+    lines = [f"durable     every write through {survived} destroyed"]
     if computed.loss is not None:
         lines.append(f"writes lost with a probability of {computed.loss:.3g}")
     if computed.lifetime is not None:

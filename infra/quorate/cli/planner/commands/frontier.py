@@ -12,6 +12,7 @@ from quorate.cli.planner import figures, files
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting, svg
 from quorate.errors import UsageError
+from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import MAX_ZONES, text
 from quorate.layout.cost import EXCLUDED, Prices
 from quorate.layout.goals import Goal, meets
@@ -53,9 +54,9 @@ def parser() -> Parser:
     )
     parser.add_argument(
         "--zones",
-        type=partial(arguments.counts, what="zones", most=MAX_ZONES),
-        metavar="K",
-        help="Number of zones with managers, such as 3 or 2-5 (default: any subset of --zone)",
+        type=arguments.count_or_names(partial(arguments.counts, what="zones", most=MAX_ZONES)),
+        metavar="K|NAMES",
+        help="Number of zones with managers, such as 3 or 2-5, or names (default: any subset of --zone)",
     )
     arguments.add_outages(parser)
     arguments.add_goal(parser)
@@ -91,6 +92,9 @@ def run(given: Sequence[str]) -> int:
         and tradeoff.unavailability < best.unavailability
         and not meets(tradeoff.layout, options.survive)
     ][:1]
+    if best:
+        occupied = tuple(count for count in best.layout if count)
+        advice += program_refusals(occupied, options.survive, options.egress)
     if options.svg:
         files.write_atomically(
             options.svg, svg.draw_frontier(found, options.survive, terms.prices.currency, summary)

@@ -13,6 +13,7 @@ from quorate.cli.planner.figures import Figures
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting
 from quorate.cli.quorum_layout import PROGRAM
+from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import Spread, text
 from quorate.layout.checks import Check
 from quorate.layout.cost import EXCLUDED, cheapest, monthly
@@ -36,13 +37,13 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
         "quorum-layout plan --managers 5 --zones 3 --top 3",
         """\
 Best: 2,2,1 keeps its quorum through the loss of any one zone.
+Managers by zone: 2 in a, 2 in b, 1 in c.
 
-layout  goal   tolerates            no quorum  USD/month
-2,2,1   holds  2 nodes, or 1 zone   4.27e-06   197.42
-3,1,1   fails  2 nodes, or no zone  0.000101   197.42
-3,2,0   fails  2 nodes, or no zone  0.000103   197.42
-ties: more zones tolerated, fewer managers, then the fuller zones first; prices
-  of 2026-06-17, us-east-1
+layout  goal   tolerates           no quorum           USD/month
+2,2,1   holds  2 nodes, or 1 zone  2 min 14 s a year   197.42
+3,1,1   fails  2 nodes             53 min 15 s a year  197.42
+3,2,0   fails  2 nodes             54 min 1 s a year   197.42
+prices of 2026-06-17, us-east-1
 cost excludes workers, traffic, CPU credits, KMS, other AWS services and tax
 """,
     ),
@@ -50,26 +51,26 @@ cost excludes workers, traffic, CPU credits, KMS, other AWS services and tax
         "quorum-layout plan --managers 3-9 --zones 3 --by cost --top 3",
         """\
 Best: 1,1,1 keeps its quorum through the loss of any one zone.
+Managers by zone: 1 in a, 1 in b, 1 in c.
 
-layout  goal   tolerates           no quorum  USD/month
-1,1,1   holds  1 node, or 1 zone   7.77e-05   162.25
-2,2,1   holds  2 nodes, or 1 zone  4.27e-06   197.42
-2,2,2   holds  2 nodes, or 1 zone  8.46e-06   215.00
-ties: more zones tolerated, fewer managers, then the fuller zones first; prices
-  of 2026-06-17, us-east-1
+layout  goal   tolerates           no quorum           USD/month
+1,1,1   holds  1 node, or 1 zone   40 min 53 s a year  162.25
+2,2,1   holds  2 nodes, or 1 zone  2 min 14 s a year   197.42
+2,2,2   holds  2 nodes, or 1 zone  4 min 26 s a year   215.00
+prices of 2026-06-17, us-east-1
 cost excludes workers, traffic, CPU credits, KMS, other AWS services and tax
 """,
     ),
     (
-        "quorum-layout plan --managers 5 --zone flaky=0.01 --zone b --zone c --top 2",
+        "quorum-layout plan --managers 5 --zones flaky=0.01,b,c --top 2",
         """\
 Best: 1,2,2 keeps its quorum through the loss of any one zone.
+Managers by zone: 1 in flaky, 2 in b, 2 in c.
 
-layout  goal   tolerates           no quorum  USD/month
-1,2,2   holds  2 nodes, or 1 zone  7.68e-06   197.42
-2,2,1   holds  2 nodes, or 1 zone  0.000154   197.42
-ties: more zones tolerated, fewer managers, then the fuller zones first; prices
-  of 2026-06-17, us-east-1
+layout  goal   tolerates           no quorum          USD/month
+1,2,2   holds  2 nodes, or 1 zone  4 min 2 s a year   197.42
+2,2,1   holds  2 nodes, or 1 zone  1 h 20 min a year  197.42
+prices of 2026-06-17, us-east-1
 cost excludes workers, traffic, CPU credits, KMS, other AWS services and tax
 """,
     ),
@@ -136,7 +137,9 @@ def run(given: Sequence[str]) -> int:
     computed = [(checked, figures.compute(checked, terms)) for checked in made.layouts]
     best = made.layouts[0]
     advice = [
-        *best.advice,
+        *_refusals(best, options.egress),
+        # After a missed goal, the first line names the alternatives, and the others repeat them.
+        *(best.advice if best.meets_goal or options.json else best.advice[:1]),
         *_available(made, over, options.node_outage, work),
         *formatting.left_out(made.floor),
     ]
@@ -173,6 +176,15 @@ def run(given: Sequence[str]) -> int:
         f"loss of {LOSSES[best.goal]}",
         not options.json,
     )
+
+
+def _refusals(best: Check, egress: str) -> list[str]:
+    refusals = program_refusals(best.layout, best.goal, egress)
+    if not refusals and best.meets_goal and best.managers % 2 == 0:
+        return [
+            f"`pulumi up` would refuse an even number as `managers`: set `layout` to [{text(best.layout)}]"
+        ]
+    return refusals
 
 
 def _search(
@@ -213,7 +225,7 @@ def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, wo
     if other.unavailability * CLOSE >= best.unavailability or meets(other.layout, best.goal):
         return []
     return [
-        f"{text(other.layout)} is without a quorum less often ({other.unavailability:.3g} of the time), "
+        f"{text(other.layout)} is without a quorum less often ({formatting.a_year(other.unavailability)}), "
         f"but does not survive the loss of {LOSSES[best.goal]}"
     ]
 
@@ -257,10 +269,11 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
             formatting.paint(
                 formatting.wrapped(summary), formatting.GOOD if best.meets_goal else formatting.BAD
             ),
+            formatting.by_zone(best.layout, [zone.name for zone in best.zones]),
             "",
             *output.table(rows),
             *(_additions(computed) if each else ()),
-            formatting.wrapped(f"ties: {TIES}; prices of {prices.date}, {prices.region}"),
+            formatting.wrapped(f"prices of {prices.date}, {prices.region}"),
             f"cost {EXCLUDED}",
             *(formatting.wrapped(f"advice: {line}") for line in advice),
         ]
@@ -290,7 +303,7 @@ def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
                 parts.append(f"{worst(found.latencies) - worst(figured.latencies):+g} ms per write")
             parts.append(f"{found.cost - figured.cost:+,.2f} {figured.terms.prices.currency} a month")
             lines.append(
-                formatting.wrapped(f"{text(checked.layout)} vs.{text(first.layout)}: {', '.join(parts)}")
+                formatting.wrapped(f"{text(checked.layout)} vs. {text(first.layout)}: {', '.join(parts)}")
             )
     return lines
 
@@ -300,7 +313,7 @@ def _row(checked: Check, found: Figures) -> list[str]:
         text(checked.layout),
         "holds" if checked.meets_goal else "fails",
         formatting.tolerated(checked.tolerates),
-        f"{checked.unavailability:.3g}",
+        formatting.a_year(checked.unavailability),
         f"{found.cost:,.2f}",
     ]
     if found.terms.rates is not None:

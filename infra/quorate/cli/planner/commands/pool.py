@@ -65,7 +65,12 @@ def parser() -> Parser:
         help="Compose file, or - for standard input; repeat to merge (default: use the running swarm)",
     )
     parser.add_argument("--docker-host", metavar="HOST", help="Engine to query (default: DOCKER_HOST)")
-    parser.add_argument("--zones", type=arguments.counted("zones", 2), metavar="K", help="Number of zones")
+    parser.add_argument(
+        "--zones",
+        type=arguments.count_or_names(arguments.counted("zones", 2)),
+        metavar="K|NAMES",
+        help="Number of zones, or names such as a,b,c",
+    )
     parser.add_argument(
         "--zone", action="append", metavar="NAME", help="Zone name as used in constraints; repeatable"
     )

@@ -6,7 +6,7 @@ import argparse
 import re
 from collections.abc import Callable, Sequence
 
-from quorate.cli.command import Parser
+from quorate.cli.command import Parser, complain
 from quorate.errors import UsageError
 from quorate.layout.bounds import MAX_MANAGERS, MAX_ZONES, Spread, as_spread, whole
 from quorate.layout.goals import REGION, Goal, as_goal
@@ -44,6 +44,7 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
     for name, value in vars(options).items():
         if any(value == "" for value in (value if isinstance(value, list) else [value])):
             raise UsageError(f"--{name.replace('_', '-')} is empty: give it a value, or omit it")
+    _read_zone_names(options)
     if not isinstance(getattr(options, "members", None), str):
         refuse_without(options, "--members FILE", (*LISTED, *HEALTH))
     if options.given & set(WRITTEN):
@@ -52,6 +53,39 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
         files = {option: getattr(options, option[2:].replace("-", "_"), None) for option in (*WRITTEN, *READ)}
         refuse_clashes({option: files[option] for option in WRITTEN}, {o: files[o] for o in READ})
     return options
+
+
+def _read_zone_names(options: argparse.Namespace) -> None:
+    """Treat `--zones a,b` as `--zone a --zone b`, and warn about a count that was passed to --zone."""
+    if "zones" not in options:
+        return
+    if isinstance(options.zones, tuple):
+        if options.zone:
+            raise UsageError("--zones and --zone both name zones: use one of them")
+        options.zone = list(options.zones)
+        options.zones = None
+        options.given = (options.given - {"--zones"}) | {"--zone"}
+    elif len(options.zone or ()) == 1 and options.zone[0].isdecimal():
+        name = shortened(options.zone[0])
+        complain("quorum-layout", f"--zone names one zone {name}. For a number of zones, use --zones")
+
+
+def count_or_names(read_count: Callable[[str], object]) -> Callable[[str], object]:
+    """Return an argument type for --zones, which gives a tuple for a list of names."""
+
+    def convert(text: str) -> object:
+        names = tuple(name.strip() for name in text.split(","))
+        has_letter = [any(map(str.isalpha, name)) for name in names]
+        if not any(has_letter):
+            return read_count(text)
+        if len(names) == 1 or not all(has_letter):
+            raise UsageError(
+                f"invalid zones {shortened(text)}: expected an integer, or names such as a,b,c. "
+                "For one zone, use --zone"
+            )
+        return names
+
+    return convert
 
 
 def question(asked: argparse.Namespace) -> dict[str, object]:
@@ -79,7 +113,12 @@ def refuse_without(asked: argparse.Namespace, needed: str, options: Sequence[str
 
 def add_zones(parser: Parser) -> None:
     """Add the shared options for zones and their outage probabilities."""
-    parser.add_argument("--zones", type=counted("zones"), metavar="K", help="Number of identical zones")
+    parser.add_argument(
+        "--zones",
+        type=count_or_names(counted("zones")),
+        metavar="K|NAMES",
+        help="Number of zones, or names such as a,b,c",
+    )
     add_outages(parser)
 
 

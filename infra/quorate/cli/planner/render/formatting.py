@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from quorate.cli.command import complain
 from quorate.cli.output import use_color
@@ -47,11 +47,19 @@ def count(number: int, what: str) -> str:
 
 def tolerated(held: Tolerance) -> str:
     """Format a tolerance, such as "2 nodes, 2 zones, or 1 zone and 1 node"."""
+    if not held.zones:
+        return count(held.nodes, "node") if held.nodes else "nothing"
     if held.zone_plus_nodes:
         extra = f"1 zone and {count(held.zone_plus_nodes, 'node')}"
         more = "" if held.zones == 1 else f"{count(held.zones, 'zone')}, or "
         return f"{count(held.nodes, 'node')}, {more or 'or '}{extra}"
     return f"{count(held.nodes, 'node')}, or {count(held.zones, 'zone')}"
+
+
+def by_zone(layout: Sequence[int], zones: Sequence[str]) -> str:
+    """Say which zone each number of a layout stands for."""
+    places = (f"{managers} in {zone}" for managers, zone in zip(layout, zones, strict=True))
+    return wrapped(f"Managers by zone: {', '.join(places)}.")
 
 
 def verdict(found: Check) -> str:
