@@ -6,7 +6,7 @@
     - name: Launch a successor, then remove the node
       quorate_request:
         kind: replace
-        nodes: ["{{ node }}"]
+        nodes: "{{ [node] if node is defined else nodes | default(omit) }}"
         cluster: "{{ cluster | default(omit) }}"
         region: "{{ region | default(omit) }}"
         seconds: "{{ seconds | default(omit) }}"

@@ -6,7 +6,7 @@
     - name: Launch replacements, then drain and terminate the old nodes
       quorate_request:
         kind: roll
-        pool: "{{ pool }}"
+        pool: "{{ pool | default(omit) }}"
         cluster: "{{ cluster | default(omit) }}"
         region: "{{ region | default(omit) }}"
         seconds: "{{ seconds | default(omit) }}"

@@ -6,8 +6,8 @@
     - name: Launch nodes, or drain and terminate them
       quorate_request:
         kind: scale
-        pool: "{{ pool }}"
-        size: "{{ size }}"
+        pool: "{{ pool | default(omit) }}"
+        size: "{{ size | default(omit) }}"
         cluster: "{{ cluster | default(omit) }}"
         region: "{{ region | default(omit) }}"
         seconds: "{{ seconds | default(omit) }}"

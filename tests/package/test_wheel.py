@@ -78,6 +78,18 @@ def test_the_installed_manual_lists_and_shows_its_topics(request, installation):
     assert "may_remove(" in run("quorate", "docs", "python").stdout
 
 
+def test_a_users_play_finds_the_installed_task_which_requires_a_size(without_extras, tmp_path):
+    data = without_extras.run("quorate", "docs", "--path").stdout.strip()
+    (tmp_path / "play.yml").write_text(
+        "- {hosts: localhost, tasks: [quorate_request: {kind: scale, pool: a}]}"
+    )
+    settings = {"ANSIBLE_CONFIG": f"{data}/ansible/ansible.cfg"}
+
+    result = without_extras.run("ansible-playbook", "play.yml", env=settings, cwd=tmp_path, input="", code=2)
+
+    assert "scale requires `size`" in result.stdout
+
+
 def test_lab_up_without_the_lab_extra_names_the_extra_to_install(without_extras):
     (error,) = without_extras.run("quorate", "lab", "up", code=1).stderr.splitlines()
 

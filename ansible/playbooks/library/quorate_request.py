@@ -49,9 +49,8 @@ options:
     type: str
     default: ""
   size:
-    description: For C(scale), the number of nodes, between the pool's C(min) and C(max).
+    description: Required for C(scale). The number of nodes, between the pool's C(min) and C(max).
     type: int
-    default: 0
   accept_exposure:
     description: Scale in even if a zone outage would then leave tasks unschedulable.
     type: bool

@@ -35,7 +35,15 @@ nobody:*:65534:65534::/nonexistent:/usr/sbin/nologin
 """
 SUDO = f"""\
 #!/bin/sh
-[ "$1" != -n ] || shift
+while :; do
+    case "$1 $2" in
+        "-n "* | "-S "*) shift ;;
+        "-H "*) export HOME=/root; shift ;;
+        "-u root") shift 2 ;;
+        -*) echo "sudo: the lab supports only -H, -S, -n and -u root, not $1" >&2; exit 1 ;;
+        *) break ;;
+    esac
+done
 [ "$1" != {PYTHON} ] || {{ shift; set -- env PYTHONPATH={quote(str(PRODUCT))} {quote(sys.executable)} "$@"; }}
 exec /run/login/root/nsenter --target 1 --mount --setuid 0 --setgid 0 -- "$@"
 """

@@ -6,6 +6,7 @@ import os
 import re
 import signal
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -77,6 +78,27 @@ class Operator:
         )
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout.split("PLAY RECAP")[1]
+
+    def own_play(self, play: Path, *arguments: str) -> str:
+        """Run a play that logs in to nodes, from outside Quorate's directory, and return its output."""
+        ansible = REPOSITORY / "ansible"
+        settings = {"ANSIBLE_CONFIG": str(ansible / "ansible.cfg"), "QUORATE_CLUSTER": CLUSTER}
+        with tempfile.TemporaryDirectory(prefix="qh-") as home:
+            result = subprocess.run(
+                [REPOSITORY / ".venv/bin/ansible-playbook", "-i", ansible / "inventory", play, *arguments],
+                cwd=home,
+                env={**self.environment, **settings, "HOME": home},
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            for connection in Path(home).glob(".ansible/cp/*"):
+                subprocess.run(
+                    ["ssh", "-S", connection, "-O", "exit", "any"], capture_output=True, check=False
+                )
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
     def aws(self, service: str) -> Any:
         named = {name.lower(): value for name, value in self.keys.items()}

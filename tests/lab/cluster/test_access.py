@@ -180,20 +180,7 @@ def test_a_custom_playbook_reaches_the_nodes_through_the_inventory(
     shared: Witness, operator: Operator, home: Path
 ) -> None:
     (home / "play.yml").write_text(PLAY)
-    result = subprocess.run(
-        [REPOSITORY / ".venv/bin/ansible-playbook", "-i", "inventory", home / "play.yml"],
-        cwd=REPOSITORY / "ansible",
-        env={**operator.environment, "HOME": str(home), "QUORATE_CLUSTER": CLUSTER},
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    for shared_connection in home.glob(".ansible/cp/*"):
-        subprocess.run(
-            ["ssh", "-S", shared_connection, "-O", "exit", "any"], capture_output=True, check=False
-        )
-    assert result.returncode == 0, result.stdout + result.stderr
+    operator.own_play(home / "play.yml")
     workers = [host.name for host in shared.lab.hosts() if host.role == "worker"]
     written = [shared.lab.exec(name, ["cat", "/run/login/home/admin/from-a-play"]).stdout for name in workers]
     assert workers and written == workers

@@ -10,13 +10,13 @@ import pytest
 from quorate_lab.checkout import ROOT
 from quorate_lab.outside.outside_client import OutsideClient
 
-from ..cluster.operator_user import operator_of
+from ..cluster.operator_user import REPOSITORY, operator_of
 from ..docker_cli import docker
 from ..example_stacks import wait_running
 from ..waiting import eventually
 from .ingress_lab import IngressSite, ingress_lab
 from .port_scan import scan
-from .steps_under_load import drain_and_undrain, under_load, worker_with_task
+from .steps_under_load import under_load, worker_with_task, workers
 
 NEIGHBOUR = "10.20.255.9"
 """A VPC address that belongs to no node."""
@@ -61,13 +61,22 @@ def test_only_the_listener_port_is_open_and_no_node_is_directly_reachable(
         assert scan(client, addresses, ports) == {(node, 80, "open") for node in nodes}
 
 
-def test_draining_and_undraining_the_worker_with_the_only_task_fails_no_request(
-    site: IngressSite,
+@pytest.mark.parametrize("every_worker", [False, pytest.param(True, marks=pytest.mark.part("ingress"))])
+def test_the_example_play_drains_and_undrains_workers_without_a_failed_request(
+    site: IngressSite, every_worker: bool
 ) -> None:
     site.wait_healthy()
+    nodes = workers(site)
+    instances = list(nodes) if every_worker else [worker_with_task(site)]
+    names = [nodes[instance]["Description"]["Hostname"] for instance in instances]
+    limit = [] if every_worker else ["--limit", *names]
     with operator_of(site.witness, site.outputs["operatorPolicy"]) as operator:
-        with under_load(site, "a drain"):
-            drain_and_undrain(site, operator, worker_with_task(site))
+        with under_load(site, "the example play"):
+            output = operator.own_play(REPOSITORY / "examples/rolling-maintenance/play.yml", *limit)
+        for instance, name in zip(instances, names, strict=True):
+            assert f"{name}  it is drained and empty" in output
+            assert site.targets()[instance] == "healthy"
+        assert output.index("its health service has stopped") < output.index("deregistered, still serving")
         checked = operator.cluster("ingress", "--json")
     assert (checked.returncode, checked.stderr) == (0, "")
     assert [listener["services"] for listener in json.loads(checked.stdout)["listeners"]] == [

@@ -74,7 +74,7 @@ def run_task(
     interrupt: bool = False,
     force: bool = False,
     pool: str = "",
-    size: int = 0,
+    size: int | None = None,
     accept_exposure: bool = False,
     hold_seconds: float | None = None,
     surge: int = Pace.surge,
@@ -103,17 +103,32 @@ def run_task(
         delete_volumes=None if delete_volumes is None else tuple(delete_volumes),
     )
     try:
+        _require_options(request, pool, size)
         hours = read_time_window(window) if window else None
         pace = Pace(surge, bake_seconds, most, resume, hours, tuple(only))
         table = RequestTable(find_cluster(cluster), find_region(region))
         names = NodeNames(table)
         with names.in_errors():
-            operation = Operation(request, check, pool, size, hold_seconds, _by_instance(pace, names))
+            operation = Operation(request, check, pool, size or 0, hold_seconds, _by_instance(pace, names))
             result = run_operation(table, operation, lambda line: say(names(line)))
             return _named(result, names)
     except QuorateError as error:
         code = error.code if isinstance(error, RequestFailed) else ""
         return _result(error.exit_code, str(error), code=code)
+
+
+def _require_options(request: Request, pool: str, size: int | None) -> None:
+    kind = request.kind
+    if kind in {"drain", "undrain"} and not request.nodes:
+        raise UsageError(
+            f"{kind} requires a node. Set `nodes`, or run {kind}.yml with `-i inventory` and a `pattern` "
+            "that matches one"
+        )
+    if kind in {"scale", ROLL} and not pool:
+        raise UsageError(f"{kind} requires `pool`. `quorate cluster status` lists the pools")
+    # Ansible accepts `false` as an integer.
+    if kind == "scale" and (size is None or isinstance(size, bool)):
+        raise UsageError(f"scale requires `size`. Set it to the number of nodes for pool {pool!r:.80}")
 
 
 def _by_instance(pace: Pace, names: NodeNames) -> Pace:

@@ -76,7 +76,7 @@ def test_a_command_keeps_naming_a_node_that_it_has_terminated(table, monkeypatch
 
     monkeypatch.setattr(playbook_task, "run_operation", roll)
     lines = []
-    result = playbook_task.run_task("roll", only=[NODE], say=lines.append)
+    result = playbook_task.run_task("roll", pool="web", only=[NODE], say=lines.append)
     assert (lines, result["msg"]) == (["drain of ip-1"], "Already terminated: ip-1")
 
 

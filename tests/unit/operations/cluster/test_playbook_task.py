@@ -122,3 +122,21 @@ def test_a_drain_command_fails_if_the_leader_leaves_it_open_past_its_timeout(tab
     monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
     with pytest.raises(Unknown, match="the leader has not closed it"):
         follow.follow(RequestTable(CLUSTER, REGION), Request("r", "drain"), print)
+
+
+@pytest.mark.parametrize(
+    ("kind", "options", "missing"),
+    [
+        ("scale", {"pool": "batch"}, "`size`"),
+        ("scale", {"pool": "batch", "size": False}, "`size`"),
+        ("scale", {"size": 0}, "`pool`"),
+        ("roll", {}, "`pool`"),
+        ("drain", {}, "`nodes`"),
+        ("undrain", {}, "`nodes`"),
+    ],
+)
+def test_an_ansible_task_without_a_required_option_changes_nothing(table, kind, options, missing):
+    result = run_task(kind, cluster=CLUSTER, region=REGION, say=print, **options)
+    assert (result["exit_code"], result["changed"]) == (2, False)
+    assert missing in result["msg"]
+    assert table.documents() == {}

@@ -126,6 +126,49 @@ def test_the_status_playbook_does_not_expand_variables(environment):
     assert "invalid cluster name '$HOME'" in done.stdout
 
 
+@pytest.fixture
+def ansible_playbook(environment, tmp_path):
+    """Run a packaged play from another directory, and return the exit code and the requests."""
+
+    def run(play, *argv):
+        command = [Path(sys.executable).with_name("ansible-playbook"), resource_path(play), *argv]
+        settings = {"ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg")), "LC_ALL": "C.UTF-8"}
+        env = {**environment, **settings, "PATH": os.defpath}
+        done = subprocess.run(
+            command, env=env, cwd=tmp_path, input="", capture_output=True, text=True, check=False
+        )
+        assert (tmp_path / "calls").exists(), done.stdout + done.stderr
+        calls = map(json.loads, (tmp_path / "calls").read_text().splitlines())
+        return done.returncode, [" ".join([call["kind"], *call["nodes"]]) for call in calls]
+
+    return run
+
+
+EXAMPLE = "examples/rolling-maintenance/play.yml"
+
+
+def test_the_example_play_leaves_only_one_node_drained_if_its_work_fails(ansible_playbook, tmp_path):
+    (tmp_path / "hosts").write_text("[role_worker]\nw1\nw2\n")
+    code, requests = ansible_playbook(EXAMPLE, "-i", "hosts", "-e", "ansible_ssh_executable=/bin/false")
+    assert code != 0
+    assert requests == ["drain w1"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "variable", "expected"),
+    [
+        ("drain", "node=a", "drain a"),
+        ("undrain", "node=a", "undrain a"),
+        ("drain", "misspelt=a", "drain"),
+        ("replace", "node=a", "replace a"),
+        ("replace", "nodes=a", "replace a"),
+    ],
+)
+def test_playbooks_take_either_node_or_nodes(ansible_playbook, name, variable, expected):
+    assert ansible_playbook(f"ansible/playbooks/{name}.yml", "-e", variable) == (0, [expected])
+
+
 @pytest.mark.parametrize("names", [[], [""], None])
 def test_an_empty_volume_list_in_a_playbook_is_not_consent_to_delete_volumes(names):
     assert run_playbook.task_options({"kind": "scale", "delete_volumes": names})["delete_volumes"] is None
