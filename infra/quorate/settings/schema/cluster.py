@@ -16,7 +16,7 @@ from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 from quorate.contract.hook_times import DRAIN_SECONDS, TERMINATION_SECONDS, longest_wait
 from quorate.contract.listeners import DEREGISTRATION_SECONDS
 from quorate.contract.zone_types import ZoneId
-from quorate.layout import Goal, Spread, best_spread
+from quorate.layout import Goal, Spread, _cluster_rules, best_spread
 from quorate.settings.schema.access import Access, AccessSetting, SessionKeySetting, SessionLogSetting
 from quorate.settings.schema.backup import BackupSetting
 from quorate.settings.schema.databases import DatabasesSetting
@@ -59,8 +59,9 @@ from quorate.settings.schema.pools import Pool
 from quorate.settings.schema.service_roles import ServiceRolesSetting
 from quorate.settings.schema.storage import EfsBackupsSetting, EfsRetainSetting, EfsSetting
 
-MAX_MANAGERS = 7
-MAX_ZONES = 7
+Egress = _cluster_rules.Egress
+MAX_MANAGERS = _cluster_rules.MAX_MANAGERS
+MAX_ZONES = _cluster_rules.MAX_ZONES
 MAX_POOLS = 20
 MAX_TAGS = 40
 MANAGER_TYPE = "t3.small"
@@ -75,15 +76,6 @@ CLUSTER = re.compile(
 IMAGE = r"^(ami-([0-9a-f]{8}|[0-9a-f]{17})|resolve:ssm:[A-Za-z0-9_./-]+(:[A-Za-z0-9_.-]+)?)$"
 IMAGE_KEY = KEY_ARN
 TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
-
-
-class Egress(StrEnum):
-    """How nodes reach AWS and the internet."""
-
-    PER_ZONE = "per-zone"
-    SINGLE = "single"
-    ENDPOINTS = "endpoints"
-    PUBLIC = "public"
 
 
 class PreflightMode(StrEnum):
