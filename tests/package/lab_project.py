@@ -1,12 +1,19 @@
 """A project from `quorate init --lab`, driven only through an installation's commands."""
 
+import io
 import json
 import shlex
+import tarfile
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from .installation import Installation
+from quorate_lab.hosts._node_programs import static_busybox
+from quorate_lab.hosts.engines import CACHE_HOME
+
+from ..lab.uncompressed_images import upload_image, upload_layer
+from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment
+from .installation import SYSTEM_PATH, Installation
 
 
 @dataclass(frozen=True)
@@ -59,3 +66,24 @@ def lab_project(installation, parent):
         yield project
     finally:
         project.quorate("lab down")
+
+
+def upload_busybox(lab, name, *programs):
+    """Serve an image that has only these programs, and return its reference."""
+    layer = io.BytesIO()
+    with tarfile.open(fileobj=layer, mode="w", dereference=True) as archive:
+        for program in programs:
+            archive.add(static_busybox(), f"bin/{program}")
+    return upload_image(lab, name, [upload_layer(lab, layer)], {})
+
+
+def pulumi_environment(account):
+    """Put the Pulumi CLI on PATH, and select the lab."""
+    environment = installer_environment() | {
+        "PATH": f"{account.installation.commands}:{built_program()}:{SYSTEM_PATH}",
+        "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
+        "XDG_CACHE_HOME": str(CACHE_HOME),  # `lab env` would download Compose again.
+        **LESS_GARBAGE_COLLECTION,
+    }
+    exports = shlex.split(account.quorate("lab env", env=environment))
+    return environment | dict(word.split("=", 1) for word in exports if "=" in word)

@@ -1,34 +1,28 @@
 """Follow the AWS tutorial with the real Pulumi CLI, and with the installed lab as the account."""
 
-import io
 import json
 import os
 import shlex
 import signal
 import subprocess
-import tarfile
 from functools import partial
 from pathlib import Path
 
 import pytest
 import yaml
 
-from quorate.operations.app.routes.readiness import PROBE_SOURCE
 from quorate_acceptance.leftovers import find_leftovers
 from quorate_acceptance.run import Run
 from quorate_lab.aws_services import AWS_SERVICES
-from quorate_lab.hosts.engines import CACHE_HOME
 from quorate_lab.hosts.registry import ADDRESS
 from quorate_lab.lab import Lab
 
 from ..image.build.packages import served
 from ..lab.project_steps import URL, merge
-from ..lab.uncompressed_images import upload_image, upload_layer
 from ..lab.waiting import eventually
-from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment
 from ..upload_restore import restore_uploads_as_documented
-from .installation import SYSTEM_PATH, Installation, install_into_venv
-from .lab_project import LabProject, lab_project, write_application
+from .installation import Installation, install_into_venv
+from .lab_project import LabProject, lab_project, pulumi_environment, upload_busybox, write_application
 from .tutorial import commands
 
 ADDED_ACTION = "ssm:GetParameterHistory"
@@ -127,15 +121,6 @@ def test_up_follows_a_reinstall_in_a_project_without_workflows(from_wheel, wheel
         assert ADDED_ACTION in policy
 
 
-def upload_busybox(lab, name, *programs):
-    """Serve an image that has only these programs, and return its reference."""
-    layer = io.BytesIO()
-    with tarfile.open(fileobj=layer, mode="w", dereference=True) as archive:
-        for program in programs:
-            archive.add(PROBE_SOURCE, f"bin/{program}")
-    return upload_image(lab, name, [upload_layer(lab, layer)], {})
-
-
 def store_uploads(shop, image):
     """Give the service with data this image, and the volume that the manual's examples have."""
     compose = shop.root / "compose.yaml"
@@ -189,15 +174,3 @@ def prepare_project(folder, lab):
     # test_ami_build.py covers the build. Lab nodes boot only the cloud's built-in image.
     parameter = stack["config"]["quorate:image"].removeprefix("resolve:ssm:")
     lab.aws.client("ssm").put_parameter(Name=parameter, Type="String", Value="ami-785db401")
-
-
-def pulumi_environment(account):
-    """Put the Pulumi CLI on PATH, and select the lab."""
-    environment = installer_environment() | {
-        "PATH": f"{account.installation.commands}:{built_program()}:{SYSTEM_PATH}",
-        "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
-        "XDG_CACHE_HOME": str(CACHE_HOME),  # `lab env` would download Compose again.
-        **LESS_GARBAGE_COLLECTION,
-    }
-    exports = shlex.split(account.quorate("lab env", env=environment))
-    return environment | dict(word.split("=", 1) for word in exports if "=" in word)
