@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed, Refused
+from quorate_lab.cloud._organization import Organization
 from quorate_lab.cloud.balancer_access import BalancerAccess
 from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.consistency import Consistency
@@ -73,6 +74,7 @@ class Cloud:
         self.region = region
         self.timing = timing or Timing()
         self.judge = judge or allow
+        self.organization = Organization()
         self.faults = Faults()
         self.ebs = EbsSettings(self.timing)
         self.consistency = Consistency()
@@ -155,6 +157,7 @@ class Cloud:
             judge=lambda: self.judge,
             denials=self.denials,
             control=Control(self),
+            organization=self.organization,
             changed=self._after_change,
             sessions=self.sessions,
             lifecycle_policies=self._lifecycle_policies,

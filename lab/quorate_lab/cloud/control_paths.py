@@ -18,6 +18,7 @@ PUT    consistency  become eventually consistent: {} or {"seconds", "short_pages
 DELETE consistency  become consistent again
 PUT    ebs          set {"delays": {"attach": seconds}, "stuck": {"detach": count}, "fail": {"create": count}}
 DELETE ebs          restore the delays, and let stuck EBS operations finish
+PUT    organization deny instances and volumes that violate {"required_tags": [keys], "encrypted": true}
 POST   dlm          run the snapshot policies now, or backdated by {"hours_ago"}
 """
 
@@ -25,11 +26,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any, Protocol
 
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError, UsageError
 from quorate_lab.cloud import faults
+from quorate_lab.cloud._organization import Organization
 from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.consistency import Consistency, Mode
 from quorate_lab.cloud.container_registry import ContainerRegistry
@@ -57,6 +60,8 @@ class ControlledCloud(Protocol):
     def consistency(self) -> Consistency: ...
     @property
     def ebs(self) -> EbsSettings: ...
+    @property
+    def organization(self) -> Organization: ...
     def wake(self) -> None: ...
     def run_lifecycle_policies(self, hours_ago: float) -> dict[str, list[str]]: ...
     def instances(self) -> tuple[InstanceView, ...]: ...
@@ -93,6 +98,8 @@ class Control:
                 return self._consistency(method, body)
             case ["PUT" | "DELETE", "ebs"]:
                 return self._ebs(method, body)
+            case ["PUT", "organization"]:
+                return self._organization(body)
             case ["POST", "dlm"]:
                 return self._run_policies(body)
             case ["PUT", "ecr" | "sts" as service]:
@@ -153,6 +160,17 @@ class Control:
             return _json({"error": f"ebs: {error}"}, 400)
         self._cloud.wake()
         return _json({})
+
+    def _organization(self, body: bytes) -> Answer:
+        with suppress(UsageError):
+            match _document(body):
+                case {"required_tags": list(tags), "encrypted": bool(encrypted)}:
+                    self._cloud.organization.required_tags = tuple(map(str, tags))
+                    self._cloud.organization.encrypted = encrypted
+                    return _json({})
+        return _json(
+            {"error": "organization: expected required_tags (a list) and encrypted (a boolean)"}, 400
+        )
 
     def _run_policies(self, body: bytes) -> Answer:
         try:

@@ -22,6 +22,7 @@ from threading import Lock, RLock
 from typing import Any
 
 from quorate_lab.cloud import account_plan, calls, cbor, cloudwatch, s3
+from quorate_lab.cloud._organization import Organization
 from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import LAYER_PATH, ContainerRegistry
@@ -64,6 +65,7 @@ class RequestPipeline:
         consistency: Consistency | None = None,
         lifecycle_policies: LifecyclePolicies | None = None,
         role_sessions: RoleSessions | None = None,
+        organization: Organization | None = None,
     ) -> None:
         self._moto = moto
         self._lock = lock
@@ -71,6 +73,7 @@ class RequestPipeline:
         self._ecr = ecr
         self._issued = issued_credentials
         self._judge = judge
+        self._organization = organization or Organization()
         self._denials = denials
         self._control = control
         self._changed = changed
@@ -128,7 +131,7 @@ class RequestPipeline:
         if rejection is not None:
             return _send(rejection, start_response)
         with self._lock:
-            denial = self._judge()(principal, call)
+            denial = self._organization.denial(call) or self._judge()(principal, call)
             if denial is None:
                 response = validate(call, environ) or self._consistency.serve(
                     call, lambda: self._forward(environ, call)

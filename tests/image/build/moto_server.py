@@ -1,4 +1,4 @@
-"""Runs a moto server, patched with the features that current Packer versions need."""
+"""Runs a moto server, patched with the features that the template and current Packer versions need."""
 
 from __future__ import annotations
 
@@ -6,9 +6,11 @@ import sys
 from typing import Any
 
 from moto.ec2.models.amis import AmiBackend
+from moto.ec2.responses.instances import InstanceResponse
 from moto.server import main
 
 _create_image = AmiBackend.create_image
+_run_instances = InstanceResponse.run_instances
 
 
 def create_image(
@@ -23,7 +25,16 @@ def create_image(
     return image
 
 
+def run_instances(self: Any) -> Any:
+    """On AWS, a mapping of the root device inherits its size from the AMI."""
+    for mapping in self._get_param("BlockDeviceMappings", []):
+        if mapping["DeviceName"] == self.ec2_backend.amis[self._get_param("ImageId")].root_device_name:
+            mapping["Ebs"].setdefault("VolumeSize", 8)
+    return _run_instances(self)
+
+
 AmiBackend.create_image = create_image
+InstanceResponse.run_instances = run_instances
 
 if __name__ == "__main__":
     main(sys.argv[1:])

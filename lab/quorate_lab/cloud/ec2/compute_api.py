@@ -14,6 +14,7 @@ from moto.ec2.responses import EC2Response
 from moto.ec2.utils import parse_user_data
 
 from quorate_lab.cloud.ec2.ebs_api import EbsApi
+from quorate_lab.cloud.ec2.machine_images import add_public_images
 from quorate_lab.cloud.ec2.placement_groups import PlacementGroupApi
 from quorate_lab.cloud.ec2.security_rules import check_description
 
@@ -49,6 +50,18 @@ class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
             if any(instance.id in known for instance in reservation.instances)
         ]
         return ActionResult({**result, "Reservations": listed})
+
+    def run_instances(self) -> ActionResult:
+        """Let a mapping of the root device inherit its size from the AMI. moto requires one."""
+        add_public_images(self.ec2_backend)
+        image = self.ec2_backend.amis.get(self._get_param("ImageId"))
+        for mapping in self._get_param("BlockDeviceMappings", []):
+            if image and mapping.get("DeviceName") == image.root_device_name and "Ebs" in mapping:
+                mapping["Ebs"].setdefault("VolumeSize", image.ebs_snapshot.volume.size)
+        return super().run_instances()
+
+    def get_ebs_default_kms_key_id(self) -> ActionResult:
+        return ActionResult({"KmsKeyId": self.ec2_backend.default_kms_key_id or "alias/aws/ebs"})
 
     def terminate_instances(self) -> ActionResult:
         self.error_on_dryrun()
