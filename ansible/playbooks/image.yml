@@ -44,6 +44,11 @@
     - role: access
     - role: hardening
 
+  tasks:
+    - name: Run the project's own tasks
+      ansible.builtin.include_tasks: "{{ image_tasks }}"
+      when: image_tasks | default('') | length > 0
+
   post_tasks:
     - name: Remove the bundle
       ansible.builtin.file:

@@ -2,7 +2,7 @@
 
 locals {
   name = "quorate-${var.role}-${var.build_time}"
-  tags = {
+  tags = merge(var.stack_tags, {
     Name              = local.name
     "quorate:image"   = var.role
     "quorate:for"     = var.built_for
@@ -14,7 +14,15 @@ locals {
     "quorate:restore" = "true"
     "quorate:records" = "true"
     "quorate:release" = "candidate"
-  }
+    "quorate:tasks"   = var.tasks_digest
+  })
+  # Current plugins also give these to the key pair, the security group and the temporary AMI.
+  run_tags = merge(var.stack_tags, {
+    Name            = "${local.name}-build"
+    "quorate:image" = var.role
+    "quorate:build" = var.build
+    "quorate:for"   = var.built_for
+  })
 }
 
 source "amazon-ebs" "node" {
@@ -32,6 +40,17 @@ source "amazon-ebs" "node" {
     }
   }
 
+  # Unlike false, null keeps the subnet's own setting.
+  associate_public_ip_address = var.request_public_address ? true : null
+
+  # With the image's key, a build needs no permission for the account's default EBS key.
+  launch_block_device_mappings {
+    device_name           = var.root_device_name
+    delete_on_termination = true
+    encrypted             = true
+    kms_key_id            = lookup(var.region_kms_key_ids, var.region, var.kms_key_id)
+  }
+
   ami_name           = local.name
   ami_description    = "Quorate ${var.role} node: Docker Engine ${var.engine_version}"
   ami_regions        = var.copy_to_regions
@@ -42,8 +61,8 @@ source "amazon-ebs" "node" {
   region_kms_key_ids = var.region_kms_key_ids
   tags               = local.tags
   snapshot_tags      = local.tags
-  run_tags           = { Name = "${local.name}-build", "quorate:image" = var.role, "quorate:build" = var.build, "quorate:for" = var.built_for }
-  run_volume_tags    = { Name = "${local.name}-build", "quorate:image" = var.role, "quorate:build" = var.build, "quorate:for" = var.built_for }
+  run_tags           = local.run_tags
+  run_volume_tags    = local.run_tags
 
   temporary_security_group_source_cidrs = [var.caller_cidr]
   # Replaced by current/builder.hcl if Packer supports it.
@@ -116,6 +135,7 @@ build {
     extra_arguments = ["--extra-vars", jsonencode({
       image_role               = var.role
       image_bundle             = var.bundle
+      image_tasks              = var.tasks_file
       engine_source            = var.engine_source
       engine_package           = var.engine_package
       engine_version           = var.engine_version

@@ -52,6 +52,36 @@ variable "imds_v2_command" {
   description = "Command that requires IMDSv2 on the build instance, and fails if it cannot."
 }
 
+variable "stack_tags" {
+  type        = map(string)
+  default     = {}
+  description = "The stack's tags, for everything that the build creates."
+}
+
+variable "root_device_name" {
+  type        = string
+  default     = "/dev/xvda"
+  description = "Root device of the source AMI."
+}
+
+variable "request_public_address" {
+  type        = bool
+  default     = false
+  description = "Whether the build instance needs a public address that its subnet may not assign."
+}
+
+variable "tasks_file" {
+  type        = string
+  default     = ""
+  description = "Path to the project's own Ansible tasks, if it has any."
+}
+
+variable "tasks_digest" {
+  type        = string
+  default     = "none"
+  description = "Digest of those tasks and their files."
+}
+
 # vars/engine.pkrvars.hcl
 variable "engine_source" {
   type = string

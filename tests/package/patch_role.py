@@ -11,6 +11,7 @@ from quorate.components.naming import Naming
 from quorate.settings import Region, Settings
 from quorate_lab.cloud import request_pipeline
 
+from ..company_account import TAGS
 from ..github_tokens import GITHUB, assume
 
 STACK = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "managersSchedulable": True}
@@ -38,6 +39,7 @@ class PatchRole:
             STACK
             | {
                 "image": f"resolve:ssm:/quorate/{cluster}/images/manager",
+                "tags": TAGS,
                 "github": GITHUB | {"patchWorkflow": "quorate-patch.yml"},
             }
         )

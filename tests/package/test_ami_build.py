@@ -1,5 +1,7 @@
 """An unprivileged user builds and publishes an AMI with the installed wheel, under the patch role.
 
+The account has guardrails and no default VPC, and the project has its own image tasks.
+
 Real: the wheel, Packer, pip's downloads, Ansible over SSH, every role, Debian's packages and the agent's
 installation. Simulated: AWS is the lab's cloud, the build instance is a Debian 13 chroot behind sshd on
 loopback (set up as root), and the SSM agent is a dummy package. The AMI is only a record, so nothing boots.
@@ -22,6 +24,7 @@ from quorate.operations.image.variables import own_variables, read_variables, wr
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
 
+from ..company_account import assert_image_tasks_ran, has_tags, move_to_company_account, write_image_tasks
 from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program
 from .debian_root import create_debian_root
 from .installation import run
@@ -135,6 +138,8 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     stack.write_text(
         stack.read_text().replace("/quorate/images", "/quorate/mine-trial/images")
     )  # as with --github
+    move_to_company_account(ec2, stack)
+    write_image_tasks(project)
     checks = json.loads(execute("quorate doctor --fix --json", cwd=project, code=1).stdout)["checks"]
     statuses = {check["name"]: check["status"] for check in checks}
     assert [statuses[name] for name in ("pulumi", "packer", "credentials")] == ["failed", "ok", "ok"]
@@ -170,6 +175,8 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     ]
     (image,) = ec2.describe_images(ImageIds=[parameter["Value"]])["Images"]
     assert {"Key": "quorate:git", "Value": __version__} in image["Tags"]
+    assert_tagged(aws, image, parameter["Name"])
+    assert_image_tasks_ran(instance.root)
     (reservation,) = ec2.describe_instances()["Reservations"]
     assert reservation["Instances"][0]["State"]["Name"] == "terminated"
 
@@ -187,4 +194,14 @@ def test_up_pins_the_inputs_builds_an_ami_and_publishes_it(
     assert os.access(instance.root / "usr/lib/quorate/set-hostname", os.X_OK)
     sbom = json.loads((project / ".images/ami-manager.sbom.cdx.json").read_text())
     listed = {component["name"] for component in sbom["components"]}
-    assert {"docker.io", "docker-cli", "amazon-ssm-agent", "botocore"} <= listed and "pydantic" not in listed
+    assert {"docker.io", "docker-cli", "amazon-ssm-agent", "botocore", "tree"} <= listed
+    assert "pydantic" not in listed
+
+
+def assert_tagged(aws, image, parameter):
+    (disk,) = image["BlockDeviceMappings"]
+    (snapshot,) = aws("ec2").describe_snapshots(SnapshotIds=[disk["Ebs"]["SnapshotId"]])["Snapshots"]
+    assert has_tags(image["Tags"]) and has_tags(snapshot["Tags"])
+    assert has_tags(
+        aws("ssm").list_tags_for_resource(ResourceType="Parameter", ResourceId=parameter)["TagList"]
+    )

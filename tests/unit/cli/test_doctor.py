@@ -9,7 +9,9 @@ from unittest import mock
 import boto3
 import pytest
 import yaml
+from tests.company_account import delete_default_vpc
 from tests.existing_vpc import ZONES, ForeignVpc
+from tests.github_tokens import GITHUB
 
 from quorate.cli import doctor, init
 from quorate.contract.metrics import namespace
@@ -162,6 +164,40 @@ def test_doctor_warns_about_a_manager_with_too_little_memory(cloud, problems):
 def test_doctor_reports_a_missing_subnet_for_image_builds(cloud, problems):
     Path("image.pkrvars.hcl").write_text('subnet_id = "subnet-00000000"')
     assert "failed build network" in problems()
+
+
+def test_without_a_default_vpc_doctor_needs_a_public_subnet_for_builds(cloud, problems):
+    delete_default_vpc(client("ec2"))
+    assert "has no default subnet -> Set subnet_id" in problems()
+
+    vpc = ForeignVpc(client("ec2")).with_nat_gateways()
+    configure(network=vpc.network, preflight="warn")
+    assert "build network" not in problems(code=0)
+
+    Path("image.pkrvars.hcl").write_text(f'subnet_id = "{vpc.private[ZONES[0]]}"')
+    assert "has no route to an internet gateway" in problems()
+
+
+def test_doctor_names_the_default_ebs_key_only_if_patching_needs_it(cloud, problems):
+    key = client("kms").create_key()["KeyMetadata"]["Arn"]
+    client("ec2").modify_ebs_default_kms_key_id(KmsKeyId=key)
+    configure(github=GITHUB)
+    assert "imageKeys" not in problems(code=0)
+
+    Path("image.pkrvars.hcl").write_text('kms_key_id = ""')
+    assert f"Add {key} to imageKeys" in problems(code=0)
+
+    configure(imageKeys=[key])
+    assert "imageKeys" not in problems(code=0)
+
+
+def test_doctor_reports_unknown_image_variables_and_invalid_tasks(problems):
+    Path("image.pkrvars.hcl").write_text('kms_key = "alias/mine"')
+    Path("image").mkdir()
+    Path("image/tasks.yml").write_text("- hosts: all")
+    found = problems()
+    assert "warning image variables" in found and "did you mean kms_key_id?" in found
+    assert "failed image tasks" in found
 
 
 def test_doctor_reports_all_local_problems_in_one_run(problems):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from itertools import product
 from pathlib import Path
 
@@ -62,7 +63,7 @@ def _build(arguments: argparse.Namespace) -> int:
     target.require_regions(regions)
     roles = list(dict.fromkeys(arguments.roles or target.roles))
     pins = [pin for pin in missing_pins(source) if pin != "ssm-agent" or not arguments.without_ssm_agent]
-    shop = options.workshop(arguments)
+    shop = replace(options.workshop(arguments), tags=target.tags, network=target.network)
     # Refuse before the pins are written. A build prints the warnings itself.
     check_sharing(source, region, shop.say if arguments.check else lambda _: None)
     shop.packer.version()

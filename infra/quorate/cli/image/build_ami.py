@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
@@ -39,8 +40,8 @@ def ami(arguments: argparse.Namespace) -> int:
     from quorate.operations.image.build import build_ami
     from quorate.operations.image.variables import read_variables
 
-    select_account()
-    shop = options.workshop(arguments)
+    target = select_account()
+    shop = replace(options.workshop(arguments), tags=target.tags, network=target.network)
     shop.packer.version()
     announce_account("images", read_variables("region", options.variables(arguments))["region"])
     for role in arguments.roles or options.ROLES:

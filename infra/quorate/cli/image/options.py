@@ -94,6 +94,8 @@ def output_directory(arguments: argparse.Namespace) -> Path:
 
 def workshop(arguments: argparse.Namespace) -> Workshop:
     """Return the build environment. Packer inherits the environment variables as they are now."""
+    from quorate.operations.image._project_tasks import find_tasks, require_task_list, task_warnings
+    from quorate.operations.image._unknown_variables import variable_warnings
     from quorate.operations.image.build import Workshop
     from quorate.operations.image.build_paths import BuildPaths
     from quorate.operations.image.packer import Packer
@@ -106,7 +108,12 @@ def workshop(arguments: argparse.Namespace) -> Workshop:
     output = output_directory(arguments)
     program = str(Path(arguments.packer).resolve()) if "/" in arguments.packer else arguments.packer
     packer = Packer(program=program, vars_folder=variables(arguments), log=output / "packer.log")
-    return Workshop(BuildPaths(output), packer, progress)
+    root = find_workspace().root
+    for warning in (*variable_warnings(variables(arguments)), *task_warnings(root)):
+        progress(f"warning: {warning}")
+    if tasks := find_tasks(root):
+        require_task_list(tasks)
+    return Workshop(BuildPaths(output), packer, progress, tasks=tasks)
 
 
 def _role(text: str) -> str:

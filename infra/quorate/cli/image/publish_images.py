@@ -62,6 +62,9 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
     from quorate.operations.image.publish import publish as publish_manifests
     from quorate.operations.image.publish import read_manifest
 
+    def open_region(name: str) -> ImageRegion:
+        return ImageRegion.of(name).tagging(target.tags, lambda line: complain("quorate image", line))
+
     regions: set[str] = set()
     for manifest in map(read_manifest, manifests):
         target.require_regions(manifest["amis"])
@@ -79,7 +82,7 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
     outcomes = []
     for prefix in dict.fromkeys(prefixes.values()):
         clusters = [name for name in target.clusters if prefixes[name] == prefix]
-        outcomes += publish_manifests(manifests, ImageRegion.of, prefix, clusters, check=check)
+        outcomes += publish_manifests(manifests, open_region, prefix, clusters, check=check)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     for warning in _warnings(target, sorted(regions), prefixes):
         complain("quorate image", warning)

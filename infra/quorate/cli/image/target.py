@@ -7,6 +7,8 @@ import os
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cached_property
+from typing import TYPE_CHECKING
 
 from quorate.cli.command import complain
 from quorate.cli.image import options
@@ -14,6 +16,10 @@ from quorate.errors import Explanation, Unknown, UsageError
 from quorate.operations.image.variables import read_variables
 from quorate.operations.image.workspace import find_workspace, images_of, use_account_of
 from quorate.project import NoStackSelected, Project, Stack
+
+if TYPE_CHECKING:
+    from quorate.settings import Settings
+    from quorate.settings.schema.network import ExistingNetwork
 
 
 @dataclass(frozen=True)
@@ -29,6 +35,29 @@ class Target:
         used = {role for stack in self.stacks for role in images_of(stack)}
         all_known = used and len(self.stacks) == len(self.clusters)
         return [role for role in options.ROLES if role in used or not all_known]
+
+    @cached_property
+    def _settings(self) -> Settings | None:
+        """An image for several stacks is built with the settings of the first."""
+        from quorate.cli.lifecycle.common import settings_of
+
+        return settings_of(self.stacks[0], skip_encrypted=True) if self.stacks else None
+
+    @cached_property
+    def tags(self) -> dict[str, str]:
+        """The tags for everything that is built or published."""
+        from quorate.operations.doctor.project_files import namespace_of, own_config
+
+        tags = dict(self._settings.tags) if self._settings else {}
+        for stack in self.stacks[:1]:
+            if not tags and own_config(stack).get(f"{namespace_of(stack)}:tags"):
+                reason = f"they are encrypted, or {stack.file.name} is invalid. Run `quorate doctor`"
+                complain("quorate image", f"warning: the stack's tags are omitted: {reason}")
+        return tags
+
+    @property
+    def network(self) -> ExistingNetwork | None:
+        return self._settings.network if self._settings else None
 
     def prefix(self, arguments: argparse.Namespace, region: str, cluster: str = "") -> str:
         """Return --prefix, or else the prefix from which a cluster, or the stack, reads its images."""

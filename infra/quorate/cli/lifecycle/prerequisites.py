@@ -25,7 +25,7 @@ from quorate.project import Project, Stack
 from quorate.settings.preflight.check_account import SCALING_ROLE
 from quorate.yaml_limits import read_limited
 
-_FOR_IMAGES = ("packer", "image variables", "build network")
+_FOR_IMAGES = ("packer", "image variables", "image tasks", "build network")
 _FOR_DEPLOYMENT = ("docker compose", "docker buildx", "builder", "application")
 
 

@@ -116,9 +116,10 @@ def _publishing(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
     own = {arns.parameter(match[1]) for match in matches if match}
     siblings = {f"{arn.rpartition('/')[0]}/{role}" for arn in own for role in ("manager", "worker")}
+    tagging = ["ssm:AddTagsToResource"] if settings.tags else []
     statements = [
         allow("ReadVersions", ["ssm:GetParameter", "ssm:GetParameterHistory"], sorted(own | siblings)),
-        allow("Publish", ["ssm:LabelParameterVersion", "ssm:PutParameter"], sorted(own)),
+        allow("Publish", [*tagging, "ssm:LabelParameterVersion", "ssm:PutParameter"], sorted(own)),
     ]
     return statements if own else []
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from botocore.exceptions import BotoCoreError, ClientError
 
 from quorate.contract.cluster_names import TAG_CLUSTER
-from quorate.errors import Explanation, Unknown
+from quorate.errors import Explanation, Failed, Unknown
 from quorate.operations.aws_errors import LOG_IN, describe_setup_error
 from quorate.operations.aws_session import new_session
 from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
@@ -16,13 +16,15 @@ from quorate.operations.doctor.account_facts import AwsReader, read_account
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.domains import check_delegations, domain_findings
 from quorate.operations.doctor.project_files import namespace_of, refusals
-from quorate.operations.doctor.vpc_facts import read_vpc
+from quorate.operations.doctor.vpc_facts import is_private_subnet, read_vpc
+from quorate.operations.image._builder_subnet import SET_SUBNET, choose_subnet, needs_public_address
 from quorate.project import Stack
 from quorate.settings import Region, Settings, SettingsRefused, check_image_keys, check_policies, check_zones
 from quorate.settings.preflight.check_account import SCALING_ROLE, account_findings
 from quorate.settings.preflight.check_vpc import vpc_findings
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.schema.cluster import PreflightMode
+from quorate.settings.schema.network import ExistingNetwork
 from quorate.settings.validation.github import check_own_images
 
 RETRY = "Check the region and your network connection, then run this again"
@@ -95,20 +97,19 @@ def check_subscribers(region: str, cluster: str) -> Iterator[Check]:
         yield Check("alarms", Status.WARNING, message.cause, message.remedy)
 
 
-def check_build_network(aws: AwsReader, variables: Mapping[str, str]) -> Iterator[Check]:
+def check_build_network(
+    aws: AwsReader, variables: Mapping[str, str], network: ExistingNetwork | None = None
+) -> Iterator[Check]:
     """Check that Packer has a subnet in which this machine can reach the build instance."""
-    subnet = variables.get("subnet_id")
-    found = aws.describe("subnets", {"subnet-id": [subnet]} if subnet else {"default-for-az": ["true"]})
-    if found is None:
+    try:
+        subnet = choose_subnet(aws.describe, aws.region, variables, network)
+    except Failed as error:
+        yield Check("build network", Status.FAILED, Explanation.of(error.args[0]).cause, SET_SUBNET)
         return
-    name = f"subnet {subnet}" if subnet else "default subnet"
-    fix = "Set subnet_id in the image variables to a public subnet that assigns public addresses"
-    is_private = variables.get("ssh_interface", "").startswith("private")
-    if not found:
-        yield Check("build network", Status.FAILED, f"{aws.region} has no {name}", fix)
-    elif not is_private and not any(entry["MapPublicIpOnLaunch"] for entry in found):
-        yield Check("build network", Status.FAILED, f"{name} does not assign public addresses", fix)
-    else:
+    name = f"subnet {subnet['SubnetId']}" if subnet else "default subnet"
+    if subnet and needs_public_address(variables) and is_private_subnet(aws, subnet):
+        yield Check("build network", Status.FAILED, f"{name} has no route to an internet gateway", SET_SUBNET)
+    elif not aws.errors:
         yield Check("build network", Status.OK, name)
 
 

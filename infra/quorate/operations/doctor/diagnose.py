@@ -13,6 +13,7 @@ from botocore.exceptions import BotoCoreError
 from quorate.errors import Explanation, Failed, QuorateError, Unknown
 from quorate.operations.app.application import find_root
 from quorate.operations.doctor import account, project_files, tools
+from quorate.operations.doctor._image_build import check_image_tasks, check_patch_key
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.build_tools import check_build_tools
 from quorate.operations.doctor.check import Check, Status
@@ -50,6 +51,7 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
     yield from project_files.check_environment(project.root)
     settings = yield from project_files.check_configuration(stack)
     yield (variables := project_files.check_image_variables(source, region))
+    yield from check_image_tasks(find_workspace().root)
     if not region:
         yield Check("region", Status.FAILED, "no region is set", f"Set aws:region in {stack.file.name}")
         return
@@ -75,9 +77,13 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
         yield from check_free_plan(aws, plans, settings, project_files.namespace_of(stack))
     aws.errors |= plans.errors
     yield from account.report_errors(aws)
-    if variables.status is Status.OK:
+    if variables.status is not Status.FAILED:
         builder = AwsReader(own_variables("region", source).get("region", region))
-        yield from account.check_build_network(builder, Packer(vars_folder=source).given("region"))
+        yield from account.check_build_network(
+            builder, Packer(vars_folder=source).given("region"), settings.network
+        )
+        if builder.region == region:
+            yield from check_patch_key(builder, source, settings)
         yield from account.report_errors(builder)
 
 

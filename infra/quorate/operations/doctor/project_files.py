@@ -18,6 +18,7 @@ from quorate.operations.doctor.program import CHECK, Environment, check_program
 from quorate.operations.doctor.stack_keys import check_stack_keys
 from quorate.operations.doctor.tools import PYTHON, check_tool, run_tool
 from quorate.operations.github.vendoring import is_later, vendored_version
+from quorate.operations.image._unknown_variables import variable_warnings
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.variables import CONCERNS, own_variables, read_list, read_variables
 from quorate.operations.init.requirement import UNKNOWN_SOURCE
@@ -131,6 +132,8 @@ def check_image_variables(source: Path, region: str | None) -> Check:
     if region and region not in (built_in, *read_list("copy_to_regions", "region", source)):
         message = f"images are built in {built_in}, but the stack is in {region}"
         return Check("image variables", Status.FAILED, message, f'{fix}: set region = "{region}"')
+    if warnings := variable_warnings(source):
+        return Check("image variables", Status.WARNING, "; ".join(warnings), fix)
     return Check("image variables", Status.OK, source.name if source.exists() else "defaults")
 
 

@@ -46,6 +46,14 @@ def read_vpc(aws: AwsReader, settings: Settings, network: ExistingNetwork, vpc: 
     )
 
 
+def is_private_subnet(aws: AwsReader, subnet: Item) -> bool:
+    """Return whether a subnet is known to be private. A public one may route to a firewall's endpoint."""
+    if subnet["MapPublicIpOnLaunch"]:
+        return False
+    route = _routes(aws.describe("route_tables", {"vpc-id": [subnet["VpcId"]]}) or [], subnet["SubnetId"])
+    return route is not None and not route.target.startswith(("igw-", "vpce-"))
+
+
 def _is_enabled(aws: AwsReader, vpc_id: str, name: str) -> bool:
     """An attribute that cannot be read is not reported as disabled."""
     response = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute=f"enable{name}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from copy import copy
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
@@ -14,6 +15,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_BUILT_FOR, TAG_CLUSTER, ClusterNames
 from quorate.errors import Failed, Unknown
+from quorate.operations._tagging import Warn, put_parameter
 from quorate.operations.aws_errors import describe_setup_error
 from quorate.operations.aws_session import default_session
 from quorate.operations.waiting import polls
@@ -82,6 +84,8 @@ class ImageRegion:
         self.name = name
         self._ec2 = all_pages(ec2)
         self._ssm = ssm
+        self._tags: Mapping[str, str] = {}
+        self._warn: Warn = lambda _: None
 
     @classmethod
     def of(cls, name: str, endpoint: str | None = None) -> ImageRegion:
@@ -90,6 +94,13 @@ class ImageRegion:
             default_session().client("ec2", region_name=name, endpoint_url=endpoint),
             default_session().client("ssm", region_name=name, endpoint_url=endpoint),
         )
+
+    def tagging(self, tags: Mapping[str, str], warn: Warn) -> ImageRegion:
+        """Return a client that gives these tags to the parameters that it creates."""
+        region = copy(self)
+        region._tags = tags
+        region._warn = warn
+        return region
 
     def images(self) -> tuple[Image, ...]:
         """List every AMI of this account that carries the tag of a role, oldest first."""
@@ -258,11 +269,36 @@ class ImageRegion:
 
     def newest_name(self, owner: str, pattern: str) -> str | None:
         """Return the name of an owner's newest available AMI whose name matches; None when there is none."""
+        return self._newest(owner, pattern).get("Name")
+
+    def root_device(self, owner: str, pattern: str) -> str | None:
+        """Return the root device name of the AMI that `newest_name` finds."""
+        return self._newest(owner, pattern).get("RootDeviceName")
+
+    def _newest(self, owner: str, pattern: str) -> Mapping[str, Any]:
         with translate_image_errors(f"looking up AMIs named {pattern} (owner {owner}) in {self.name}"):
             filters = [{"Name": "name", "Values": [pattern]}, {"Name": "state", "Values": ["available"]}]
             response = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
-            names = sorted((image["CreationDate"], image["Name"]) for image in response["Images"])
-            return names[-1][1] if names else None
+        images = sorted(response["Images"], key=lambda image: (image["CreationDate"], image["Name"]))
+        return images[-1] if images else {}
+
+    def describe(self, kind: str, filters: Mapping[str, list[str]], **arguments: Any) -> list[Any] | None:
+        """Return the matching EC2 resources of a kind, such as `subnets`, or None without permission."""
+        arguments["Filters"] = [{"Name": name, "Values": values} for name, values in filters.items()]
+        with translate_image_errors(f"the {kind.replace('_', ' ')} in {self.name}"):
+            try:
+                response = getattr(self._ec2, f"describe_{kind}")(**arguments)
+            except ClientError as error:
+                if error.response.get("Error", {}).get("Code") == "UnauthorizedOperation":
+                    return None
+                raise
+        return list(response[kind.title().replace("_", "")])
+
+    def find(self, image: str) -> Image | None:
+        """Return an AMI by its ID, without its launch permissions."""
+        with translate_image_errors(f"{image} in {self.name}"):
+            response = self._ec2.describe_images(Filters=[{"Name": "image-id", "Values": [image]}])
+        return next(map(_image, response["Images"]), None)
 
     def published(self, parameter: str, stack: str = "") -> Published:
         """Return the current and previous value of the parameter, or of a stack's label on it."""
@@ -363,9 +399,8 @@ class ImageRegion:
                 self._ssm.label_parameter_version(
                     Name=parameter, ParameterVersion=was.version, Labels=["previous"]
                 )
-            self._ssm.put_parameter(
-                Name=parameter, Value=image, Type="String", DataType="aws:ec2:image", Overwrite=True
-            )
+            request = {"Name": parameter, "Value": image, "Type": "String", "DataType": "aws:ec2:image"}
+            put_parameter(self._ssm, {} if was.version else self._tags, self._warn, **request)
         # SSM validates an aws:ec2:image value asynchronously, and serves the old version until then.
         for _ in polls(POLL_SECONDS, VALIDATION_TIMEOUT_SECONDS):
             found = self._parameter(parameter)

@@ -6,7 +6,7 @@ import json
 import secrets
 import shutil
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -14,6 +14,8 @@ from typing import Any
 from quorate._version import __version__
 from quorate.errors import Failed
 from quorate.operations.image import contents
+from quorate.operations.image._builder_subnet import choose_subnet, needs_public_address
+from quorate.operations.image._project_tasks import tasks_digest
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.base import USER, base_disk, require_local_architecture
 from quorate.operations.image.build_paths import AMI_BYTES, BuildPaths, NodeDisk, digest
@@ -29,21 +31,32 @@ from quorate.operations.image.ssm_agent import fetch_ssm_agent
 from quorate.operations.image.variables import read_list, read_variables
 from quorate.operations.programs import output_of
 from quorate.resources import source_checkout
+from quorate.settings.schema.network import ExistingNetwork
 
 ROLES = ("manager", "worker")
 SSH_TIMEOUT = "30m"
 """Allows for a VM without KVM on a busy host. EC2 builds use the template's timeout."""
+_MAX_STACK_TAGS = 36
+"""An AMI can have 50 tags, and Quorate sets up to 14."""
+_TAGS_DENIED = b"not authorized to perform: ec2:CreateTags"
 Say = Callable[[str], None]
 
 
 @dataclass(frozen=True)
 class Workshop:
-    """The build environment: output paths, Packer and the progress callback."""
+    """The build environment: output paths, Packer, the progress callback and the project's inputs."""
 
     paths: BuildPaths
     packer: Packer
     say: Say
     pip: Path | None = None
+    tasks: Path | None = None
+    tags: Mapping[str, str] = field(default_factory=dict)
+    network: ExistingNetwork | None = None
+
+
+class _TagsDenied(Failed):
+    """A build that failed because the caller may not set the stack's tags."""
 
 
 def build_disk(
@@ -97,15 +110,23 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False, bui
 
     The bill of materials is written next to the manifest.
     """
+    try:
+        return _build_ami(shop, role, without_ssm_agent=without_ssm_agent, built_for=built_for)
+    except _TagsDenied:
+        shop.say("warning: ec2:CreateTags was denied, so the build starts again without the stack's tags")
+    return _build_ami(replace(shop, tags={}), role, without_ssm_agent=without_ssm_agent, built_for=built_for)
+
+
+def _build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool, built_for: str) -> Path:
     _require_valid_pins(shop, {"base", "engine"}, without_ssm_agent=without_ssm_agent)
     settings = shop.packer.given("region")
     check_sharing(shop.packer.vars_folder, settings["region"], shop.say)
     with shop.paths.one_build(AMI_BYTES):
-        _require_base_ami(shop)
+        launch = _launch_variables(shop)
         network = shop.packer.environment.get("QUORATE_CALLER_CIDR") or settings.get("caller_cidr", "")
         caller = caller_network("" if network == "auto" else network, settings.get("ssh_interface", ""))
         shop.say(f"builder: allowing SSH only from {caller}")
-        variables = _variables(shop, role, without_ssm_agent=without_ssm_agent)
+        variables = _variables(shop, role, without_ssm_agent=without_ssm_agent) | launch
         if built_for:
             variables["built_for"] = built_for
         variables["caller_cidr"] = str(caller)
@@ -125,6 +146,8 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False, bui
             clear = remove_leftovers(regions, _name(variables), variables["build"], log, shop.say)
             if isinstance(error, KeyboardInterrupt) and not clear:
                 raise KeyboardInterrupt("resources that may remain in AWS are listed above") from error
+            if isinstance(error, Failed) and shop.tags and log.exists() and _TAGS_DENIED in log.read_bytes():
+                raise _TagsDenied(*error.args) from error
             raise
         return manifest
 
@@ -144,17 +167,40 @@ def _require_valid_pins(shop: Workshop, used: set[str], *, without_ssm_agent: bo
             )
 
 
-def _require_base_ami(shop: Workshop) -> None:
-    """Raise Failed if the pinned base AMI is unavailable, before any resource is created."""
+def _launch_variables(shop: Workshop) -> dict[str, str]:
+    """Return the build instance's root device, tags and subnet, before any resource is created."""
+    tags = list(shop.tags.items())
+    if omitted := dict(tags[_MAX_STACK_TAGS:]):
+        shop.say(
+            f"warning: an image takes {_MAX_STACK_TAGS} of the stack's tags; omitting {', '.join(omitted)}"
+        )
+    variables = {
+        "root_device_name": _base_root_device(shop),
+        "stack_tags": json.dumps(dict(tags[:_MAX_STACK_TAGS]), ensure_ascii=False),
+    }
+    given = shop.packer.given("region")
+    region = ImageRegion.of(given["region"])
+    if subnet := choose_subnet(region.describe, region.name, given, shop.network):
+        shop.say(f"builder: launching in {subnet['SubnetId']}")
+        variables["subnet_id"] = subnet["SubnetId"]
+    if (subnet or given.get("subnet_id")) and needs_public_address(given):
+        variables["request_public_address"] = "true"
+    return variables
+
+
+def _base_root_device(shop: Workshop) -> str:
+    """Raise Failed if the pinned base AMI is unavailable."""
     pinned = read_variables("base", shop.packer.vars_folder)
     owner = pinned["source_ami_owner"]
     name = pinned["source_ami_name"]
     region = ImageRegion.of(read_variables("region", shop.packer.vars_folder)["region"])
-    if region.newest_name(owner, name) is None:
+    device = region.root_device(owner, name)
+    if device is None:
         raise Failed(
             f"no base image: account {owner} has no available AMI {name} in {region.name}. "
             "Pin another: quorate image pin base"
         )
+    return device
 
 
 def _variables(shop: Workshop, role: str, *, without_ssm_agent: bool) -> dict[str, str]:
@@ -179,6 +225,8 @@ def _variables(shop: Workshop, role: str, *, without_ssm_agent: bool) -> dict[st
         "build_time": datetime.now(UTC).strftime("%Y%m%dT%H%M%SZ"),
         "bundle": str(bundle.archive),
         "ssm_agent_package": str(package or ""),
+        "tasks_file": str(shop.tasks or ""),
+        "tasks_digest": tasks_digest(shop.tasks),
         "manifest": str(work / "packer-manifest.json"),
         "installed": str(work / "installed.tar"),
     }

@@ -1,6 +1,6 @@
 """Remove the AWS resources that Packer leaves behind after a failed or interrupted build.
 
-A build creates two AMIs: an unencrypted one with a random name, found in the log, and its encrypted copy. An
+A build creates two AMIs: a temporary one with a random name, found in the log, and its final copy. An
 interrupted Packer leaks an AMI that is already complete or whose ID it has not received. Current versions
 also leak an instance, security group or key pair that is being created. A killed Packer cleans up nothing.
 """

@@ -41,6 +41,12 @@ def own_variables(concern: str, source: Path) -> dict[str, str]:
     return _strings(_load(concern, source)[1])
 
 
+def own_names(source: Path) -> set[str]:
+    """Return the names of all variables that `source` itself sets."""
+    concerns = CONCERNS if source.is_dir() else CONCERNS[:1]
+    return {name for concern in concerns for name in _load(concern, source)[1]}
+
+
 def read_list(name: str, concern: str, folder: Path | None = None) -> list[str]:
     """Return the strings of a list variable."""
     return [token[1] for token in _layered(concern, folder).get(name, []) if token[1] is not None]

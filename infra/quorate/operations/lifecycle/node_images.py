@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 from quorate._version import __version__
 from quorate.contract.cluster_names import TAG_BUILT_FOR
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
+from quorate.operations.image._project_tasks import NO_TASKS, TAG_TASKS, TASKS_FILE, find_tasks, tasks_digest
 from quorate.operations.image.amis import ImageRegion, Published
 from quorate.operations.image.build import revision
 from quorate.operations.image.compatibility import read_traits
-from quorate.operations.image.workspace import images_of
+from quorate.operations.image.workspace import find_workspace, images_of
 from quorate.project import Stack
 
 _BUILDABLE = re.compile(r"resolve:ssm:([^:]+/(?:manager|worker))")
@@ -38,15 +40,42 @@ def follow_published(stack: Stack, region: ImageRegion) -> None:
 
 
 def image_warnings(stack: Stack, region: ImageRegion) -> list[str]:
-    """Name each image of a new cluster that another release has built."""
+    """Name each image of a new cluster that another release has built, and each with outdated tasks."""
     first = {region.versions(name).get(version) for name, version in _first_versions(stack, region).items()}
-    return [
+    warnings = [
         f"the {image.role} image {image.id} was built by Quorate {built_by}, but this is {revision()}, so "
         "releases and patching may fail. Run `quorate image build` first"
         for image in (region.images() if first else ())
         if image.id in first
         and (built_by := image.tags.get("quorate:git")) not in (None, __version__, revision())
     ]
+    tasks = find_tasks(find_workspace().root)
+    try:
+        warnings += _outdated_tasks(first or _current_images(stack, region), tasks_digest(tasks), region)
+    except QuorateError as error:
+        if tasks:
+            warnings.append(f"the published images could not be compared with {TASKS_FILE}: {error}")
+    return warnings
+
+
+def _current_images(stack: Stack, region: ImageRegion) -> set[str | None]:
+    return {
+        region.published(name, stack.cluster).current or region.published(name).current
+        for name in image_parameters(stack)
+    }
+
+
+def _outdated_tasks(images: set[str | None], digest: str, region: ImageRegion) -> Iterator[str]:
+    problem = f"lacks a change to {TASKS_FILE} or its files"
+    if digest == NO_TASKS:
+        problem = f"was built with an {TASKS_FILE} that this project does not have"
+    for image in map(region.find, sorted(filter(None, images))):
+        # Another account's image shows no tags, and so no role.
+        if image and image.role and image.tags.get(TAG_TASKS, NO_TASKS) != digest:
+            yield (
+                f"the {image.role} image {image.id} {problem}. Run `quorate image build`, and "
+                "`quorate cluster upgrade` for running nodes"
+            )
 
 
 def _first_versions(stack: Stack, region: ImageRegion) -> dict[str, int]:

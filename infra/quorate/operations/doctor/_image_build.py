@@ -1,0 +1,41 @@
+"""Check a project's additions to its images, and the key that encrypts them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from quorate.errors import UsageError
+from quorate.operations.doctor.account_facts import AwsReader
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.image._project_tasks import TASKS_FILE, find_tasks, require_task_list, task_warnings
+from quorate.operations.image.variables import read_map, read_variables
+from quorate.settings import Settings
+
+
+def check_image_tasks(root: Path) -> Iterator[Check]:
+    for warning in task_warnings(root):
+        yield Check("image tasks", Status.WARNING, warning, "Rename the file")
+    if tasks := find_tasks(root):
+        try:
+            require_task_list(tasks)
+        except UsageError as error:
+            yield Check("image tasks", Status.FAILED, str(error), f"Edit {TASKS_FILE}")
+        else:
+            yield Check("image tasks", Status.OK, TASKS_FILE)
+
+
+def check_patch_key(aws: AwsReader, source: Path, settings: Settings) -> Iterator[Check]:
+    """Warn about a customer managed key that the patch role is not granted. The key's policy may admit it."""
+    if not settings.github:
+        return
+    region_keys = read_map("region_kms_key_ids", "encryption", source)
+    key = region_keys.get(aws.region, read_variables("encryption", source)["kms_key_id"])
+    if not key:
+        key = (aws.call("ec2", "get_ebs_default_kms_key_id") or {}).get("KmsKeyId", "")
+    if not key or "alias/aws/" in key or key in settings.image_keys:
+        return
+    found = (aws.call("kms", "describe_key", KeyId=key) or {}).get("KeyMetadata")
+    if found and found["KeyManager"] == "CUSTOMER" and found["Arn"] not in settings.image_keys:
+        message = f"images are encrypted with {key}, which weekly patching has no permission to use"
+        yield Check("image key", Status.WARNING, message, f"Add {found['Arn']} to imageKeys")
