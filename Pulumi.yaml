@@ -98,6 +98,12 @@ config:
       Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone outage affects every client
       and AWS charges for traffic between zones. It must be true or false.
     default: false
+  tlsPolicy:
+    type: string
+    description: >-
+      The security policy of all tls listeners, which selects TLS versions and ciphers. It must be a policy name
+      such as ELBSecurityPolicy-TLS13-1-2-Res-2021-06.
+    default: "ELBSecurityPolicy-TLS13-1-2-2021-06"
   attachManagers:
     type: boolean
     description: >-
@@ -315,9 +321,10 @@ config:
   tags:
     type: object
     description: >-
-      Additional tags for every resource. It must be a map of at most 40 strings; keys (1 to 128 characters) and
-      values (up to 256) can contain letters, digits, spaces and ._:/=+@-; Name and the prefixes aws: and quorate:
-      are reserved.
+      Additional tags for every resource. Images, repositories, parameters and certificates that commands create
+      get them only at creation. It must be a map of at most 40 strings; keys (1 to 128 characters) and values (up
+      to 256) can contain letters, digits, spaces and ._:/=+@-; Name and the prefixes aws: and quorate: are
+      reserved.
     default: {}
   backup:
     description: >-
@@ -332,7 +339,7 @@ config:
   logs:
     description: >-
       Ships container and agent logs to CloudWatch Logs. Applies to new nodes only. It must be true, false or an
-      object {retention, containers}.
+      object {retention, containers, databases}.
     default: false
   durableVolumes:
     description: >-

@@ -43,6 +43,7 @@ nav:
           - concepts/architecture.md
           - concepts/quorum.md
           - operations/checklist.md
+          - operations/audit.md
           - guides/pulumi.md
           - guides/images.md
           - guides/access.md

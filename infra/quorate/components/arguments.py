@@ -123,6 +123,7 @@ class LogArgs(TypedDict, total=False):
 
     retention: str
     containers: bool
+    databases: bool
 
 
 class BackupArgs(TypedDict, total=False):
@@ -186,6 +187,7 @@ class DatabaseArgs(TypedDict, total=False):
     parameters: Mapping[str, str]
     restore: RestoreArgs
     maintenance_window: str
+    kms_key: Input[str]
     protect: bool
 
 
@@ -216,6 +218,7 @@ class ClusterArgs(TypedDict, total=False):
     ingress: Sequence[ListenerArgs]
     deregistration_delay: int
     cross_zone: bool
+    tls_policy: str
     attach_managers: bool
     access: Literal["session-manager", "none"]
     session_log: str

@@ -29,11 +29,17 @@ from quorate.settings.changes.database_inheritance import (
 from quorate.settings.changes.databases import BACKUP_DAYS, DeployedDatabases, StoredDatabase
 from quorate.settings.database_alarms import database_alarms
 from quorate.settings.schema.database_times import backup_window, in_utc
-from quorate.settings.schema.databases import DatabaseKeys, RestoreKeys
+from quorate.settings.schema.databases import DatabaseKeys
 
 _PORT = ServicePort("databases", POSTGRES_PORT, "PostgreSQL", "the databases", "RDS instances")
-_SET_AT_CREATION = ["username", "snapshotIdentifier", "restoreToPointInTime", "finalSnapshotIdentifier"]
-"""A change to any of the first three would replace the instance."""
+_SET_AT_CREATION = [
+    "username",
+    "kmsKeyId",
+    "snapshotIdentifier",
+    "restoreToPointInTime",
+    "finalSnapshotIdentifier",
+]
+"""A change to any of the first four would replace the instance."""
 _DEAD_CLIENT_TIMEOUTS = {
     "tcp_keepalives_idle": "5",
     "tcp_keepalives_interval": "5",
@@ -47,6 +53,7 @@ _USER_TIMEOUT = {"tcp_user_timeout": "20000"}
 _TAG_USER_TIMEOUT = "quorate:tcp-user-timeout"
 _TIMEOUTS = pulumi.CustomTimeouts(create="8h", update="8h", delete="8h")
 """A restore or a final snapshot can take hours. A restore that times out has no master password."""
+_LOG = "postgresql"
 _STRIPED_GIB = 400
 _STRIPED_IOPS = 12_000
 """The least that gp3 has from _STRIPED_GIB. When storage grows, the provider would send the old value."""
@@ -74,6 +81,7 @@ class Databases(pulumi.ComponentResource):
         self._name = name
         self._naming = naming
         self._is_protected = settings.protect
+        self._logs = settings.logs
         self._deployed = deployed or DeployedDatabases()
         self._keys = with_inherited(settings, self._deployed.inherited).databases
         self._group = open_to_nodes(self, name, _PORT, nodes=nodes, network=network, naming=naming)
@@ -97,6 +105,8 @@ class Databases(pulumi.ComponentResource):
                 "restoredFrom": origin,
                 "protected": settings.protect and keys.protect,
             }
+            if self._logs and self._logs.databases:
+                self.exports[database]["shipsLog"] = True
             if inherited := self._deployed.inherited.get(database):
                 self.exports[database]["inherited"] = inherited
         self.document = pulumi.Output.all(*records).apply(
@@ -154,6 +164,7 @@ class Databases(pulumi.ComponentResource):
         if existing and size == existing.gib:
             # The provider compares with Pulumi's state, which does not know that RDS has added storage.
             ignored += ["allocatedStorage", "iops"]
+        log_group = self._log_group(database, is_protected=is_protected)
         return rds.Instance(
             f"{self._name}-{database}",
             identifier=identifier,
@@ -177,6 +188,7 @@ class Databases(pulumi.ComponentResource):
             backup_retention_period=BACKUP_DAYS,
             maintenance_window=keys.maintenance_window or None,
             backup_window=backup_window(keys.maintenance_window) if keys.maintenance_window else None,
+            enabled_cloudwatch_logs_exports=[_LOG] if log_group else None,
             copy_tags_to_snapshot=True,
             deletion_protection=is_protected,
             # An earlier instance of this name may have left its own final snapshot.
@@ -184,14 +196,36 @@ class Databases(pulumi.ComponentResource):
             apply_immediately=True,
             tags=tags,
             opts=pulumi.ResourceOptions(
-                parent=self, protect=is_protected, ignore_changes=ignored, custom_timeouts=_TIMEOUTS
+                parent=self,
+                protect=is_protected,
+                ignore_changes=ignored,
+                custom_timeouts=_TIMEOUTS,
+                depends_on=log_group,
             ),
-            **self._source(keys.restore),
+            **self._source(keys),
         )
 
-    def _source(self, restore: RestoreKeys | None) -> dict[str, Any]:
+    def _log_group(self, database: str, *, is_protected: bool) -> cloudwatch.LogGroup | None:
+        """Declare the group that RDS would otherwise create without tags or a retention."""
+        if self._logs is None or not self._logs.databases:
+            return None
+        name = f"/aws/rds/instance/{instance_identifier(self._naming.cluster, database)}/{_LOG}"
+        return cloudwatch.LogGroup(
+            f"{self._name}-{database}",
+            name=name,
+            retention_in_days=self._logs.retention_days,
+            tags=self._naming.tags(name),
+            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True, protect=is_protected),
+        )
+
+    def _source(self, keys: DatabaseKeys) -> dict[str, Any]:
+        """A restored instance has the master user and the key of its source."""
+        restore = keys.restore
         if restore is None:
-            return {"username": MASTER_USER}
+            return {
+                "username": MASTER_USER,
+                "kms_key_id": self._naming.input(keys.kms_key) if keys.kms_key else None,
+            }
         if restore.snapshot:
             return {"snapshot_identifier": restore.snapshot}
         source = instance_identifier(self._naming.cluster, restore.source)

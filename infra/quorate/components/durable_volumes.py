@@ -112,6 +112,7 @@ class DurableVolumes(pulumi.ComponentResource):
             name=full,
             description=f"The scheduled snapshots of {naming.cluster}",
             assume_role_policy=snapshot_trust_policy(self._arns),
+            force_detach_policies=True,
             permissions_boundary=naming.input(boundary) if boundary else None,
             tags=naming.tags(full),
             opts=named_child(self),

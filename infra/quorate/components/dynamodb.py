@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 import pulumi
@@ -15,7 +15,7 @@ from quorate.contract.backups import BACKUP_CONFIG_ITEM, BackupConfig
 from quorate.contract.databases import DATABASES_ITEM
 from quorate.contract.durable_volumes import DurableVolumesConfig
 from quorate.contract.file_system import FILE_SYSTEM_ITEM, NO_BACKUPS, REATTACHED
-from quorate.contract.items import DOCUMENT, ITEM_KEY
+from quorate.contract.items import DOCUMENT, ITEM_KEY, STACK_TAGS
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
 from quorate.contract.plan import Plan, write_plan
@@ -66,12 +66,13 @@ class TableAndToken(pulumi.ComponentResource):
         plan = pulumi.Output.all(token_key.arn, listeners).apply(
             lambda known: documents.plan(naming, settings, region, slots, known[0], listeners=known[1])
         )
+        tags = {key: naming.input(value) for key, value in naming.own_tags.items()}
         dynamodb.TableItem(
             f"{name}-plan",
             table_name=self.table.name,
             hash_key=ITEM_KEY,
-            item=pulumi.Output.all(plan, backup, volumes, roles).apply(
-                lambda known: write_plan(_completed(*known))
+            item=pulumi.Output.all(tags, plan, backup, volumes, roles).apply(
+                lambda known: _plan_item(_completed(*known[1:]), tags=known[0])
             ),
             opts=named_child(self),
         )
@@ -115,6 +116,13 @@ class TableAndToken(pulumi.ComponentResource):
             ),
             opts=named_child(self),
         )
+
+
+def _plan_item(plan: Plan, tags: Mapping[str, str]) -> str:
+    item = json.loads(write_plan(plan))
+    if tags:
+        item[STACK_TAGS] = {"S": json.dumps(tags, sort_keys=True)}
+    return json.dumps(item)
 
 
 def _completed(

@@ -61,6 +61,7 @@ def declare_github_roles(
             description=f"The {purpose} workflow of {naming.cluster}",
             assume_role_policy=trust,
             max_session_duration=SESSION_SECONDS[purpose],
+            force_detach_policies=True,
             permissions_boundary=naming.input(boundary) if boundary else None,
             tags=naming.tags(name) | mark,
             opts=named_child(parent),

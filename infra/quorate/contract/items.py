@@ -34,3 +34,6 @@ POLLED_ITEMS = (PLAN_ITEM, CLAIM_ITEM, DISSOLVE_ITEM, ANSWER_ITEM, FORECAST_ITEM
 
 DOCUMENT = "document"
 """The attribute that stores a plan, request or response as a JSON string."""
+
+STACK_TAGS = "tags"
+"""The plan item's attribute with the stack's `tags` as JSON. Older stewards would warn about a new key."""

@@ -12,8 +12,28 @@ from typing import Any
 
 from botocore.exceptions import ClientError
 
+from quorate.contract.codec import convert, parse_object
+from quorate.contract.items import PLAN_ITEM, STACK_TAGS
+from quorate.swarm.cloud.table import Table, attribute_value, invalid_item
+
 Warn = Callable[[str], None]
 """Receives a line that starts with `warning:`."""
+
+
+def stack_tags(table: Table) -> Mapping[str, str]:
+    """Return the `tags` of the last `pulumi up`, for commands that have no stack file."""
+    item = table.get(PLAN_ITEM) or {}
+    if STACK_TAGS not in item:
+        return {}
+    try:
+        tags = parse_object(attribute_value(item, STACK_TAGS, "S"))
+        return {key: convert(value, str) for key, value in tags.items()}
+    except ValueError as error:
+        raise invalid_item(PLAN_ITEM, error) from error
+
+
+def no_warning(_line: str) -> None:
+    """Discard a warning, for callers that have no output."""
 
 
 def put_parameter(ssm: Any, tags: Mapping[str, str], warn: Warn, **request: Any) -> None:
@@ -43,7 +63,7 @@ def create_repository(
             warn(warning)
             return
         ecr.create_repository(**request)
-        warn(f"{warning}. `quorate down` will neither list nor delete this repository")
+        warn(f"{warning}. `quorate down` will not delete this repository")
 
 
 def _try_permitted(call: Callable[..., object], **request: Any) -> bool:

@@ -24,7 +24,7 @@ from quorate_lab.cloud.database_views import Origin, log_folder, postgres_progra
 VERSIONS = ("15", "16", "17", "18")
 _INHERITED = (
     *("engine", "engine_version", "db_instance_class", "master_username", "allocated_storage"),
-    *("storage_type", "storage_encrypted", "backup_retention_period"),
+    *("storage_type", "storage_encrypted", "kms_key_id", "backup_retention_period"),
 )
 """A restored instance has neither its source's groups, nor its standby, nor its managed password."""
 _OFFERED_CLASS = re.compile(r"db\.(t(3|4g)\.(micro|small|medium)|(t3|t4g|[mr][5-8][gi]?d?)\.(\d*x)?large)")

@@ -31,6 +31,7 @@ def _instance(aws: AwsClients, arguments: Values) -> Values:
             engineVersion="EngineVersion",
             allocatedStorage="AllocatedStorage",
             dbInstanceClass="DBInstanceClass",
+            kmsKeyId="KmsKeyId",
             iops="Iops",
         ),
     }
@@ -56,6 +57,7 @@ def _snapshot(aws: AwsClients, arguments: Values) -> Values:
         dbSnapshotIdentifier="DBSnapshotIdentifier",
         engineVersion="EngineVersion",
         allocatedStorage="AllocatedStorage",
+        kmsKeyId="KmsKeyId",
         encrypted="Encrypted",
     )
 

@@ -267,4 +267,6 @@ def test_notify_gives_even_a_trial_its_alarms_and_their_recipients(generate):
 
     keys = config("trial")
     assert keys["quorate:monitoring"] == ["o'neil@example.com", "b@example.com"]
-    assert keys["quorate:logs"] and keys["quorate:managerReserve"] and keys["quorate:autoRebalance"]
+    assert keys["quorate:logs"] == {"databases": True}
+    assert keys["quorate:tlsPolicy"] == "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
+    assert keys["quorate:managerReserve"] and keys["quorate:autoRebalance"]

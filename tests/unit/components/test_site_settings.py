@@ -31,3 +31,11 @@ def test_a_listener_gets_an_alarm_and_with_logs_so_do_its_errors(deploy, logs, t
     }
     assert alarms.get("shop-site-errors", {}).get("threshold") == threshold
     assert alarms["shop-no-targets-https"]["treatMissingData"] == "breaching"
+
+
+def test_the_tls_policy_applies_only_to_tls_listeners(deploy):
+    policy = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
+    stack = deploy(tlsPolicy=policy, ingress=[HTTPS, {"name": "web", "port": 80}])
+
+    listeners = [listener.inputs for listener in stack.of("aws:lb/listener:Listener")]
+    assert {inputs["port"]: inputs.get("sslPolicy") for inputs in listeners} == {443: policy, 80: None}

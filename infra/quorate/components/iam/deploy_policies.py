@@ -23,6 +23,7 @@ _PUSHES = (
     *("ecr:CreateRepository", "ecr:TagResource", "ecr:ListImages", "ecr:BatchDeleteImage"),
     *("ecr:InitiateLayerUpload", "ecr:UploadLayerPart", "ecr:CompleteLayerUpload", "ecr:PutImage"),
 )
+_PARAMETER_WRITES = ("ssm:AddTagsToResource", "ssm:PutParameter")
 _ITEMS = (
     PLAN_ITEM,
     REPORT_ITEM,
@@ -50,7 +51,7 @@ def deploy_statements(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         *_images(arns),
         *read_master_passwords(arns, settings),
         allow("Variables", ["ssm:GetParametersByPath"], _variables(arns)),
-        allow("DataRecords", ["ssm:PutParameter"], arns.parameter(f"{records_path(arns.naming.cluster)}/*")),
+        allow("DataRecords", _PARAMETER_WRITES, arns.parameter(f"{records_path(arns.naming.cluster)}/*")),
         *_secrets(settings.github.secrets if settings.github else ()),
         allow(
             "Describe",
@@ -68,14 +69,15 @@ def operator_deployments(arns: Arns, settings: Settings) -> list[PolicyStatement
     """Allow operators to push images, to manage variables, and to look up an application's volumes."""
     # A deployment reads the registry even without `durableVolumes`, which may have been set earlier.
     volumes = allow_items("FindVolumes", ["dynamodb:GetItem"], arns.table, [VOLUMES_ITEM])
-    actions = ["ssm:GetParametersByPath", "ssm:PutParameter"]
+    actions = ["ssm:GetParametersByPath", *_PARAMETER_WRITES]
     variables = allow("Variables", actions, _variables(arns))
     return [volumes, variables, *(_images(arns) if settings.ecr else [])]
 
 
 def deny_variables() -> PolicyStatement:
-    """Keep variables from a node whose managed policies can read every parameter, as AWS's for SSM can.
+    """Keep every cluster's variables from a node, whichever policies its role has.
 
+    AWS's policy for Systems Manager can read every parameter, and can be attached from outside the stack.
     Denying the parameters themselves would not stop a recursive read of a parent path.
     """
     context = {"kms:EncryptionContext:PARAMETER_ARN": "*:parameter/quorate/*/variables/*"}

@@ -122,7 +122,6 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
     """Return the inline policy of the workers of these pools."""
     arns = inputs.arns
     groups = [arns.naming.pool_group(pool) for pool in pools]
-    has_policies = any(pool.worker_policies for pool in inputs.settings.workers if pool.name in pools)
     return policy_document(
         [
             *_every_node(inputs),
@@ -132,7 +131,7 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
             allow("ReadToken", ["ssm:GetParameter"], arns.token_parameter),
             _token_key(arns, "OpenToken", ["kms:Decrypt"], inputs.token_key),
             *([_groups(arns, "Hooks", HOOK_ACTIONS, groups)] if groups else []),
-            *([deny_variables()] if has_policies else []),
+            deny_variables(),
         ]
     )
 
@@ -169,7 +168,7 @@ def manager_policy(inputs: RoleInputs) -> str:
         *manager_ingress(arns, inputs.settings),
         *manager_monitoring(arns, inputs.settings),
         *manager_service_roles(arns, inputs.settings),
-        *([deny_variables()] if inputs.settings.manager_policies else []),
+        deny_variables(),
         # These actions do not support resource-level permissions.
         allow("Look", DESCRIBES, "*"),
     ]

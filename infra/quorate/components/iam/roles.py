@@ -180,6 +180,7 @@ class Identity(pulumi.ComponentResource):
             name=full,
             description=description,
             assume_role_policy=trust,
+            force_detach_policies=True,
             permissions_boundary=naming.input(boundary) if boundary else None,
             tags=tags,
             opts=named_child(self),

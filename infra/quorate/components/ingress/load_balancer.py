@@ -22,9 +22,6 @@ from quorate.settings.changes.ingress import loses_subnet
 from quorate.settings.network.load_balancers import Scheme, scheme_of, schemes
 from quorate.settings.schema.ingress import ListenerKeys
 
-TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-2021-06"
-"""TLS 1.2 and 1.3 only. The API's default policy also allows TLS 1.0."""
-
 
 class IngressBalancers(pulumi.ComponentResource):
     """One load balancer per required scheme. `output` is the `ingress` stack output."""
@@ -147,7 +144,7 @@ class IngressBalancers(pulumi.ComponentResource):
             port=listener.port,
             protocol=listener.protocol.upper(),
             certificate_arn=self._certificate(listener),
-            ssl_policy=TLS_POLICY if listener.protocol == "tls" else None,
+            ssl_policy=self._dependencies.settings.tls_policy if listener.protocol == "tls" else None,
             default_actions=[lb.ListenerDefaultActionArgs(type="forward", target_group_arn=target_group.arn)],
             tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),
             opts=pulumi.ResourceOptions(

@@ -84,6 +84,7 @@ async def _instance(name: str, identifier: str) -> StoredDatabase | None:
         int(found["allocatedStorage"]),
         database=name,
         instance_class=found["dbInstanceClass"],
+        kms_key=found.get("kmsKeyId") or "",
         iops=int(found.get("iops") or 0),
         tags=found.get("tags") or {},
     )
@@ -104,6 +105,7 @@ async def _snapshot(cluster: str, **query: str) -> StoredDatabase | None:
         gib,
         found["encrypted"],
         is_copy,
+        kms_key=found.get("kmsKeyId") or "",
         database=database_name(cluster, found.get("dbInstanceIdentifier") or ""),
         tags=found.get("tags") or {},
     )

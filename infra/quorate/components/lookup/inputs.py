@@ -20,7 +20,7 @@ from quorate.settings import Problem, Region, SettingsRefused
 IMAGES = "image|worker_image"
 PLACEHOLDERS = {
     IMAGES: "ami-{number:017}",
-    r"image_keys\[\d+]|durable_volumes\.key": (
+    r"image_keys\[\d+]|durable_volumes\.key|databases\.[^.]+\.kms_key": (
         "arn:{region.partition}:kms:{region.name}:{region.account}:key/{number:036}"
     ),
     r"permissions_boundary|(manager_|workers\[\d+]\.worker_|service_roles\.[^.]+\.)policies\[\d+]": (

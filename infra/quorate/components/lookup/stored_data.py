@@ -31,6 +31,9 @@ def read_stored_data(settings: Settings, deployed: DeployedStack, template: User
         file_system=file_system,
         retains_files=removes_files and _is_retained(cluster),
         databases=tuple(record.get("databases", ())),
+        database_logs=tuple(
+            name for name, entry in record.get("databases", {}).items() if entry.get("shipsLog")
+        ),
         has_logs=has_logs,
         has_flow_logs=settings.network is None and _has_flow_logs(cluster),
         log_days=_log_days(cluster) if has_logs else 0,

@@ -86,6 +86,7 @@ class FlowLogs(pulumi.ComponentResource):
             name=full,
             description=f"The delivery of the flow logs of {arns.naming.cluster}",
             assume_role_policy=policy_document([trust]),
+            force_detach_policies=True,
             permissions_boundary=arns.naming.input(boundary) if boundary else None,
             tags=self._tags,
             opts=named_child(self),

@@ -19,6 +19,7 @@ from botocore.exceptions import ClientError
 from quorate.contract.codec import SCHEMA, convert, parse_object, without_control_characters
 from quorate.contract.data_records import records_path
 from quorate.errors import Unknown
+from quorate.operations._tagging import Warn, no_warning, put_parameter
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.swarm.data.record import DataRecord
@@ -73,12 +74,21 @@ class RecordStore:
         version = f"{parameter['Version']}@{parameter['LastModifiedDate'].timestamp():.3f}"
         return decode(parameter["Value"], parameter["Name"]), version
 
-    def write(self, stack: str, record: DataRecord) -> None:
+    def write(
+        self, stack: str, record: DataRecord, tags: Mapping[str, str] | None = None, warn: Warn = no_warning
+    ) -> None:
+        """`tags` apply only if the stack has no record yet."""
         name = f"{self._path}/{stack}"
         with _calling(f"ssm PutParameter {name}"):
             # This tier is the standard one for as long as the value fits.
-            self._ssm.put_parameter(
-                Name=name, Value=encode(record), Type="String", Overwrite=True, Tier="Intelligent-Tiering"
+            put_parameter(
+                self._ssm,
+                tags or {},
+                warn,
+                Name=name,
+                Value=encode(record),
+                Type="String",
+                Tier="Intelligent-Tiering",
             )
 
     def _parameters(self) -> dict[str, Mapping[str, Any]]:

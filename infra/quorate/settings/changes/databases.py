@@ -34,6 +34,7 @@ class StoredDatabase:
     instance_class: str = ""
     iops: int = 0
     tags: Mapping[str, str] = field(default_factory=dict)
+    kms_key: str = ""
 
 
 @dataclass(frozen=True)
@@ -120,6 +121,13 @@ def _mismatches(name: str, keys: DatabaseKeys, stored: StoredDatabase) -> Iterat
     if keys.version != stored.version:
         reason = f"{stored.identifier} has that version; to upgrade, see `quorate docs import change-storage`"
         yield Problem(f"databases.{name}.version", keys.version, f"must be {stored.version}", reason)
+    if keys.kms_key and stored.encrypted and keys.kms_key != stored.kms_key:
+        limit = f"must be {stored.kms_key}, or not set"
+        reason = (
+            f"that key encrypts {stored.identifier}, and RDS cannot change it; to move to another key, see "
+            "`quorate docs databases encryption`"
+        )
+        yield Problem(f"databases.{name}.kmsKey", keys.kms_key, limit, reason)
     if stored.gib < keys.size < next_size(stored.gib):
         limit = f"must be {stored.gib}, or at least {next_size(stored.gib)}"
         yield Problem(f"databases.{name}.size", keys.size, limit, "RDS grows storage by at least 10%")

@@ -25,6 +25,8 @@ class StoredData:
     log_days: float = 0
     backup_days: int = 0
     snapshot_days: int = 0
+    database_logs: tuple[str, ...] = ()
+    """The databases that have a log group."""
 
 
 def deletion_warnings(settings: Settings, stored: StoredData) -> Iterator[str]:
@@ -53,6 +55,9 @@ def _removals(settings: Settings, stored: StoredData) -> Iterator[str]:
     for name in stored.databases:
         if name not in settings.databases:
             yield f"this update deletes the RDS instance of database {name}, and leaves a final snapshot"
+    shipping = settings.databases if settings.logs and settings.logs.databases else {}
+    for name in sorted(stored.database_logs - shipping.keys()):
+        yield f"this update deletes the log group of database {name} with all its events"
     if stored.has_logs and settings.logs is None:
         yield "this update deletes the cluster's log groups with all their events"
     if stored.has_flow_logs and settings.flow_logs is not FlowLogTarget.CLOUDWATCH:

@@ -45,10 +45,12 @@ from quorate.settings.schema.fields import (
 )
 from quorate.settings.schema.github import GitHubSetting
 from quorate.settings.schema.ingress import (
+    TLS_POLICY,
     AttachManagersSetting,
     CrossZoneSetting,
     DeregistrationDelaySetting,
     IngressSetting,
+    TlsPolicySetting,
 )
 from quorate.settings.schema.logs import LogsSetting
 from quorate.settings.schema.metrics import MetricsFromSetting
@@ -229,6 +231,7 @@ class Settings(BaseModel):
     ingress: IngressSetting = ()
     deregistration_delay: DeregistrationDelaySetting = DEREGISTRATION_SECONDS
     cross_zone: CrossZoneSetting = False
+    tls_policy: TlsPolicySetting = TLS_POLICY
     attach_managers: AttachManagersSetting = True
     access: AccessSetting = Access.SESSION_MANAGER
     session_log: SessionLogSetting = ""
@@ -440,7 +443,10 @@ class Settings(BaseModel):
     ] = True
     tags: Annotated[
         dict[Text, ScalarText],
-        Field(description="Additional tags for every resource."),
+        Field(
+            description="Additional tags for every resource. Images, repositories, parameters and "
+            "certificates that commands create get them only at creation."
+        ),
         AfterValidator(_check_tags),
         Bound(
             f"must be a map of at most {MAX_TAGS} strings; keys (1 to 128 characters) and values (up to "

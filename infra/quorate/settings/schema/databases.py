@@ -9,7 +9,7 @@ from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringCo
 
 from quorate.contract.databases import DATABASE_NAME, LONGEST_DATABASE_NAME, OLDEST_VERSION
 from quorate.settings.schema.database_times import A_TIME, check_restore_time, check_window, in_utc
-from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, ScalarText, Text
+from quorate.settings.schema.fields import KEY_ARN, KEY_MODEL, Bound, Count, ScalarText, Text
 
 MAX_DATABASES = 10
 _SMALLEST_GIB = 20
@@ -113,6 +113,18 @@ class DatabaseKeys(BaseModel):
         Bound(
             "must be a period of 30 minutes to 22 hours, such as sun:04:00-sun:05:00",
             "RDS needs 30 minutes, and another time of day for backups",
+        ),
+    ] = ""
+    kms_key: Annotated[
+        Text,
+        StringConstraints(pattern=f"^$|{KEY_ARN}"),
+        Field(
+            description="The KMS key that encrypts a new instance and its backups. It cannot be changed "
+            "later. Defaults to aws/rds, or to the key of a restore's source."
+        ),
+        Bound(
+            "must be a KMS key ARN (arn:aws:kms:REGION:ACCOUNT:key/ID)",
+            "an alias can change; `aws kms describe-key --key-id alias/NAME` shows the ARN",
         ),
     ] = ""
     protect: Annotated[

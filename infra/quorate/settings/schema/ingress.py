@@ -18,6 +18,8 @@ MAX_LISTENERS = 20
 MAX_DOMAINS = 10
 MAX_TRUSTED_PROXIES = 500
 LONGEST_DELAY = 3600  # seconds
+TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-2021-06"
+"""TLS 1.2 and 1.3 only. The API's default policy also allows TLS 1.0."""
 FROM_INTERNET = "internet"
 FROM_VPC = "vpc"
 CERTIFICATE = (
@@ -293,4 +295,13 @@ CrossZoneSetting = Annotated[
         "outage affects every client and AWS charges for traffic between zones."
     ),
     Bound("must be true or false", "it applies to all listeners"),
+]
+TlsPolicySetting = Annotated[
+    Text,
+    StringConstraints(pattern=r"^ELBSecurityPolicy-[A-Za-z0-9-]{1,64}$"),
+    Field(description="The security policy of all tls listeners, which selects TLS versions and ciphers."),
+    Bound(
+        "must be a policy name such as ELBSecurityPolicy-TLS13-1-2-Res-2021-06",
+        "`aws elbv2 describe-ssl-policies --load-balancer-type network` lists them",
+    ),
 ]

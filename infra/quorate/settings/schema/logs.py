@@ -37,6 +37,11 @@ class LogKeys(BaseModel):
         Field(description="Whether container output is shipped."),
         Bound("must be true or false", "false ships only the agent's logs"),
     ] = True
+    databases: Annotated[
+        StrictBool,
+        Field(description="Whether RDS ships the PostgreSQL log of each of the stack's databases."),
+        Bound("must be true or false", "false keeps the log only on the instance"),
+    ] = False
 
     @property
     def retention_days(self) -> int:
@@ -47,7 +52,7 @@ LogsSetting = Annotated[
     LogKeys | None,
     SWITCH,
     Field(description="Ships container and agent logs to CloudWatch Logs. Applies to new nodes only."),
-    Bound("must be true, false or an object {retention, containers}", "true uses the defaults"),
+    Bound("must be true, false or an object {retention, containers, databases}", "true uses the defaults"),
 ]
 
 

@@ -71,7 +71,8 @@ def check_policies(settings: Settings, region: Region, namespace: str) -> None:
 
 
 def check_image_keys(settings: Settings, region: Region, namespace: str) -> None:
-    """Raise `SettingsRefused` if a key in `imageKeys` is in another region."""
+    """Raise `SettingsRefused` if a key in `imageKeys` or `databases` is in another region."""
+    prefix = f"arn:{region.partition}:kms:{region.name}:"
     problems = [
         Problem(
             f"imageKeys[{position}]",
@@ -80,7 +81,17 @@ def check_image_keys(settings: Settings, region: Region, namespace: str) -> None
             "KMS keys are regional; use the key that encrypts the AMI's copy in that region",
         )
         for position, key in enumerate(settings.image_keys)
-        if not key.startswith(f"arn:{region.partition}:kms:{region.name}:")
+        if not key.startswith(prefix)
+    ]
+    problems += [
+        Problem(
+            f"databases.{name}.kmsKey",
+            keys.kms_key,
+            f"must be a key in {region.name}",
+            "KMS keys are regional",
+        )
+        for name, keys in settings.databases.items()
+        if keys.kms_key and not keys.kms_key.startswith(prefix)
     ]
     if problems:
         raise SettingsRefused(namespace, problems)

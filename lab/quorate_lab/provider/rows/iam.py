@@ -38,6 +38,11 @@ def attached_to(aws: AwsClients, role: str) -> list[str]:
     return [policy["PolicyArn"] for policy in response["AttachedPolicies"]] if response else []
 
 
+def _inline_policies(aws: AwsClients, role: str) -> list[str]:
+    response = aws.lookup("iam", "list_role_policies", GONE, RoleName=role)
+    return list(response["PolicyNames"]) if response else []
+
+
 class Role(ResourceType):
     token = "aws:iam/role:Role"
     page = PAGE + "iam_role"
@@ -45,6 +50,7 @@ class Role(ResourceType):
         "name": Property(Shape.TEXT, computed=True, replaces="aws_iam_role schema: name is ForceNew"),
         "description": Property(Shape.TEXT),
         "assumeRolePolicy": Property(Shape.JSON, required=True),
+        "forceDetachPolicies": Property(Shape.FLAG, default=False),
         "maxSessionDuration": Property(Shape.WHOLE, default=3600),
         "permissionsBoundary": Property(Shape.TEXT),
         "tags": TAGS,
@@ -86,6 +92,7 @@ class Role(ResourceType):
             "name": role["RoleName"],
             "description": role.get("Description"),
             "assumeRolePolicy": document(role["AssumeRolePolicyDocument"]),
+            "forceDetachPolicies": inputs.get("forceDetachPolicies", False),
             "maxSessionDuration": role["MaxSessionDuration"],
             "permissionsBoundary": role.get("PermissionsBoundary", {}).get("PermissionsBoundaryArn", ""),
             "tags": tag_map(role.get("Tags")),
@@ -116,12 +123,16 @@ class Role(ResourceType):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        policies = aws.lookup("iam", "list_role_policies", GONE, RoleName=id_) or {"PolicyNames": []}
+        if inputs.get("forceDetachPolicies"):
+            for arn in attached_to(aws, id_):
+                aws.call("iam", "detach_role_policy", RoleName=id_, PolicyArn=arn)
+            for name in _inline_policies(aws, id_):
+                aws.call("iam", "delete_role_policy", RoleName=id_, PolicyName=name)
         profiles = aws.lookup("iam", "list_instance_profiles_for_role", GONE, RoleName=id_) or {
             "InstanceProfiles": []
         }
         dependents = [
-            *policies["PolicyNames"],
+            *_inline_policies(aws, id_),
             *attached_to(aws, id_),
             *(profile["InstanceProfileName"] for profile in profiles["InstanceProfiles"]),
         ]

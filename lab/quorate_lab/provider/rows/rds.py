@@ -34,6 +34,7 @@ _AFTER_RESTORE: Final = {
     "PreferredBackupWindow": "backupWindow",
     "PreferredMaintenanceWindow": "maintenanceWindow",
 }
+_LOGS: Final = "enabledCloudwatchLogsExports"
 _FIXED: Final = {
     "DBSubnetGroupName": "dbSubnetGroupName",
     "Engine": "engine",
@@ -42,6 +43,7 @@ _FIXED: Final = {
 }
 _INHERITED: Final = {
     "EngineVersion": "engineVersion",
+    "KmsKeyId": "kmsKeyId",
     "MasterUsername": "username",
     "StorageEncrypted": "storageEncrypted",
 }
@@ -200,6 +202,10 @@ class Instance(ResourceType):
         "storageEncrypted": Property(
             Shape.FLAG, replaces="aws_db_instance schema: storage_encrypted is ForceNew"
         ),
+        "kmsKeyId": Property(
+            Shape.TEXT, computed=True, replaces="aws_db_instance schema: kms_key_id is ForceNew"
+        ),
+        _LOGS: Property(Shape.TEXT_SET),
         "allocatedStorage": Property(Shape.WHOLE, computed=True),
         "maxAllocatedStorage": Property(Shape.WHOLE),
         "iops": Property(Shape.WHOLE, computed=True),
@@ -255,7 +261,7 @@ class Instance(ResourceType):
         else:
             action = "create_db_instance"
             arguments = pick(inputs, DBInstanceIdentifier="identifier", **_INHERITED, **_AFTER_RESTORE)
-        arguments |= pick(inputs, **_FIXED, **_MUTABLE)
+        arguments |= pick(inputs, EnableCloudwatchLogsExports=_LOGS, **_FIXED, **_MUTABLE)
         created = aws.call("rds", action, Tags=tag_list(inputs.get("tags", {})), **arguments)
         return Created(created["DBInstance"]["DbiResourceId"])
 
@@ -274,6 +280,7 @@ class Instance(ResourceType):
             **{name: found[key] for key, name in fields.items() if key in found},
             **self._outputs(found),
             "engineVersion": found["EngineVersion"].partition(".")[0],
+            _LOGS: sorted(found.get("EnabledCloudwatchLogsExports", ())),
             "manageMasterUserPassword": "MasterUserSecret" in found,
             "vpcSecurityGroupIds": sorted(
                 group["VpcSecurityGroupId"] for group in found["VpcSecurityGroups"]
@@ -302,6 +309,13 @@ class Instance(ResourceType):
     def _modify(self, aws: AwsClients, id_: str, values: Values) -> None:
         found = self._describe(aws, id_)
         arguments = pick(values, EngineVersion="engineVersion", **_MUTABLE, **_AFTER_RESTORE)
+        present = set(found.get("EnabledCloudwatchLogsExports", ()))
+        wanted = set(values.get(_LOGS, present) or ())
+        if wanted != present:
+            arguments["CloudwatchLogsExportConfiguration"] = {
+                "EnableLogTypes": sorted(wanted - present),
+                "DisableLogTypes": sorted(present - wanted),
+            }
         aws.call(
             "rds",
             "modify_db_instance",

@@ -132,7 +132,7 @@ def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(d
         needed.remove(action)
     # The calls of AWS's session-manager-plugin.
     needed |= {"ssmmessages:OpenDataChannel", "ssm:ResumeSession"}
-    needed |= {"ssm:GetParametersByPath", "ssm:PutParameter"}  # `quorate variables`
+    needed |= {"ssm:GetParametersByPath", "ssm:PutParameter", "ssm:AddTagsToResource"}  # `quorate variables`
     always = {action for statement in operator_statements(deploy) for action in statement["Action"]}
     features = json.loads(stack.outputs["operatorPolicy"])
     assert always <= needed

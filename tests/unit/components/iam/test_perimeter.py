@@ -160,7 +160,9 @@ def test_with_nat_egress_the_gateway_endpoints_do_not_restrict_requests(deploy: 
 def test_node_roles_are_restricted_to_the_vpc_only_after_all_vpc_endpoints_exist(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
     denying = [
-        policy for policy in stack.of("aws:iam/rolePolicy:RolePolicy") if "Deny" in policy.inputs["policy"]
+        policy
+        for policy in stack.of("aws:iam/rolePolicy:RolePolicy")
+        if "aws:SourceVpc" in policy.inputs["policy"]
     ]
     endpoint_urns = {
         resource.urn for resource in stack.custom if resource.type.startswith("aws:ec2/vpcEndpoint")

@@ -59,6 +59,8 @@ def _holds(conditions: dict[str, Any], context: dict[str, list[str]]) -> bool:
                     holds = (not values) is (wanted == "true")
                 case "StringEquals":
                     holds = len(values) == 1 and values[0] in _many(wanted)
+                case "StringLike":
+                    holds = len(values) == 1 and any(_like(pattern, values[0]) for pattern in _many(wanted))
                 case "ForAllValues:StringLike":
                     holds = all(any(_like(pattern, value) for pattern in _many(wanted)) for value in values)
                 case _:
@@ -194,7 +196,7 @@ def test_wildcard_resources_are_used_only_where_aws_supports_no_arn(deploy: Any)
     for role in BOTH:
         for statement in policy(deploy(), role)["Statement"]:
             assert not any("*" in action for action in _many(statement["Action"]))
-            if statement["Resource"] == "*":
+            if statement["Effect"] == "Allow" and statement["Resource"] == "*":
                 assert statement["Sid"] == "Sessions" or all(
                     ":Describe" in action for action in statement["Action"]
                 )

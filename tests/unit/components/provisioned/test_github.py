@@ -17,6 +17,7 @@ SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "ecr": True, "
 ROLE = "arn:aws:iam::123456789012:role/quorate-lab-github-deploy"
 URL = "https://token.actions.githubusercontent.com"
 VARIABLES = "/quorate/quorate-lab/variables/shop"
+OTHER_CLUSTERS = "/quorate/other/variables/shop/KEY"
 PULL_REQUEST = "refs/pull/7/merge"
 
 
@@ -77,14 +78,16 @@ def test_an_unusable_or_unreadable_provider_is_reported_before_any_change(accoun
 
 def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(account):
     account.aws("iam").create_open_id_connect_provider(Url=URL, ClientIDList=["other", "sts.amazonaws.com"])
-    for name in (f"{VARIABLES}/KEY", "/shop/key"):
+    for name in (f"{VARIABLES}/KEY", OTHER_CLUSTERS, "/shop/key"):
         account.aws("ssm").put_parameter(Name=name, Value="hidden", Type="SecureString")
     broad = [managed_policy(account.aws, "parameters", "ssm:Get*")]
     pool = {"name": "plain", "min": 0, "max": 1, "instanceTypes": ["t3.small"]}
     pools = [pool, pool | {"name": "broad", "workerPolicies": broad}]
     github = GITHUB | {"secrets": ["arn:aws:ssm:us-east-1:123456789012:parameter/shop/*"]}
 
-    account.warned("up", **SMALL, github=github, managerPolicies=broad, workers=pools)
+    account.warned("up", **SMALL, github=github, workers=pools)
+    for role in ("manager", "worker", "worker-plain"):
+        account.aws("iam").attach_role_policy(RoleName=f"quorate-lab-{role}", PolicyArn=broad[0])
 
     assert [count for name, count in account.writes().items() if "OpenID" in name] == [1]
     keys = {name.lower(): value for name, value in assume(account.aws("sts"), ROLE).items()}
@@ -97,7 +100,10 @@ def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(acc
     )
     assert outcome(ssm.get_parameter, Name="/shop/key", WithDecryption=True) == "allowed"
     records = "/quorate/quorate-lab/variables/_data"
-    assert outcome(ssm.put_parameter, Name=f"{records}/shop", Value="{}", Type="String") == "allowed"
+    tags = [{"Key": "team", "Value": "shop"}]
+    assert (
+        outcome(ssm.put_parameter, Name=f"{records}/shop", Value="{}", Type="String", Tags=tags) == "allowed"
+    )
     assert outcome(ssm.get_parameters_by_path, Path=records) == "allowed"
     assert {
         outcome(ssm.get_parameters_by_path, Path="/quorate/other/variables/shop"),
@@ -107,10 +113,11 @@ def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(acc
         outcome(ec2.create_vpc, CidrBlock="10.0.0.0/16"),
         outcome(iam.delete_role, RoleName="quorate-lab-worker"),
     } <= {"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"}
-    for role in ("manager", "worker-plain", "worker-broad"):
+    for role in ("manager", "worker", "worker-plain", "worker-broad"):
+        assert not node_reads(role, "GetParameter", Name=OTHER_CLUSTERS)
         assert not node_reads(role, "GetParameter", Name=f"{VARIABLES}/KEY")
         assert not node_reads(role, "GetParametersByPath", Path="/quorate", Recursive=True)
-        assert node_reads(role, "GetParameter", Name="/shop/key") == (role != "worker-plain")
+        assert node_reads(role, "GetParameter", Name="/shop/key")
 
 
 def node_reads(role, action, **parameters):

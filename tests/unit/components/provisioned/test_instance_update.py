@@ -17,7 +17,7 @@ from ....pulumi_cli.command import ROOT, PulumiCli
 from .storage_network import TWO_ZONES
 
 pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(900)]
-KEYS = TWO_ZONES | {"egress": "public", "protect": True, "monitoring": True}
+KEYS = TWO_ZONES | {"egress": "public", "protect": True, "monitoring": True, "logs": {"databases": True}}
 
 
 def test_a_restored_instance_replaces_a_protected_one(tmp_path):

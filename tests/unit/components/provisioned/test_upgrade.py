@@ -88,8 +88,33 @@ CHANGES = {
         "update": [*2 * ["databases-db"], *2 * ["databases-staging"], "github-deploy"],
     },
 }
+
+
+def changes_since(release):
+    """Add the changes since 0.6.0, which depend on the roles and tags that a stack has."""
+    changes = CHANGES.get(release, {})
+    recording = recorded_stacks.read(release)
+    updated = changes.get("update", [])
+    roles = [item for item in recording["resources"] if item["type"] == "aws:iam/role:Role"]
+    undetached = [role["name"] for role in roles if not role["inputs"].get("forceDetachPolicies")]
+    outdated = {item["name"] for item in recording["resources"] if is_outdated(item, recording["config"])}
+    updated = sorted([*updated, *undetached, *(outdated - set(updated))])
+    return changes | {"update": updated} if updated else changes
+
+
+def is_outdated(resource, config):
+    name, inputs = resource["name"], resource["inputs"]
+    if name == "rendezvous-plan":
+        return "quorate:tags" in config and "tags" not in json.loads(inputs["item"])
+    if resource["type"] != "aws:iam/rolePolicy:RolePolicy":
+        return False
+    if name.startswith("github-"):
+        return name == "github-deploy" and "ssm:AddTagsToResource" not in inputs["policy"]
+    return name in ROLES and "/variables/" not in inputs["policy"]
+
+
 RELEASES = [
-    (file.stem, CHANGES.get(file.stem, {}))
+    (file.stem, changes_since(file.stem))
     for file in sorted(recorded_stacks.HERE.glob("*.json"))
     if "-" not in file.stem  # test_upgrade_roles.py uses the variants of a release.
 ]

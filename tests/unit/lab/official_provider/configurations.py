@@ -29,6 +29,7 @@ WITH_RDS = {
     "protect": True,
     "databases": {"shop": {"version": 17}},
 }
+TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
 SESSION_LOG = "arn:aws:logs:us-east-1:123456789012:log-group:sessions"
 READ_UPLOADS = {"Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::uploads/*"}
 SERVICE_ROLES = {"uploads": {"policies": [existing.policy], "statements": [READ_UPLOADS]}, "empty": {}}
@@ -79,7 +80,7 @@ EVERY_FEATURE = {
     "backup": {"restoreFrom": existing.bucket},
     "monitoring": {"emails": ["ops@example.com"]},
     "tags": {"team": "shop"},
-    "logs": True,
+    "logs": {"databases": True},
     "serviceRoles": SERVICE_ROLES,
     "github": GITHUB,
 }
@@ -123,6 +124,17 @@ CHANGES = {
         given=WITH_RDS,
     ),
     "databases-protect": Change({"databases": {"shop": {"version": 17, "protect": False}}}, given=WITH_RDS),
+    "company-account": Change(
+        {"tlsPolicy": TLS_POLICY, "logs": {"databases": True}, "tags": {"team": "shop"}},
+        given={
+            "cluster": "company",
+            "zones": TWO_ZONES,
+            "egress": "public",
+            "logs": True,
+            "databases": {"shop": {"version": 17, "kmsKey": existing.kms_key}},
+            **listener(port=443, protocol="tls", certificate=existing.certificate),
+        },
+    ),
     "efs-retain": Change({"efsRetain": True, "efsBackups": True}, given={"efs": True}),
     "guards": Change({"preflight": "warn", "acceptExposure": True, **pool(desired=2)}, inert=True),
     "managers": Change({"managers": 3, "survive": "node"}, {"acceptExposure": True}),

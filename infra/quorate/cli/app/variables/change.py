@@ -6,6 +6,7 @@ import argparse
 import json
 from collections.abc import Mapping
 from contextlib import suppress
+from functools import partial
 
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import application_errors
@@ -34,7 +35,7 @@ def change_variables(
     application, table = common.open_application(arguments)
     for finding in environment_near_misses(application):
         complain("quorate variables", f"warning: {finding.message}")
-    store = VariableStore(table, application)
+    store = VariableStore(table, application, warn=partial(complain, "quorate variables"))
     before = store.read()
     with application_errors(application):
         _validate(application, table, before, wanted)

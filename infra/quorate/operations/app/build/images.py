@@ -123,7 +123,7 @@ class ImageBuild:
         draft = self._draft
         names = sorted(set(self._sources.values()))
         targets = {name: bake_target(draft, name, self._sources) for name in names}
-        self._addresses = {name: self._ecr.ensure(name) for name in names}
+        self._addresses = {name: self._ecr.ensure(name, self._report) for name in names}
         for name, target in targets.items():
             target |= {"platforms": [platform], "tags": [self._tags[name]]}
             # Each image carries its build cache, so a new machine reuses the layers of an earlier release.

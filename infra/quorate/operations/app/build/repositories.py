@@ -14,6 +14,7 @@ from urllib.request import urlopen
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.repositories import repository_path
 from quorate.errors import Unknown
+from quorate.operations._tagging import Warn, create_repository, no_warning, stack_tags
 from quorate.operations.app.draft import Draft
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
@@ -33,6 +34,7 @@ class Repositories:
     def __init__(self, draft: Draft) -> None:
         plan = draft.table.plan()
         self.registry = plan.ecr_registry if plan else ""
+        self._table = draft.table
         self._cluster = draft.table.cluster
         self._stack = draft.application.stack
         self._configs = draft.image_configs
@@ -42,22 +44,15 @@ class Repositories:
         with translate_aws_errors("ecr GetAuthorizationToken"):
             return read_login(self.registry, self._ecr.get_authorization_token(), time.time())
 
-    def ensure(self, service: str) -> str:
+    def ensure(self, service: str, warn: Warn = no_warning) -> str:
         """Create a service's repository if it is missing, and return its address."""
         name = repository_path(self._cluster, self._stack, service)
-        errors = self._ecr.exceptions
-        tags = [
-            {"Key": TAG_CLUSTER, "Value": self._cluster},
-            {"Key": f"{TAG_PREFIX}stack", "Value": self._stack},
-        ]
-        with (
-            translate_aws_errors(f"ECR repository {name}"),
-            suppress(errors.RepositoryAlreadyExistsException),
-        ):
+        identity = {TAG_CLUSTER: self._cluster, f"{TAG_PREFIX}stack": self._stack}
+        with translate_aws_errors(f"ECR repository {name}"):
             try:
                 self._ecr.describe_repositories(repositoryNames=[name])
-            except errors.RepositoryNotFoundException:
-                self._ecr.create_repository(repositoryName=name, tags=tags)
+            except self._ecr.exceptions.RepositoryNotFoundException:
+                create_repository(self._ecr, name, identity, stack_tags(self._table), warn)
         return f"{self.registry}/{name}"
 
     def names(self) -> list[str]:

@@ -9,6 +9,7 @@ from functools import cached_property, partial
 from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
+from quorate.operations._tagging import stack_tags
 from quorate.operations.app.deployed.removed_stack import (
     forget_databases,
     may_exist,
@@ -312,9 +313,10 @@ class StackData:
             self._unwritten = record
 
     def _write_parameter(self, record: DataRecord) -> None:
+        tags = stack_tags(self._table) if self._stored is None else {}
         self._ask(StackEngine.renew_locks)  # A command that has lost its lock must not write.
         try:
-            self._store.write(self._stack, record)
+            self._store.write(self._stack, record, tags, partial(self._report, self._stack))
         except NotPermitted as error:
             self._go_without_record(error)
             return

@@ -9,16 +9,19 @@ import time
 from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.contract.plan import Plan
 from quorate.contract.repositories import repository_path
 from quorate.errors import QuorateError
+from quorate.operations._tagging import create_repository, stack_tags
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS, new_session
+from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import CALL_SECONDS, LeaderCalls
 from quorate.operations.programs import output_of
 from quorate.swarm.docker.image_copy import ImageCopier
@@ -102,10 +105,8 @@ def _monthly_copy(
         if images := response["images"]:
             return f"{address}@{images[0]['imageId']['imageDigest']}"
     except ecr.exceptions.RepositoryNotFoundException:
-        with suppress(ecr.exceptions.RepositoryAlreadyExistsException):
-            ecr.create_repository(
-                repositoryName=repository, tags=[{"Key": TAG_CLUSTER, "Value": plan.cluster}]
-            )
+        tags = stack_tags(RequestTable(plan.cluster, plan.region))
+        create_repository(ecr, repository, {TAG_CLUSTER: plan.cluster}, tags, partial(report, INGRESS_STACK))
     report(INGRESS_STACK, f"copying {_SOURCE} to ECR")
     manifests = _copy_architectures(leader, f"{address}:{tag}", login)
     index = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST_LIST, "manifests": manifests})
@@ -116,10 +117,7 @@ def _monthly_copy(
 
 
 def _copy_architectures(leader: LeaderCalls, target: str, login: str) -> list[dict[str, object]]:
-    def renew_locks() -> None:
-        leader.ask(lambda _: None)  # Any call renews them.
-
-    renew_locks()
+    leader.keep_locks()
     manifests = {}
     with closing(ImageCopier(leader.docker_host, CALL_SECONDS)) as engine:
         own = engine.architecture()
@@ -127,7 +125,7 @@ def _copy_architectures(leader: LeaderCalls, target: str, login: str) -> list[di
         foreign = [architecture for architecture in _ARCHITECTURES if architecture != own]
         native = [architecture for architecture in _ARCHITECTURES if architecture == own]
         for architecture in foreign + native:
-            digest, size = engine.copy(_SOURCE, architecture, f"{target}-{architecture}", login, renew_locks)
+            digest, size = engine.copy(_SOURCE, architecture, f"{target}-{architecture}", login, leader.keep_locks)
             platform = {"os": "linux", "architecture": architecture}
             manifests[architecture] = {
                 "mediaType": _MANIFEST,

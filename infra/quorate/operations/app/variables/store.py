@@ -7,10 +7,12 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from botocore.config import Config
 
 from quorate.errors import Failed, UsageError
+from quorate.operations._tagging import Warn, no_warning, put_parameter, stack_tags
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
@@ -48,9 +50,17 @@ class VariableStore:
     """One stack's variables. All methods raise Unknown if an AWS call fails, and are safe to repeat."""
 
     def __init__(
-        self, table: RequestTable, application: Application, *, cluster: str = "", region: str = ""
+        self,
+        table: RequestTable,
+        application: Application,
+        *,
+        cluster: str = "",
+        region: str = "",
+        warn: Warn = no_warning,
     ) -> None:
         """`cluster` and `region` default to the table's."""
+        self._table = table
+        self._warn = warn
         self._owner = application.owner
         self._path = f"/quorate/{cluster or table.cluster}/variables/{application.stack}"
         self._ssm = table.session.client("ssm", region_name=region or None, config=CALLS.merge(_MORE_RETRIES))
@@ -92,10 +102,19 @@ class VariableStore:
         """Record that a release may go without a variable. The parameter's history keeps its value."""
         self._put(name, _UNSET)
 
+    @cached_property
+    def _tags(self) -> Mapping[str, str]:
+        return stack_tags(self._table)
+
     def _put(self, name: str, text: str) -> None:
         with translate_aws_errors(f"ssm PutParameter {self._path}/{name}"):
-            self._ssm.put_parameter(
-                Name=f"{self._path}/{name}", Value=text, Type="SecureString", Overwrite=True
+            put_parameter(
+                self._ssm,
+                self._tags,
+                self._warn,
+                Name=f"{self._path}/{name}",
+                Value=text,
+                Type="SecureString",
             )
 
 

@@ -37,7 +37,12 @@ def draft(shop):
         SimpleNamespace(ecr_registry=REGISTRY, backup=None),
         boto3.Session(region_name="us-east-1"),
     )
-    table = SimpleNamespace(cluster="memory", session=session, plan=lambda: plan)
+    table = SimpleNamespace(
+        cluster="memory",
+        session=session,
+        plan=lambda: plan,
+        get=lambda _: {"tags": {"S": '{"team": "shop"}'}},
+    )
     model = {"services": {"web": {"build": {"context": str(shop.folder)}}}}
     write(shop.folder, {"Dockerfile": "FROM busybox\nCOPY . /app\n"})
     draft = draft_of(shop.folder, "", model=model, document={"services": {"web": {}}}, table=table)
@@ -112,6 +117,7 @@ def test_every_service_name_gets_its_own_tagged_repository(draft):
     for repository in ecr.describe_repositories()["repositories"]:
         tags = ecr.list_tags_for_resource(resourceArn=repository["repositoryArn"])["tags"]
         assert {"Key": "quorate:cluster", "Value": "memory"} in tags
+        assert {"Key": "team", "Value": "shop"} in tags
 
 
 def test_a_configuration_is_downloaded_once_but_its_image_must_still_exist(draft, tmp_path):

@@ -3,6 +3,7 @@
 from types import SimpleNamespace
 from unittest.mock import Mock
 
+import boto3
 import pytest
 from moto import mock_aws
 
@@ -17,6 +18,7 @@ EARLIER = f"{ECR}/shop/quorate-ingress/haproxy@sha256:{'0' * 64}"
 def engine(monkeypatch):
     engine = Mock(**{"architecture.return_value": "amd64", "copy.return_value": (f"sha256:{'1' * 64}", 500)})
     monkeypatch.setattr(module, "ImageCopier", lambda *_: engine)
+    monkeypatch.setattr(module, "RequestTable", lambda *_: {"plan": {"tags": {"S": '{"team": "shop"}'}}})
     with mock_aws():
         yield engine
 
@@ -33,6 +35,15 @@ def test_the_image_is_copied_once_and_the_leaders_architecture_last(engine):
     assert name.startswith(f"{ECR}/shop/quorate-ingress/haproxy@sha256:")
     assert choose("haproxy:3.0", refresh=True) == choose(EARLIER, refresh=True) == name
     assert [call.args[1] for call in engine.copy.call_args_list] == ["arm64", "amd64"]
+
+
+def test_the_repository_gets_the_stacks_tags(engine):
+    choose()
+
+    ecr = boto3.client("ecr", "us-east-1")
+    (repository,) = ecr.describe_repositories()["repositories"]
+    tags = ecr.list_tags_for_resource(resourceArn=repository["repositoryArn"])["tags"]
+    assert {tag["Key"]: tag["Value"] for tag in tags} == {"team": "shop", "quorate:cluster": "shop"}
 
 
 def test_a_deployment_keeps_the_running_image_and_up_keeps_the_users_own(engine):
