@@ -120,6 +120,7 @@ class DataSession(AppSession):
         return self.data.read(self._specs)
 
     def write_record(self, copies: Iterable[Copy], switch: Switch | None = None) -> None:
+        self._tick()  # Even if the record is unchanged, the caller goes on to change the stores.
         self.data.record_copies(self._specs, copies, switch)
 
     def require_no_switch(self) -> None:
