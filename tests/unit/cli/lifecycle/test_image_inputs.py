@@ -136,7 +136,8 @@ def test_a_new_image_parameter_has_the_stacks_tags_or_a_warning(operator, ec2, m
 def test_packer_launches_with_the_stacks_tags_or_a_warning(operator, ec2, may_tag, capsys):
     assert REAL_PACKER, "packer is missing. Run scripts/setup package"
     os.environ.update(PATH=f"{Path(REAL_PACKER).parent}:{os.defpath}", LANG="C.UTF-8")
-    move_to_company_account(ec2, STACK)
+    vpc = move_to_company_account(ec2, STACK)
+    network = vpc.description()
     set_variables(ssh_host="127.0.0.1", ssh_port=str(free_port()), ssh_timeout="1s")
     if not may_tag:
         operator.cloud.organization.required_tags = ()
@@ -156,6 +157,7 @@ def test_packer_launches_with_the_stacks_tags_or_a_warning(operator, ec2, may_ta
     (reservation,) = ec2.describe_instances()["Reservations"]
     assert has_tags(reservation["Instances"][0]["Tags"]) == may_tag
     assert ("without the stack's tags" in capsys.readouterr().err) != may_tag
+    assert vpc.description() == network
 
 
 def test_a_build_warns_about_misspelled_variables_and_task_files(ec2, capsys):
