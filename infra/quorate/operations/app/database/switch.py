@@ -45,6 +45,7 @@ def _stop(engine: StackEngine, stack: str, names: Collection[str]) -> bool:
     ready = {node.id for node in engine.nodes() if node.ready}
     services = [service for service in state.services if service.name in names]
     for service in services:
+        engine.renew_locks()
         if service.replicas is None:  # It has no replica count to set to 0.
             engine.remove_service(service.id)
         elif service.replicas != 0:

@@ -102,3 +102,12 @@ def test_a_pipe_takes_nothing_from_another_client(task, tmp_path):
         pipe(replace(task, command=connect_first), ["echo", "rows"], task, ["tee", str(loaded)])
 
     assert not loaded.exists()
+
+
+def test_no_command_starts_after_the_lock_is_lost(task):
+    unlocked = replace(
+        task, keep_lock=raising(Failed("lost its lock")), command=lambda _: pytest.fail("it was started")
+    )
+
+    with pytest.raises(Failed, match="lost its lock"):
+        unlocked.run(["true"])
