@@ -191,7 +191,7 @@ def without_false_databases(record: DataRecord, running: Mapping[str, Raw]) -> D
     former = {user.service for user in users if user.writes and holds_pgdata(user.path)}
     others = running.keys() - DataRecord(data_of(running)).identities.keys() - former
     mistaken = {(Storage.CONTAINER, name) for name in others if not is_held(running[name])}
-    data = tuple(entry for entry in record.data if entry.key not in mistaken)
+    data = tuple(entry for entry in record.data if entry.key not in mistaken or entry not in record.in_use)
     pending = tuple(entry for entry in record.pending if entry.key not in mistaken)
     return replace(record, data=data, pending=pending)
 
@@ -269,8 +269,8 @@ def _container(spec: Raw) -> Raw:
 
 def _image_family(spec: Raw) -> str:
     """Return the end of the repository's name. Built images are named after services, so all count as one."""
-    reference: str = _container(spec).get("Image", "").partition("@")[0]
+    repository = Program.of_spec(spec).repository
     stack = (spec.get("Labels") or {}).get(LABEL_STACK, "")
-    if f"/{repository_path(stack)}/" in reference:
+    if f"/{repository_path(stack)}/" in repository:
         return "(built)"
-    return posixpath.basename(reference).partition(":")[0]
+    return posixpath.basename(repository)

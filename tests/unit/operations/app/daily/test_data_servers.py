@@ -5,7 +5,17 @@ from dataclasses import replace
 import pytest
 
 from quorate.operations.data.store import RecordStore
-from quorate.swarm.data.record import CONTAINER, Data, State, Storage, database
+from quorate.operations.deploy.stack_specs import with_container
+from quorate.swarm.data.record import (
+    CONTAINER,
+    Data,
+    DataRecord,
+    State,
+    Storage,
+    database,
+    without_false_databases,
+)
+from quorate.swarm.state.held_services import held_spec
 
 from .....memory_swarm.cluster import service
 
@@ -72,8 +82,9 @@ def test_a_false_database_leaves_the_record_without_consent_and_all_data_stays(s
     assert corrected.data == kept
 
 
-def test_a_server_that_has_become_a_pooler_stays_recorded(shop):
-    deploy(shop, service(volumes=[f"files:{DATA}"]))
+@pytest.mark.parametrize("path", [DATA, "/db"])
+def test_a_server_that_has_become_a_pooler_stays_recorded(shop, path):
+    deploy(shop, {"image": "postgres:17", "volumes": [f"files:{path}"], "environment": {"PGDATA": path}})
     pooler = {"subject": service(), "worker": service(volumes=["other:/uploads"]) | {"image": "other:1"}}
 
     for _ in range(2):
@@ -83,3 +94,19 @@ def test_a_server_that_has_become_a_pooler_stays_recorded(shop):
 
     record, _ = record_store(shop).read_with_version("shop")
     assert [entry.name for entry in record.data if entry.is_database] == ["shop_subject"]
+
+
+def test_a_server_that_has_lost_its_mount_outside_a_release_stays_recorded(shop):
+    deploy(shop, service(volumes=[f"files:{DATA}"]))
+    record = record_store(shop).read("shop")
+    unmounted = with_container(shop.engine.stack("shop").specs["shop_subject"], {"Mounts": []})
+
+    assert without_false_databases(record, {"shop_subject": unmounted}) == record
+
+
+def test_a_held_service_from_an_old_backup_does_not_correct_the_record(shop):
+    shop.given({"subject": service()})
+    (restored,) = shop.engine.stack("shop").services
+    record = DataRecord((database("shop_subject", CONTAINER),))
+
+    assert without_false_databases(record, {"shop_subject": held_spec(restored)}) == record
