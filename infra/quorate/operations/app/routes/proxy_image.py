@@ -125,7 +125,9 @@ def _copy_architectures(leader: LeaderCalls, target: str, login: str) -> list[di
         foreign = [architecture for architecture in _ARCHITECTURES if architecture != own]
         native = [architecture for architecture in _ARCHITECTURES if architecture == own]
         for architecture in foreign + native:
-            digest, size = engine.copy(_SOURCE, architecture, f"{target}-{architecture}", login, leader.keep_locks)
+            digest, size = engine.copy(
+                _SOURCE, architecture, f"{target}-{architecture}", login, leader.keep_locks
+            )
             platform = {"os": "linux", "architecture": architecture}
             manifests[architecture] = {
                 "mediaType": _MANIFEST,
