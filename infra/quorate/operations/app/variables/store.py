@@ -11,7 +11,7 @@ from functools import cached_property
 
 from botocore.config import Config
 
-from quorate.errors import Failed, UsageError
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations._tagging import Warn, no_warning, put_parameter, stack_tags
 from quorate.operations.app.application import EXTENSION, OVERLAY_FILE, Application
 from quorate.operations.aws_errors import translate_aws_errors
@@ -104,7 +104,17 @@ class VariableStore:
 
     @cached_property
     def _tags(self) -> Mapping[str, str]:
-        return stack_tags(self._table)
+        with suppress(Unknown):  # Storing a variable requires neither a cluster nor access to its table.
+            return stack_tags(self._table)
+        from quorate.operations.app.variables._declared_tags import declared_tags  # noqa: PLC0415 - slow
+
+        tags = declared_tags(self._table.cluster, self._table.session.region_name)
+        if tags is None:
+            self._warn(
+                f"warning: new variables get no tags, because those of cluster {self._table.cluster} cannot "
+                "be read from its table or a stack file here. If it has `tags`, add them in Parameter Store"
+            )
+        return tags or {}
 
     def _put(self, name: str, text: str) -> None:
         with translate_aws_errors(f"ssm PutParameter {self._path}/{name}"):
