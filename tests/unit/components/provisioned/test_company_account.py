@@ -80,3 +80,14 @@ def test_a_database_ships_its_log_and_keeps_its_key(account):
     assert first["DbiResourceId"] in [instance["DbiResourceId"] for instance in instances()]
     assert [instance["KmsKeyId"] for instance in instances()] == [key, key]
     assert not any(instance.get("EnabledCloudwatchLogsExports") for instance in instances())
+
+
+def test_another_key_replaces_no_database_even_without_the_refusal(account, monkeypatch):
+    monkeypatch.setattr("quorate.settings.changes.databases._mismatches", lambda *_: ())
+    keys = [account.aws("kms").create_key()["KeyMetadata"]["Arn"] for _ in range(2)]
+
+    for key in keys:
+        account.warned("up", **BASE, databases={"db": {"version": 17, "kmsKey": key}})
+
+    (instance,) = account.aws("rds").describe_db_instances()["DBInstances"]
+    assert instance["KmsKeyId"] == keys[0]
