@@ -6,10 +6,11 @@ import re
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
-from itertools import chain
 from pathlib import Path
 
 from quorate.errors import Failed, Unknown
+from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
+from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
 from quorate.operations.app.transfer.postgres.client import (
     MAINTENANCE,
     Client,
@@ -27,11 +28,13 @@ Origin = Path | Server | Client
 _GZIP = 16 + zlib.MAX_WBITS
 _KEPT_ERROR_LINES = 40
 _SILENT_TICKS = 60
-# A dump of INSERTs would wait for the disk after each row. The schema proves that all of them are durable.
-_BEFORE_SCRIPT = b"SET synchronous_commit = off;\n"
-_AFTER_SCRIPT = b"SET synchronous_commit = on;\nCREATE SCHEMA quorate_loaded;\n"
+_STOPPED_AT_STATEMENT = 3
+"""psql's exit status."""
+_INPUT_ERROR = re.compile(r"(pg_dump: error|pg_restore: error|gzip|wget): ")
+_CLOSED_PIPE = re.compile(r"could not write|Broken pipe")
 # COPY stores any bytes that are declared as SQL_ASCII, even if the database's encoding does not allow them.
 _CHECK_TEXT = rb"""
+:quorate_search_path
 SELECT format('SELECT count(convert_to(ROW(t.*)::text, getdatabaseencoding())) FROM ONLY %s t', oid::regclass)
 FROM pg_stat_user_tables JOIN pg_class ON oid = relid
 WHERE relkind = 'r' AND has_table_privilege(oid, 'SELECT') AND NOT row_security_active(oid) \gexec
@@ -40,10 +43,7 @@ _REMEDIES = {
     r"end of file|too short|could not find block": "The dump is truncated. Copy or dump it again",
     r"could not (un|de)compress|unrecognized data block": "The dump is damaged. Copy or dump it again",
     r"unsupported version": "Its pg_dump is too new. Convert it with that version's `pg_restore -f dump.sql`",
-    r"role .* does not exist": "A policy or mapping needs that role. Create it, and repeat the command",
     r"invalid byte sequence": "Dump it with --encoding and the real encoding of its text, such as LATIN1",
-    r"extension": "Use a server that offers the extension, or dump only your own schemas with --schema",
-    r"(relation|schema|type) .* does not exist": "Dump the whole database, without --data-only or --table",
 }
 
 
@@ -54,6 +54,8 @@ class Loader:
     client: Client
     allocated_bytes: int
     say: Callable[[str], None]
+    keeps_failures: bool = False
+    """Whether failed objects are returned in `Script.failures`, instead of failing the load."""
 
     def check(self, source: Origin) -> None:
         version = self._version_of(source)
@@ -68,16 +70,19 @@ class Loader:
             self.say("warning: the free space is unknown, because POSTGRES_USER is not a superuser")
 
     def load(self, new: str, source: Origin, progress: Progress) -> Script:
-        """Fill an empty database, and return the source's script. Raises unless all has arrived."""
+        """Fill and analyze an empty database. Raises unless all rows have arrived."""
+        setup = prelude(self.client)
         if isinstance(source, Path):
-            script = self._load_file(new, read_dump(source), progress)
+            script = self._load_file(new, setup, read_dump(source), progress)
         elif isinstance(source, Server):
-            schema = self._run(new, ["load_server"], [login_of(source.url)], _Watch(_increments(progress)))
-            script = read_schema(schema)
+            watch = _Watch(_increments(progress))
+            script = _script_of(self._run(new, ["load_server", setup], [login_of(source.url)], watch))
         else:
-            script = read_schema(self._copy(new, source, _Watch(_increments(progress))))
+            script = _script_of(self._copy(new, setup, source, _Watch(_increments(progress))))
+        if script.failures and not self.keeps_failures:
+            raise self._rejection(script.failures[:1])
         if script.encoding == "SQL_ASCII":
-            self._run(new, ["load_script"], [_CHECK_TEXT], _Watch())
+            self._run(new, ["load_script", setup, "cat"], [_CHECK_TEXT], _Watch())
         self._require_space()
         return script
 
@@ -101,55 +106,71 @@ class Loader:
             )
         return dump.server_version
 
-    def _load_file(self, new: str, dump: DumpFile, progress: Progress) -> Script:
+    def _load_file(self, new: str, setup: str, dump: DumpFile, progress: Progress) -> Script:
         blocks = dump.blocks(_increments(progress))
         if dump.is_compressed:
-            return read_schema(self._run(new, ["load_archive"], blocks, _Watch()))
+            return _script_of(self._run(new, ["load_archive", setup], blocks, _Watch()))
         if dump.is_archive:
-            return read_schema(self._run(new, ["unzipped", "load_archive"], _zipped(blocks), _Watch()))
-        script = Script()
-        statements = chain([_BEFORE_SCRIPT], script.filtered(blocks), [_AFTER_SCRIPT])
+            return _script_of(self._run(new, ["unzipped", "load_archive", setup], _zipped(blocks), _Watch()))
+        script = PlainScript()
+        statements = _zipped(script.filtered(blocks))
         try:
-            self._run(new, ["unzipped", "load_script"], _zipped(statements), _Watch())
+            outcome = self._run(new, ["load_script", setup, "gzip", "-dc"], statements, _Watch())
         except BadScript as error:
             raise Failed(f"{dump.path} {error}. {REDUMP}") from error
-        self.client.sql("DROP SCHEMA quorate_loaded", new)
+        script.failures = outcome.failures
         return script
 
-    def _run(self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch) -> bytes:
+    def _run(self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch) -> Outcome:
         argv = self._guarded(new, *command)
         result = self.client.shell.run(argv, stdin=stdin, on_error_line=watch.note, meanwhile=watch.tick)
-        self._require_success(result, watch)
-        return result.output
+        return self._require_success(result, watch)
 
-    def _copy(self, new: str, source: Client, watch: _Watch) -> bytes:
+    def _copy(self, new: str, setup: str, source: Client, watch: _Watch) -> Outcome:
         sent, received = pipe(
             source.shell,
             source.argv("pg_dump", "-w", "-Fc", "-Z0", "--no-subscriptions"),
             self.client.shell,
-            self._guarded(new, "load_archive"),
+            self._guarded(new, "load_archive", setup),
             on_error_line=watch.note,
             meanwhile=watch.tick,
         )
         has_own_error = bool(sent.errors) and "could not write" not in sent.errors
         if sent.status and (has_own_error or not received.status):
             raise Failed(f"cannot dump the source database: {first_error(sent)}. Check the source's stack")
-        self._require_success(received, watch)
-        return received.output
+        return self._require_success(received, watch)
 
     def _guarded(self, new: str, *command: str) -> list[str]:
         statements = packaged("space.sql") + packaged("guard.sql")
         guard = with_values(statements, new=new, allocated=str(self.allocated_bytes))
         return self.client.argv("using", MAINTENANCE, "beside", guard, "using", new, *command)
 
-    def _require_success(self, result: Result, watch: _Watch) -> None:
+    def _require_success(self, result: Result, watch: _Watch) -> Outcome:
         if watch.is_full:
             raise self._lack_of_space()
+        outcome = read_outcome(result.output)
+        for warning in outcome.warnings:
+            self.say(f"warning: {warning}")
+        # Input that ends inside a row also fails that row.
+        has_bad_input = any(map(_INPUT_ERROR.match, watch.errors))
+        if result.status == _STOPPED_AT_STATEMENT and outcome.failures and not has_bad_input:
+            raise self._rejection(outcome.failures)
         if result.status:
-            cause = first_error(replace(result, errors="\n".join(watch.errors)))
-            remedies = (remedy for pattern, remedy in _REMEDIES.items() if re.search(pattern, cause))
-            remedy = next(remedies, "Correct that, and repeat the command")
-            raise Failed(f"cannot load database {self.client.name}: {cause}. {remedy}")
+            errors = "\n".join(watch.errors) or outcome.last_messages
+            cause = first_error(replace(result, errors=errors))
+            raise Failed(f"cannot load database {self.client.name}: {cause}. {_remedy(cause)}")
+        if not outcome.is_finished:
+            raise Failed(f"the load of database {self.client.name} ended early. Repeat the command")
+        for failure in outcome.failures:
+            if failure.is_disk_full:
+                raise self._rejection([failure])
+        return outcome
+
+    def _rejection(self, failures: list[Failure]) -> Failed:
+        """The last failure has ended the load, and the first is often its cause."""
+        *earlier, last = failures
+        cause = f"{last}. The first error was: {earlier[0]}" if earlier else str(last)
+        return Failed(f"cannot load database {self.client.name}: {cause}. {_remedy(last.error)}")
 
     def _require_space(self) -> bool:
         """Return whether the space is known."""
@@ -181,13 +202,24 @@ class _Watch:
             self._on_size(int(size[1]))
         elif line.endswith("quorate: no space"):
             self.is_full = True
-        elif len(self.errors) < _KEPT_ERROR_LINES:
+        elif len(self.errors) < _KEPT_ERROR_LINES and not _CLOSED_PIPE.search(line):
             self.errors.append(line)
 
     def tick(self) -> None:
         self._silent_ticks += 1
         if self._silent_ticks > _SILENT_TICKS:
             raise Unknown("the database has not reported its free space for a minute. Repeat the command")
+
+
+def _script_of(outcome: Outcome) -> Script:
+    script = read_schema(outcome.schema)
+    script.failures = outcome.failures
+    return script
+
+
+def _remedy(error: str) -> str:
+    remedies = (remedy for pattern, remedy in _REMEDIES.items() if re.search(pattern, error))
+    return next(remedies, "Correct that, and repeat the command")
 
 
 def _increments(progress: Progress) -> Callable[[int], None]:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from quorate.errors import Failed
+from quorate.operations.app.transfer.postgres._failures import Failure
 
 _TOKEN = re.compile(
     rb"""[;"'\\]|--|/\*"""
@@ -20,7 +21,6 @@ _ESCAPE_PREFIX = re.compile(rb"\b[Ee]'")
 _ESCAPE_OR_QUOTE = re.compile(rb"\\.|''|'", re.DOTALL)
 _COPY = re.compile(rb"COPY\s.*\sFROM\s+stdin\b", re.IGNORECASE | re.DOTALL)
 _END_OF_ROWS = b"\\.\n"
-_OBJECT_COMMENTS = (b"-- Name: ", b"-- Data for Name: ")
 _IGNORED_COMMANDS = (b"\\connect", b"\\c", b"\\encoding", b"\\restrict", b"\\unrestrict")
 _LEFT_OUT = re.compile(
     rb"(CREATE|ALTER|DROP|COMMENT\s+ON)\s+(DATABASE|SUBSCRIPTION|TABLESPACE)\b"
@@ -33,10 +33,12 @@ _LEFT_OUT = re.compile(
     re.IGNORECASE,
 )
 _CLEANING = re.compile(rb"DROP |ALTER |CREATE OR REPLACE VIEW |SELECT pg_catalog\.lo_unlink")
+_FILLING = re.compile(rb"(CREATE|COPY|INSERT)\s", re.IGNORECASE)
 OWNER = re.compile(rb'(?P<change>ALTER .* OWNER TO )(?P<role>\w+|("[^"]*")+);', re.DOTALL)
 _GRANTS = (b"GRANT ", b"REVOKE ", b"ALTER DEFAULT PRIVILEGES ")
 _SETTING = re.compile(rb'ALTER (?:ROLE .+? IN )?DATABASE (?:\w+|(?:"[^"]*")+) SET "?([\w.]+)')
 _ENCODING = re.compile(rb"SET client_encoding = '(\w+)'")
+_LOCALE = re.compile(r" (ENCODING|LC_\w+|\w*LOCALE\w*) = '?([^' ;]+)")
 HEADER = b"-- PostgreSQL database dump\n"
 _TRAILER = b"-- PostgreSQL database dump complete"
 
@@ -52,6 +54,12 @@ class Script:
         self.permissions: list[bytes] = []
         self.settings: set[str] = set()
         """The names of the database's settings, which are left out."""
+        self.setting_values: dict[str, str] = {}
+        """Their values as SQL, which may be secret."""
+        self.locale: dict[str, str] = {}
+        """The options of CREATE DATABASE, such as `icu_locale`, if the dump has that statement."""
+        self.failures: list[Failure] = []
+        """The objects that the server rejected during the load."""
         self.encoding = "UTF8"
         self._statement: list[bytes] = []
         self._output: list[bytes] = []
@@ -60,6 +68,7 @@ class Script:
         self._always_escapes = False
         self._is_in_rows = False
         self._has_objects = False
+        self._has_data = False
         self._is_whole = False
         self._database = b""
 
@@ -98,8 +107,11 @@ class Script:
             self._is_whole = False
         elif line.startswith(_TRAILER):
             self._is_whole = True
-        elif line.startswith(_OBJECT_COMMENTS):
+        elif line.startswith(b"-- Name: "):
             self._has_objects = True
+        elif line.startswith(b"-- Data for Name: "):
+            self._has_objects = True
+            self._has_data = True
         elif line.startswith(b"\\"):
             self._note_command(line)
 
@@ -165,9 +177,15 @@ class Script:
         statement = b"".join(self._statement)
         self._statement.clear()
         if setting := _SETTING.match(statement):
-            self.settings.add(setting[1].decode().lower())
+            key = setting[1].decode().lower()
+            value = statement[setting.end() : -1].partition(b" TO ")[2]
+            self.settings.add(key)
+            self.setting_values[key] = value.decode(errors="replace")
         elif encoding := _ENCODING.match(statement):
             self.encoding = encoding[1].decode()
+        elif statement.startswith(b"CREATE DATABASE "):
+            options = _LOCALE.findall(statement.decode(errors="replace"))
+            self.locale = {name.lower(): value for name, value in options}
         if _LEFT_OUT.match(statement) or (not self._has_objects and _CLEANING.match(statement)):
             return
         if statement.startswith(_GRANTS) or OWNER.fullmatch(statement):
@@ -176,7 +194,14 @@ class Script:
         if statement.startswith(b"SET standard_conforming_strings"):
             self._always_escapes = b"off" in statement
         self._is_in_rows = bool(_COPY.match(statement))
-        self._output += (statement, b"\n")
+        # A dump may have lost its comments.
+        self._has_objects = self._has_objects or bool(_FILLING.match(statement))
+        self._has_data = self._has_data or self._is_in_rows or statement.startswith(b"REFRESH ")
+        for line in self._rewritten(statement):
+            self._output += (line, b"\n")
+
+    def _rewritten(self, statement: bytes) -> Iterator[bytes]:
+        yield statement
 
 
 def read_schema(schema: bytes) -> Script:

@@ -131,8 +131,7 @@ class PostgresStore:
         permissions = Permissions(self.client, new, self.say)
         permissions.before_load()
         dumped = self._loader.load(new, _origin(source), progress)
-        # Without statistics, the first queries after the switch can take minutes.
-        if self.client.sql(f"SET client_min_messages = error; ANALYZE; {_HAS_ROWS}", new) == "f":
+        if self.client.sql(_HAS_ROWS, new) == "f":
             self.say("warning: the source has no rows")
         permissions.after_load(dumped)
         if settings := dumped.settings - {"tcp_user_timeout"}:  # On RDS, setup.sh sets it.

@@ -43,9 +43,55 @@ elsewhere() ( # COMMAND...: reads another server's variables from standard input
 
 unzipped() { gzip -dc | "$@"; }
 
-load_script() { sql >/dev/null; }
+session_sql() { # PRELUDE COMMAND...: prints a load's whole input. _session.py describes it.
+    # A dump of INSERTs would wait for the disk after each row.
+    printf '%s\n' "$1" 'SET synchronous_commit = off;'
+    "${@:2}"
+    # Without statistics, the first queries after the switch can take minutes.
+    printf '%s\n' '\set ON_ERROR_STOP 0' 'SET client_min_messages = error;' :quorate_search_path 'ANALYZE;'
+    # DISCARD fails in an open transaction. One synchronous write makes all earlier ones durable.
+    printf '%s\n' '\set ON_ERROR_STOP 1' 'DISCARD ALL;' 'SET synchronous_commit = on;' \
+        'SELECT lo_unlink(lo_create(0));' '\echo quorate: loaded'
+}
 
-load_archive() { # Prints the archive's schema, which has the owners, grants and settings that were left out.
+load_script() { # PRELUDE COMMAND...: runs the SQL that COMMAND prints, and prints the failed statements.
+    session_sql "$@" | sql -v ECHO=errors -v VERBOSITY=verbose --output=/dev/null --file=- 2>&1
+}
+
+section_sql() { # SECTION LIST [ARCHIVE]
+    echo :quorate_search_path
+    pg_restore -Fc --no-owner --no-acl --no-tablespaces --no-subscriptions --file=- \
+        --section="$1" --use-list="$2" "${@:3}" | {
+        while IFS= read -r line; do # Only the header is edited.
+            case $line in
+            "SELECT pg_catalog.set_config('search_path'"* | 'SET transaction_timeout'*) ;;
+            *) printf '%s\n' "$line" ;;
+            esac
+            [[ $line != 'SET check_function_bodies'* ]] || break
+        done
+        cat
+    }
+}
+
+archive_sql() { # DIRECTORY: has the archive's start and its contents. The rest is on standard input.
+    local entry='^[0-9]+; [0-9]+ [0-9]+'
+    # A new database has the schema `public`, and only a superuser may comment on most extensions.
+    grep -Ea "^;|$entry (SCHEMA|EXTENSION) " "$1/all" | grep -Eva "$entry SCHEMA - public " >"$1/first"
+    grep -Eva "$entry (SCHEMA|EXTENSION|COMMENT - (EXTENSION|SCHEMA public)) " "$1/all" >"$1/rest"
+    printf '%s\n' '\set ON_ERROR_STOP 0'
+    section_sql pre-data "$1/first" "$1/start"
+    echo :quorate_extensions
+    section_sql pre-data "$1/rest" "$1/start"
+    printf '%s\n' '\set ON_ERROR_STOP 1'
+    cat "$1/start" - | {
+        section_sql data "$1/rest"
+        cat >/dev/null
+    }
+    printf '%s\n' '\set ON_ERROR_STOP 0'
+    section_sql post-data "$1/rest" "$1/start"
+}
+
+load_archive() { # PRELUDE: also prints the schema, which has the owners, grants and settings that were left out.
     work=$(mktemp -d 2>/dev/null || mktemp -d -p /dev/shm)
     trap 'rm -rf "$work"' EXIT
     # Only the archive's start is stored, until it includes the table of contents.
@@ -61,16 +107,10 @@ load_archive() { # Prints the archive's schema, which has the owners, grants and
         fi
         blocks=$((blocks * 2))
     done
-    # A new database has the schema `public`, and only a superuser may comment on most extensions.
-    grep -Eva '^[0-9]+; [0-9]+ [0-9]+ (SCHEMA - public|COMMENT - (EXTENSION|SCHEMA public)) ' "$work/all" >"$work/list"
-    cat "$work/start" - | {
-        pg_restore -Fc -w --exit-on-error --no-owner --no-acl --no-tablespaces --no-subscriptions \
-            --use-list="$work/list" --dbname=application_name=quorate
-        cat >/dev/null
-    }
+    load_script "$1" archive_sql "$work"
     pg_restore --schema-only --create --no-subscriptions --file=- "$work/start"
 }
 
-load_server() { elsewhere pg_dump -w -Fc -Z0 --no-subscriptions | load_archive; }
+load_server() { elsewhere pg_dump -w -Fc -Z0 --no-subscriptions | load_archive "$1"; }
 
 "$@"

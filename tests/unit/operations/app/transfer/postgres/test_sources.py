@@ -5,6 +5,8 @@ import gzip
 import pytest
 
 from quorate.errors import Failed, UsageError
+from quorate.operations.app.transfer.postgres._failures import read_outcome
+from quorate.operations.app.transfer.postgres._session import PlainScript
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
 from quorate.operations.app.transfer.postgres.script import HEADER, BadScript, Script, read_schema
 from quorate.operations.app.transfer.postgres.url import login_of
@@ -111,3 +113,28 @@ def test_an_invalid_url_is_not_quoted(url):
 def test_a_dump_that_is_cut_between_two_statements_is_refused():
     with pytest.raises(Failed, match="truncated"):
         read_schema(HEADER + b"CREATE TABLE t ();\n-- Na")
+
+
+def test_a_dump_without_its_comments_keeps_its_keys_and_loses_its_cleaning():
+    cleaning = "ALTER TABLE t DROP CONSTRAINT k;\nCREATE OR REPLACE VIEW v AS SELECT;\nDROP TABLE t;\n"
+    objects = "CREATE TABLE t (id int);\nALTER TABLE ONLY t ADD CONSTRAINT k PRIMARY KEY (id);\n"
+
+    assert filtered(cleaning + objects) == objects
+
+
+@pytest.mark.parametrize("rows", [b"COPY t FROM stdin;\n\\.\n", b"INSERT INTO t VALUES (1);\n", b"BEGIN;\n"])
+def test_psql_is_told_to_stop_at_failed_rows(rows):
+    sent = b"".join(PlainScript().filtered([b"CREATE TABLE t ();\n", rows, TRAILER]))
+
+    assert sent.endswith(b"\\set ON_ERROR_STOP 1\n" + rows)
+
+
+def test_a_failure_is_read_in_any_language_and_quotes_no_password():
+    output = (
+        b"psql:<stdin>:9: FEHLER:  42704: Rolle existiert nicht\nDETAIL:  secret\n"
+        b"psql:<stdin>:9: STATEMENT:  CREATE USER MAPPING FOR a SERVER b OPTIONS (\n  password 'secret');\n"
+    )
+
+    (failure,) = read_outcome(output).failures
+
+    assert str(failure) == "Rolle existiert nicht, in `CREATE USER MAPPING FOR a SERVER b OPTIONS ...`"

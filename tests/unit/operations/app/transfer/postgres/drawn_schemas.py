@@ -1,0 +1,76 @@
+"""Draw a database from a seed. Like most applications' functions, its functions name no schemas."""
+
+import random
+
+SCHEMAS = ["public", "app", '"Año 2"']
+EXPRESSIONS = {
+    "unaccent": "unaccent($1)",
+    "citext": "lower($1::citext)",
+    "fuzzystrmatch": "soundex($1)",
+    "hstore": "hstore($1, $1) -> $1",
+    "pgcrypto": "encode(digest($1, 'sha1'), 'hex')",
+}
+TEXTS = ["Zoë", "", "it's;\n\\.\n", "\\connect old", ":quorate_extensions", "quorate: loaded", "a\tb\r\n"]
+PARTITIONS = {
+    "RANGE": ["FOR VALUES FROM (0) TO (3)", "DEFAULT"],
+    "LIST": ["FOR VALUES IN (1, 2)", "DEFAULT"],
+    "HASH": [f"FOR VALUES WITH (MODULUS 2, REMAINDER {rest})" for rest in range(2)],
+}
+FEATURES = [
+    "CREATE INDEX ON {table} ({function}(body))",
+    "CREATE INDEX ON {table} (id) WHERE {function}(body) <> ''",
+    "CREATE STATISTICS {schema}.{name} ON ({function}(body)) FROM {table}",
+    "ALTER TABLE {table} ADD CHECK ({function}(body) <> 'never')",
+    "ALTER TABLE {table} ADD {name} text GENERATED ALWAYS AS ({function}(body)) STORED",
+    "ALTER TABLE {table} ADD {name} int DEFAULT 1 REFERENCES table_0",
+    "CREATE DOMAIN {schema}.{name} text CHECK ({function}(VALUE) <> 'never');"
+    "ALTER TABLE {table} ADD {name} {name} DEFAULT 'a'",
+    "CREATE VIEW {schema}.{name} AS SELECT id, {function}(body) FROM {table} GROUP BY id",
+    "CREATE MATERIALIZED VIEW {schema}.{name} AS SELECT {function}(body) FROM {table}",
+    "ALTER TABLE {table} ENABLE ROW LEVEL SECURITY; GRANT SELECT ON {table} TO reader;"
+    "CREATE POLICY {name} ON {table} TO reader USING ({function}(body) = current_user)",
+    "CREATE FUNCTION {schema}.{name}() RETURNS int BEGIN ATOMIC DELETE FROM {table}; SELECT 1; END",
+    "CREATE RULE {name} AS ON UPDATE TO {table} DO ALSO (SELECT 1; SELECT 2)",
+    "COMMENT ON TABLE {table} IS $${text}$$",
+    "SELECT lo_from_bytea(0, convert_to($${text}$$, 'UTF8'))",
+]
+
+
+def drawn_schema(seed):
+    draw = random.Random(seed)
+    statements = [f"CREATE SCHEMA {schema}" for schema in SCHEMAS[1:]]
+    statements.append(f"SET search_path = {', '.join(SCHEMAS)}")
+    for number, extension in enumerate(draw.sample(sorted(EXPRESSIONS), 3)):
+        statements += [
+            f"CREATE EXTENSION {extension} SCHEMA {draw.choice(SCHEMAS)}",
+            _function(draw, f"inner_{number}", EXPRESSIONS[extension]),
+            _function(draw, f"outer_{number}", f"inner_{number}($1)"),
+            *_table(draw, f"table_{number}", SCHEMAS[number]),
+        ]
+    for number, feature in enumerate(draw.sample(FEATURES * 2, 20)):
+        statement = feature.format(
+            name=f"object_{number}",
+            schema=draw.choice(SCHEMAS),
+            table=f"table_{draw.randrange(3)}",
+            function=f"outer_{draw.randrange(3)}",
+            text=draw.choice(TEXTS),
+        )
+        statements.append(statement)
+    return ";\n".join(statements)
+
+
+def _function(draw, name, expression):
+    body = draw.choice([f"sql AS $$SELECT {expression}$$", f"plpgsql AS $$BEGIN RETURN {expression}; END$$"])
+    return f"CREATE FUNCTION {draw.choice(SCHEMAS)}.{name}(text) RETURNS text IMMUTABLE LANGUAGE {body}"
+
+
+def _table(draw, name, schema):
+    create = f"CREATE TABLE {schema}.{name} (id serial PRIMARY KEY, body text)"
+    if method := draw.choice([None, None, *PARTITIONS]):
+        yield f"{create} PARTITION BY {method} (id)"
+        for number, bounds in enumerate(PARTITIONS[method]):
+            yield f"CREATE TABLE {draw.choice(SCHEMAS)}.{name}_{number} PARTITION OF {name} {bounds}"
+    else:
+        yield create
+    for text in draw.sample(TEXTS, 5):
+        yield f"INSERT INTO {name} (body) VALUES ($${text}$$)"

@@ -1,0 +1,160 @@
+"""The result of a load into real PostgreSQL, and the errors that end it."""
+
+import os
+import re
+import secrets
+
+import pytest
+
+from quorate.errors import Failed
+from quorate.operations.app.transfer.postgres.load import Loader
+
+from .drawn_schemas import drawn_schema
+
+pytestmark = pytest.mark.slow
+both_formats = pytest.mark.parametrize("form", ["-Fc", "-Fp"])
+
+
+def created(postgres, statements="", user="shop", options=""):
+    name = f"db_{secrets.token_hex(4)}"
+    postgres.sql("postgres", f"CREATE DATABASE {name} {options}")
+    postgres.sql(name, statements, user)
+    return name
+
+
+def dumped(postgres, name, *options):
+    return postgres.run("pg_dump", "-U", "rdsadmin", "-Z0", *options, name)
+
+
+def content(postgres, name):
+    """Each dump has its own random key."""
+    return re.sub(r"(?m)^\\(un)?restrict .*", "", dumped(postgres, name).decode())
+
+
+@pytest.fixture
+def fill(postgres, tmp_path):
+    def fill(dump, live="postgres"):
+        new = created(postgres)
+        (tmp_path / "dump").write_bytes(dump)
+        loader = Loader(postgres.store(live).client, 20 * 2**30, postgres.said.append, keeps_failures=True)
+        return new, loader.load(new, tmp_path / "dump", lambda _: None)
+
+    return fill
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_TEST_SCHEMAS", "3"))))
+def test_an_export_and_import_give_an_identical_dump(postgres, load, seed):
+    source = created(postgres, drawn_schema(seed))
+    target = source if seed % 2 else created(postgres)
+    chunks = []
+    postgres.store(source).export(chunks.append, lambda _: None)
+
+    load(postgres.store(target), b"".join(chunks), "export")
+    load(postgres.store(target), dumped(postgres, source), "plain")
+
+    assert content(postgres, f"{target}_quorate_export") == content(postgres, source)
+    assert content(postgres, f"{target}_quorate_plain") == content(postgres, source)
+
+
+@both_formats
+def test_a_dump_of_one_schema_gets_the_live_extensions_that_can_be_created(postgres, fill, form):
+    extensions = "CREATE SCHEMA hé; CREATE EXTENSION citext SCHEMA hé; CREATE EXTENSION pg_buffercache;"
+    live = created(postgres, f"{extensions} CREATE TABLE users AS SELECT 'a'::hé.citext", "rdsadmin")
+
+    new, script = fill(dumped(postgres, live, form, "--schema=public", "--encoding=LATIN1"), live)
+
+    assert postgres.sql(new, "TABLE users") == "a"
+    assert not script.failures
+    (warning,) = postgres.said
+    assert "pg_buffercache cannot be created in the copy: permission denied" in warning
+
+
+@both_formats
+def test_the_dump_decides_the_schema_of_its_own_extension(postgres, fill, form):
+    live = created(postgres, "CREATE EXTENSION citext")
+    source = created(
+        postgres, "CREATE SCHEMA x; CREATE EXTENSION citext SCHEMA x; SELECT 'a'::x.citext INTO t"
+    )
+
+    new, _ = fill(dumped(postgres, source, form), live)
+
+    assert content(postgres, new) == content(postgres, source)
+
+
+@both_formats
+def test_only_the_live_search_path_chooses_between_two_functions(postgres, fill, form):
+    statements = """CREATE SCHEMA a; CREATE FUNCTION a.rate() RETURNS int RETURN 1;
+        CREATE SCHEMA b; CREATE FUNCTION b.rate() RETURNS int RETURN 2;
+        SET search_path = public, b; ALTER DATABASE :"DBNAME" SET search_path FROM CURRENT;
+        CREATE FUNCTION price() RETURNS int LANGUAGE sql AS 'SELECT rate()';
+        CREATE MATERIALIZED VIEW prices AS SELECT price()"""
+    source = created(postgres, statements)
+
+    with_path, _ = fill(dumped(postgres, source, form), source)
+    _, without_path = fill(dumped(postgres, source, form))
+
+    assert postgres.sql(with_path, "TABLE prices") == "2"
+    assert list(map(str, without_path.failures)) == [
+        "function rate() does not exist, in `REFRESH MATERIALIZED VIEW public.prices`"
+    ]
+
+
+@both_formats
+def test_failed_objects_are_returned_and_the_rest_is_loaded(postgres, fill, form):
+    statements = """CREATE EXTENSION pg_buffercache;
+        CREATE TABLE notes AS SELECT 1;
+        CREATE POLICY own ON notes TO reader USING (true);
+        ALTER DATABASE :"DBNAME" SET timezone = 'Asia/Tokyo'"""
+    source = created(
+        postgres, statements, "rdsadmin", "TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de'"
+    )
+
+    new, script = fill(dumped(postgres, source, form, "--create").replace(b"reader", b"absent"))
+
+    extension, policy = script.failures
+    assert extension.error == 'permission denied to create extension "pg_buffercache"'
+    assert policy.statement == "CREATE POLICY own ON public.notes TO absent USING (true)"
+    assert postgres.sql(new, "TABLE notes") == "1"
+    assert script.locale["icu_locale"] == "de"
+    assert script.setting_values == {"timezone": "'Asia/Tokyo'"}
+
+
+@both_formats
+@pytest.mark.parametrize("options", [(), ("--inserts",)])
+def test_a_failed_row_ends_the_load_and_is_not_quoted(postgres, fill, form, options):
+    source = created(postgres, "CREATE TABLE t (a text CHECK (a < 'q')); INSERT INTO t VALUES ('normal')")
+    dump = dumped(postgres, source, form, *options).replace(b"normal", b"secret")
+
+    with pytest.raises(
+        Failed, match=r"violates check constraint .* in `(COPY|INSERT INTO) public.t"
+    ) as error:
+        fill(dump)
+
+    assert "secret" not in str(error.value)
+
+
+@both_formats
+def test_the_rows_of_a_failed_table_never_run_as_statements(postgres, fill, form):
+    statements = """CREATE EXTENSION citext;
+        CREATE TABLE t AS SELECT 'CREATE ROLE from_row;'::citext FROM generate_series(1, 50000)"""
+    dump = dumped(postgres, created(postgres, statements), form, "--schema=public")
+
+    with pytest.raises(Failed, match=r'type "public.citext" does not exist, in `CREATE TABLE public.t'):
+        fill(dump)
+
+    assert not postgres.sql("postgres", "SELECT to_regrole('from_row')")
+
+
+ENDINGS = {
+    "inside a transaction": b"BEGIN; DELETE FROM notes;",
+    "already exists": b"BEGIN; CREATE TABLE public.notes (); COMMIT;",
+    "terminating connection": b"CREATE TABLE public.t AS SELECT pg_terminate_backend(pg_backend_pid());",
+    "disk_full": b"""CREATE FUNCTION public.f() RETURNS int LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+        CREATE MATERIALIZED VIEW public.v AS SELECT f();""",
+}
+
+
+@pytest.mark.parametrize("cause", ENDINGS)
+def test_an_error_that_concerns_more_than_one_object_ends_the_load(postgres, fill, cause):
+    with pytest.raises(Failed, match=cause):
+        fill(postgres.dump() + ENDINGS[cause])
