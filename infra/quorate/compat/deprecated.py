@@ -9,11 +9,16 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Sequence
+
     import pulumi
 
+    from quorate.contract.user_data import UserData
     from quorate.errors import QuorateError
     from quorate.layout import Verdict, ZoneView
     from quorate.settings import Region, Settings
+    from quorate.settings.changes.logs import LaunchedNodes
+    from quorate.swarm.rules.termination import Assessment
     from quorate.swarm.state.services import ServiceTask, SwarmService
 
 
@@ -84,3 +89,31 @@ def version_lines(nodes: Any, outdated_managers: Any) -> Any:
             f"managers with an outdated image or template: {', '.join(outdated_managers)}. "
             "Replace them with `quorate cluster roll --managers`"
         )
+
+
+def read_env_files(names: Sequence[str], warn: Callable[[str], None] = lambda _: None) -> dict[str, str]:
+    """Return the variables. Later files override earlier ones. Messages omit values, which may be secret."""
+    from quorate.operations.deploy.read.env_files import _place, read_variables
+
+    return read_variables(names, lambda name, line, message: warn(f"{_place(name, line)}: {message}"))
+
+
+def check_log_changes(
+    settings: Settings,
+    template: UserData | None,
+    read_nodes: Callable[[], Sequence[LaunchedNodes]],
+    namespace: str,
+) -> list[str]:
+    """Return the warnings of `plan_log_changes` for a stack without a record."""
+    from quorate.settings.changes.logs import plan_log_changes
+
+    return list(plan_log_changes(settings, template, read_nodes, namespace, None).warnings)
+
+
+def raise_if_refused(verdicts: Iterable[Assessment]) -> None:
+    """Raise Refused, listing every refused node and its volumes."""
+    from quorate.errors import Refused
+
+    if refused := [assessment for assessment in verdicts if assessment.refused]:
+        remedies = ". ".join(dict.fromkeys(assessment.remedy for assessment in refused))
+        raise Refused("nodes", f"{len(refused)} cannot be terminated", "; ".join(map(str, refused)), remedies)

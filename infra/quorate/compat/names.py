@@ -579,7 +579,10 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     },
     "quorate.swarm.rendezvous": {"Rendezvous": ":CoordinationTable"},
     "quorate.swarm.rules.node_template": {"LEAST_MEMORY": ":MIN_MEMORY_SHARE"},
+    "quorate.operations.deploy.read.env_files": {"read_env_files": "quorate.compat.deprecated"},
+    "quorate.settings.changes.logs": {"check_log_changes": "quorate.compat.deprecated"},
     "quorate.swarm.rules.termination": {
+        "raise_if_refused": "quorate.compat.deprecated",
         "Verdict": ":Assessment",
         "gate_refusals": ":termination_refusals",
         "with_verdicts": ":with_assessments",

@@ -55,6 +55,10 @@ def mounts_of(spec: Raw) -> list[Raw]:
     return [{"Type": "bind", "Target": "", **mount} for mount in container_of(spec).get("Mounts") or ()]
 
 
+def sysctls_of(spec: Raw) -> Raw:
+    return container_of(spec).get("Sysctls") or {}
+
+
 def driver_of(mount: Raw) -> tuple[str, Mapping[str, str]]:
     """Return the name and the options of a volume mount's driver."""
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}

@@ -56,16 +56,6 @@ def task_roles(settings: Settings) -> list[TaskRole]:
     return [*roles, managers] if settings.managers_schedulable else roles
 
 
-def check_log_changes(
-    settings: Settings,
-    template: UserData | None,
-    read_nodes: Callable[[], Sequence[LaunchedNodes]],
-    namespace: str,
-) -> list[str]:
-    """Return the warnings of `plan_log_changes` for a stack without a record."""
-    return list(plan_log_changes(settings, template, read_nodes, namespace, None).warnings)
-
-
 def plan_log_changes(
     settings: Settings,
     template: UserData | None,

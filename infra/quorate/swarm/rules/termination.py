@@ -83,13 +83,6 @@ class Assessment:
         return f"{self.name} {self.reason or 'may be terminated'}" + (f" ({self.note})" if self.note else "")
 
 
-def raise_if_refused(verdicts: Iterable[Assessment]) -> None:
-    """Raise Refused, listing every refused node and its volumes."""
-    if refused := [assessment for assessment in verdicts if assessment.refused]:
-        remedies = ". ".join(dict.fromkeys(assessment.remedy for assessment in refused))
-        raise Refused("nodes", f"{len(refused)} cannot be terminated", "; ".join(map(str, refused)), remedies)
-
-
 CODES = {
     Outcome.DATA: ReasonCode.HOLDS_DATA,
     Outcome.PROTECTED: ReasonCode.PROTECTED,

@@ -44,6 +44,9 @@ class StackState:
             for service in services
         }
 
+    def service(self, name: str) -> SwarmService | None:
+        return next((service for service in self.services if service.name == name), None)
+
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         return [task for task in self.tasks if task.service == service.id]
 

@@ -59,7 +59,7 @@ def change_variables(
         if not before.in_use:
             print(f"From now on, the Compose files of {application.stack} get these variables, and not .env.")
             print("A service receives only those that its `environment` or `env_file` passes on.")
-        print(f"To apply them: {common.suggest(arguments, 'deploy')}")
+        print(f"To apply them: {application.command('deploy')}")
     return EXIT_SUCCESS
 
 

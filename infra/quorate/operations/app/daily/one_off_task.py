@@ -84,7 +84,7 @@ class OneOffTask:
                 yield TaskLogin(tunnel, container, service.name(task))
         finally:
             try:
-                self.leader.ask_once(self._remove)
+                self.leader.ask_once(lambda engine: engine.remove_service(self._name))
             except QuorateError as error:
                 self.say(f"the cluster will remove {self._name} by itself: {error}")
 
@@ -134,9 +134,6 @@ class OneOffTask:
             labels = {**service.labels, LABEL_ATTACHED: "true"}
             engine.write_service(service, {**service.spec, "Labels": labels}, login="")
         return service is not None
-
-    def _remove(self, engine: StackEngine) -> None:
-        engine.remove_service(self._name)
 
 
 def read_plan(engine: StackEngine, application: Application, name: str, *, volumes: bool) -> OneOff:

@@ -207,7 +207,7 @@ class StackChange(StackDeploy):
         def review(progress: ServiceProgress, state: StackState) -> ServiceProgress:
             name = progress.service
             progress = explain(progress)
-            live = next((service for service in state.services if service.name == name), None)
+            live = state.service(name)
             if live:
                 progress = single_runs.review(
                     progress, live, state, restarted=lambda: convergence.add([name], self._look())

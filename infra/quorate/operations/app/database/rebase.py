@@ -19,7 +19,7 @@ from quorate.operations.app.database.login import (
 )
 from quorate.operations.deploy.read.stack_file import fingerprint
 from quorate.operations.deploy.revisions import Revision
-from quorate.operations.deploy.stack_specs import container_of, with_container
+from quorate.operations.deploy.stack_specs import container_of, sysctls_of, with_container
 from quorate.swarm.state.services import Raw
 
 
@@ -99,7 +99,7 @@ def _on_relay(specs: Specs, name: str, current: Specs) -> Specs:
     result = dict(specs)
     for client in specs.keys() & current.keys():
         if labels := _client_labels(current[client]):
-            sysctls = {**_sysctls(current[client]), **_sysctls(specs[client])}
+            sysctls = {**sysctls_of(current[client]), **sysctls_of(specs[client])}
             result[client] = with_container(_with_labels(specs[client], labels), {"Sysctls": sysctls})
     return {**result, name: current[name], name + SETUP_SUFFIX: setup}
 
@@ -119,10 +119,6 @@ def _on_container(specs: Specs, name: str, current: Specs) -> Specs:
 def _database_name(spec: Raw) -> Setting:
     user, _ = login_of(spec)
     return setting(spec, "POSTGRES_DB", user)
-
-
-def _sysctls(spec: Raw) -> Raw:
-    return container_of(spec).get("Sysctls") or {}
 
 
 def _client_labels(spec: Raw) -> dict[str, str]:

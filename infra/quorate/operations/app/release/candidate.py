@@ -33,13 +33,14 @@ _STEWARD_SECONDS = 120.0
 class Candidate:
     """A release that the pipeline has yet to check.
 
-    `findings` are those of the application's own checks.
+    `findings` are those of the application's own checks. `rerun` names the migrations to run again.
     """
 
     source: ComposeFiles | Revision
     rules: ReleaseRules
     routes: Sequence[Route]
     findings: Sequence[Finding] = ()
+    rerun: Sequence[str] = ()
 
 
 def from_files(
@@ -108,9 +109,8 @@ def _arriving_databases(target: Revision, state: StackState) -> set[str]:
     """Name the databases that a switch has yet to start. Their clients would exit without them."""
     present = identities(state.specs)
     for service in state.services:
-        is_serving = any(task.stays and task.state == "running" for task in state.tasks_of(service))
         # An unready container may be in a lost zone, and must not delay the other services.
-        is_starting_relay = bool(present.get(service.name)) and not is_serving
+        is_starting_relay = bool(present.get(service.name)) and not state.serving_tasks(service)
         if service.replicas == 0 or is_starting_relay:
             present.pop(service.name, None)
     return {name for name, identity in identities(target.specs).items() if present.get(name) != identity}

@@ -68,11 +68,10 @@ _DOTENV_CODES = frozenset({"image-has-dotenv", "image-overrides-variables"})
 
 @dataclass(frozen=True)
 class _CheckedRelease:
-    """A candidate that has passed the checks against the stack as it was `before`."""
+    """A candidate that has passed the checks against the stack as it was before the `transition`."""
 
     request: StackDeploy
     transition: Transition
-    before: StackState
     digest: str
     has_first_runs: bool
     follows_unverified: bool
@@ -96,20 +95,24 @@ class ReleaseCommand(ReleaseSession):
 
     _seen: StackHistory
     """The history when the build began."""
+    _rerun: Sequence[str]
+    _with_registry_auth: bool
 
     def deploy(self, *, rerun: Sequence[str], roll_back: bool, with_registry_auth: bool) -> None:
         """Release the repository's present state."""
+        self._rerun = rerun
+        self._with_registry_auth = with_registry_auth
         store = VariableStore(self.table, self.application)
         with private_folder() as folder, ExitStack() as cleanup:
             stored = store.read()
             resolved = resolve(self.application, stored, folder)
             self.log_in_early()
             draft = self._draft(resolved, folder)
-            check_draft = partial(self._check_draft, draft, resolved, rerun, with_registry_auth)
+            check_draft = partial(self._check_draft, draft, resolved)
             if self.check:
                 check_draft()
                 return
-            images = build_images(draft, self.output.event, self._approve_images, check_draft, cleanup)
+            images = build_images(draft, self.say, self._approve_images, check_draft, cleanup)
 
             with self.locked():
                 self.data.refresh()
@@ -122,11 +125,9 @@ class ReleaseCommand(ReleaseSession):
                 draft = self._draft(resolved, folder)
                 with self.leader.snapshot(listing("services"), listing("nodes")):
                     findings = [*self._fill(draft, resolved, images), *changes]
-                    candidate = self._from_files(
-                        draft, findings, before, history, with_registry_auth, rerun=rerun
-                    )
-                self._release(candidate, before, history, rerun=rerun, roll_back=roll_back)
-                prune_images(draft, self.output.event)
+                    candidate = self._from_files(draft, findings, before, history)
+                self._release(candidate, before, history, roll_back=roll_back)
+                prune_images(draft, self.say)
         self._request_urls()
 
     def roll_back(self, number: int | None) -> None:
@@ -170,20 +171,14 @@ class ReleaseCommand(ReleaseSession):
         for name in former_one_shots(target, before):
             if name in candidate.rules.untouched:
                 reason = f"it had finished in revision {target.number} and would run again"
-                self.output.event(name, f"warning: it is not rolled back, because {reason}")
+                self.say(name, f"warning: it is not rolled back, because {reason}")
         if self.check:
             self._check(candidate, before, history)
             return
         self._release(candidate, before, history, roll_back=False)
 
     def _release(
-        self,
-        candidate: Candidate,
-        before: StackState,
-        history: StackHistory,
-        *,
-        rerun: Sequence[str] = (),
-        roll_back: bool,
+        self, candidate: Candidate, before: StackState, history: StackHistory, *, roll_back: bool
     ) -> None:
         """Run the steps that need the lock."""
         with closing(InsideClient(self.table, self.leader)) as client:
@@ -195,7 +190,7 @@ class ReleaseCommand(ReleaseSession):
             observed = find_serving(before, history, time.time(), responds=responds)
 
             # A refused release must leave the stack as it was.
-            release = self._check_release(candidate, before, history, verdict, rerun)
+            release = self._check_release(candidate, before, history, verdict)
 
             # A repeated command restores what its first attempt would have restored.
             fallback = _choose_fallback(observed, history, release.digest, time.time())
@@ -226,30 +221,22 @@ class ReleaseCommand(ReleaseSession):
         self, client: InsideClient, candidate: Candidate, before: StackState, history: StackHistory
     ) -> RouteVerdict:
         verdict = RouteVerdict(
-            client, self.stack, self.policy, self.output.event, is_stopped=any_paused(before.services)
+            client, self.stack, self.policy, self.say, is_stopped=any_paused(before.services)
         )
         succeeded_earlier = history.log[-1].strict if history.log else ()
         verdict.observe(before.specs, candidate.routes, succeeded_earlier)
         return verdict
 
     def _check_release(
-        self,
-        candidate: Candidate,
-        before: StackState,
-        history: StackHistory,
-        verdict: RouteVerdict,
-        rerun: Sequence[str],
+        self, candidate: Candidate, before: StackState, history: StackHistory, verdict: RouteVerdict
     ) -> _CheckedRelease:
         rules = replace(candidate.rules, strict_addresses=verdict.strict)
-        request, transition = self._check(
-            replace(candidate, rules=rules), before, history, rerun, may_ask=True
-        )
+        request, transition = self._check(replace(candidate, rules=rules), before, history, may_ask=True)
         verdict.is_stopped = self.state.is_stopped
         digest = content_digest(transition.prepared.specs.services, fingerprints_of(candidate.source))
         return _CheckedRelease(
             request,
             transition,
-            before,
             digest,
             has_first_runs=bool(rules.first_runs),
             follows_unverified=any(revision.unverified for revision in history.revisions),
@@ -272,7 +259,7 @@ class ReleaseCommand(ReleaseSession):
 
     def _roll_out(self, release: _CheckedRelease, verdict: RouteVerdict, routes_change: bool) -> None:
         """Write, follow and verify the services. Raises Failed unless all have converged."""
-        before = release.before
+        before = release.transition.before
         serving = self.state.outcome.serving
         with release.request.begin(
             release.transition.rollout, before, content=release.digest, serving=serving
@@ -341,20 +328,14 @@ class ReleaseCommand(ReleaseSession):
             restore(self, serving, verdict, content=release.digest, roll_back=roll_back)
 
     def _check(
-        self,
-        candidate: Candidate,
-        before: StackState,
-        history: StackHistory,
-        rerun: Sequence[str] = (),
-        *,
-        may_ask: bool = False,
+        self, candidate: Candidate, before: StackState, history: StackHistory, *, may_ask: bool = False
     ) -> tuple[StackDeploy, Transition]:
         """Show the preview. Raises Failed if a finding is refused."""
         self.state.is_stopped = any_paused(before.services)
-        request = replace(self.job(candidate), rerun=rerun, outcome=self.state.deployment)
+        request = replace(self.job(candidate), outcome=self.state.deployment)
         prepared = self.prepare(request, before)
         if reason := self.data.check_release(before.specs, prepared.specs.services, self.application.env):
-            self.output.event(self.stack, f"warning: {reason}")
+            self.say(self.stack, f"warning: {reason}")
             self.state.is_stopped = True
             candidate = replace(candidate, rules=replace(candidate.rules, defers_migrations=True))
             request = replace(request, rules=self.job(candidate).rules)
@@ -373,9 +354,7 @@ class ReleaseCommand(ReleaseSession):
         self.approve(transition.preview, findings)
         return request, transition
 
-    def _check_draft(
-        self, draft: Draft, resolved: Resolved, rerun: Sequence[str], with_registry_auth: bool
-    ) -> None:
+    def _check_draft(self, draft: Draft, resolved: Resolved) -> None:
         """Log in, and run the checks that need no image. After a refusal, or for --check, run all of them."""
         if image_sources(draft) and not self.check:
             self.pull_access.request_early()
@@ -386,13 +365,13 @@ class ReleaseCommand(ReleaseSession):
             findings = self._fill(draft, resolved, images=None)
         if self.check or any(map(self.policy.refuses, findings)):
             before = self.look()
-            candidate = self._from_files(draft, findings, before, self._seen, with_registry_auth, rerun=rerun)
-            self._check(candidate, before, self._seen, rerun)
+            candidate = self._from_files(draft, findings, before, self._seen)
+            self._check(candidate, before, self._seen)
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
         if not self.state.is_stopped and not self.state.urls and responds():
-            self.state.urls = verify_routes(self.leader, self.stack, self.output.event, self.table)
+            self.state.urls = verify_routes(self.leader, self.stack, self.say, self.table)
         broken = {check.url: check for check in self.state.broken_redirects}
         self.state.urls = [broken.get(check.url, check) for check in self.state.urls]
 
@@ -402,7 +381,7 @@ class ReleaseCommand(ReleaseSession):
             self.approve(preview=None, findings=findings)
         for finding in findings:
             if finding.code in _DOTENV_CODES:  # A push publishes the file.
-                self.output.event(finding.subject, f"warning: {finding.cause}")
+                self.say(finding.subject, f"warning: {finding.cause}")
 
     def _draft(self, resolved: Resolved, folder: Path) -> Draft:
         self.state.masks.append(resolved.mask)
@@ -430,31 +409,23 @@ class ReleaseCommand(ReleaseSession):
         return [*run_steps(draft, resolved, images), *inherited_volumes(draft)]
 
     def _from_files(
-        self,
-        draft: Draft,
-        findings: Sequence[Finding],
-        before: StackState,
-        history: StackHistory,
-        with_registry_auth: bool,
-        *,
-        rerun: Sequence[str],
+        self, draft: Draft, findings: Sequence[Finding], before: StackState, history: StackHistory
     ) -> Candidate:
         try:
-            files = replace(stack_files(draft), with_registry_auth=with_registry_auth)
+            files = replace(stack_files(draft), with_registry_auth=self._with_registry_auth)
         except InvalidFiles as error:
             self.approve(preview=None, findings=[*findings, *for_user(self.application, error.findings)])
             raise
-        candidate = from_files(draft, files, before, history, self.output.event)
+        candidate = from_files(draft, files, before, history, self.say)
         rules = candidate.rules
         if relayed := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
             setups = {self.application.service(name + SETUP_SUFFIX) for name in relayed}
             good = history.last_good.specs if history.last_good else {}
+            complete = partial(self.setups.planner.for_files, before=before, rerun=self._rerun, good=good)
             rules = replace(
-                rules,
-                complete_setups=partial(self.setups.planner.for_files, before=before, rerun=rerun, good=good),
-                image_independent={*rules.image_independent, *setups},
+                rules, complete_setups=complete, image_independent={*rules.image_independent, *setups}
             )
-        return replace(candidate, rules=rules, findings=findings)
+        return replace(candidate, rules=rules, findings=findings, rerun=self._rerun)
 
     def _find_target(self, number: int | None, state: StackState, history: StackHistory) -> Revision:
         if number is None and (interrupted := _before_password_change(state, history)):

@@ -181,9 +181,7 @@ def _write(
     is_whole: bool,
 ) -> None:
     """Restore the named services. The others are not followed: they may have been failing before."""
-    session.output.event(
-        session.stack, Detail(f"the release has failed; restoring revision {serving.number}")
-    )
+    session.say(session.stack, Detail(f"the release has failed; restoring revision {serving.number}"))
     before = session.wait_until_idle()
     candidate = from_revision(serving, before, session.history())
     untouched = {*serving.specs, *before.specs} - set(names)

@@ -63,7 +63,7 @@ class ReleaseSession(AppSession):
 
     @cached_property
     def pull_access(self) -> PullAccess:
-        return PullAccess(self.table, self.leader, self.output.event)
+        return PullAccess(self.table, self.leader, self.say)
 
     @cached_property
     def readers(self) -> ClusterReaders:
@@ -77,7 +77,7 @@ class ReleaseSession(AppSession):
     def setups(self) -> SetupRuns:
         planner = SetupPlanner(self.stack, self.table, self.leader.ask, self.readers)
         timeout = max(self.timeout, _MIN_SETUP_SECONDS)
-        return SetupRuns(planner, self.leader, self.output.event, self.state.mask, timeout)
+        return SetupRuns(planner, self.leader, self.say, self.state.mask, timeout)
 
     def on_current_data(self, revision: Revision, state: StackState) -> Revision:
         """Point a revision at the databases on which the record and the running services agree."""
@@ -108,6 +108,7 @@ class ReleaseSession(AppSession):
             deadline=Deadline(self.timeout),
             say=self.say,
             rules=rules,
+            rerun=candidate.rerun,
             readers=self.readers,
             delete_volumes=self.delete_volumes,
             origin=self.origin,
@@ -148,9 +149,7 @@ class ReleaseSession(AppSession):
         ]
 
     def set_routes(self, routes: Collection[Route], serving: Collection[Route] | None = None) -> bool:
-        return set_routes(
-            self.leader, self.table.plan, self.stack, routes, serving=serving, report=self.output.event
-        )
+        return set_routes(self.leader, self.table.plan, self.stack, routes, serving=serving, report=self.say)
 
     def verify(self, deployment: Deployment, find_failures: Callable[[], Sequence[RouteCheck]]) -> bool:
         """Reject a converged deployment whose routes fail. Return whether it is good."""

@@ -37,7 +37,13 @@ from quorate.operations.app.storage.efs import finished_creators, with_present_l
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.dependencies import Condition
-from quorate.operations.deploy.stack_specs import container_of, mounts_of, referenced, with_container
+from quorate.operations.deploy.stack_specs import (
+    container_of,
+    mounts_of,
+    referenced,
+    sysctls_of,
+    with_container,
+)
 from quorate.operations.deploy.written_data import written_data
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.first_runs import RESTART_DELAY_SECONDS
@@ -248,7 +254,7 @@ def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
         return None
     if _kill_label(live) == "true":
         spec = _with_kill_label(spec)
-    if _sysctls(live).get(_KEEPALIVE) == _KEEPALIVE_SECONDS:
+    if sysctls_of(live).get(_KEEPALIVE) == _KEEPALIVE_SECONDS:
         spec = _with_keepalive(spec)
     if _is_relay(spec):
         spec = with_present_stop(spec, live)
@@ -264,16 +270,12 @@ def _is_relay(spec: Raw) -> bool:
     return LABEL_DATABASE in spec["Labels"] and "haproxy" in (container_of(spec).get("Command") or ())
 
 
-def _sysctls(spec: Raw) -> Mapping[str, str]:
-    return container_of(spec).get("Sysctls") or {}
-
-
 def _with_keepalive(spec: Raw) -> Raw:
     """The engine refuses this sysctl on the host network, where the node's own value applies."""
-    has_own = any(name.replace("/", ".") == _KEEPALIVE for name in _sysctls(spec))
+    has_own = any(name.replace("/", ".") == _KEEPALIVE for name in sysctls_of(spec))
     if has_own or "host" in referenced(spec, "network"):
         return spec
-    return with_container(spec, {"Sysctls": {**_sysctls(spec), _KEEPALIVE: _KEEPALIVE_SECONDS}})
+    return with_container(spec, {"Sysctls": {**sysctls_of(spec), _KEEPALIVE: _KEEPALIVE_SECONDS}})
 
 
 def _kill_label(spec: Raw) -> str | None:

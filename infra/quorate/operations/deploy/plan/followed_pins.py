@@ -58,9 +58,8 @@ def plan_followed_pins(
     if not work:
         return result
     others = [service for service in engine.services() if service.name not in specs]
-    existing = {service.name: service for service in before.services}
     for service in work:
-        if live := existing.get(service.name):
+        if live := before.service(service.name):
             owner, instance = followed_pin(live.spec)
             follows_pin = bool(owner or instance)
             if not _will_run(service, live, before, networks, rollback=rollback):

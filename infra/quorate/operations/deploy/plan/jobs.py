@@ -39,7 +39,7 @@ class JobPlan:
 
     def describe(self, change: ServiceChange, before: StackState, *, rollback: bool) -> ServiceChange:
         """Correct a change that was found by comparing specs: an unchanged job still gets new tasks."""
-        live = next((service for service in before.services if service.name == change.service), None)
+        live = before.service(change.service)
         if live is None or change.action != "unchanged":
             return change
         if live.id in self.recreated:
@@ -62,9 +62,8 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
         return JobPlan(specs, findings=tuple(findings))
     services = dict(specs.services)
     recreated = []
-    existing = {service.name: service for service in before.services}
     for job in jobs:
-        live = existing.get(job.name)
+        live = before.service(job.name)
         if rollback and live and by_path(live.spec) == by_path(job.spec):
             continue  # Dropping the reservations of an unchanged job would run it again.
         if has_reservations(job.template) and job.name in unscheduled:

@@ -186,13 +186,12 @@ def plan_migrations(
     services = dict(specs.services)
     reasons = dict[str, str]()
     problems: list[Finding] = []
-    existing = {service.name: service for service in before.services}
     current = before.specs
     for name in sorted(names):
         wanted = SwarmService(name, version=0, spec=_run_once(specs.services[name]))
         services[name] = wanted.spec
         problems += _problems(wanted)
-        if (live := existing.get(name)) is None:
+        if (live := before.service(name)) is None:
             reasons[name] = "it is new"
         elif not _is_unchanged(wanted, replace(live, spec=_run_once(current[name])), networks):
             reasons[name] = "it has changed"

@@ -92,7 +92,7 @@ class _Planner:
         name = service.name
         result = self.result
         home = self.homes.get(service.name)
-        live = next((service for service in self.before.services if service.name == name), None)
+        live = self.before.service(name)
         tasks = self.before.tasks_of(live) if live else []
         pin = pin_of(live.spec) if live else None
         reason = why_not_pinnable(service)

@@ -23,7 +23,7 @@ def plan_probe(
 ) -> Raw:
     """Renew the terms if the service gets new tasks. `spec` has the terms of the present one."""
     rules = request.rules or ReleaseRules()
-    live = next((service for service in before.services if service.name == spec["Name"]), None)
+    live = before.service(spec["Name"])
     if live and request.rules and request.rollback:
         kept = _as_serving(spec, live, before, networks)
         if kept:

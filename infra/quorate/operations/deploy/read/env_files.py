@@ -29,13 +29,8 @@ OnDifference = Callable[[str, int, Explanation], None]
 """Receives a file, a line and a message about a value that Docker Compose would read differently."""
 
 
-def read_env_files(names: Sequence[str], warn: Callable[[str], None] = lambda _: None) -> dict[str, str]:
-    """Return the variables. Later files override earlier ones. Messages omit values, which may be secret."""
-    return read_variables(names, lambda name, line, message: warn(f"{_place(name, line)}: {message}"))
-
-
 def read_variables(names: Sequence[str], on_difference: OnDifference) -> dict[str, str]:
-    """Like `read_env_files`, but report each difference with its file and line."""
+    """Return the variables. Later files override earlier ones. Messages omit values, which may be secret."""
     variables: dict[str, str] = {}
     known = ChainMap(os.environ, variables)
     size = 0

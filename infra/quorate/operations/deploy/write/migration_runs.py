@@ -24,7 +24,7 @@ from quorate.operations.deploy.stack_specs import with_force_update
 from quorate.operations.deploy.write.single_runs import STALE_NETWORK, StartRetries
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_stalled, is_under_way, is_withdrawn, withdrawn_spec
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
 WITHDRAWN = "it was withdrawn, so only another deployment starts it"
@@ -64,7 +64,7 @@ class MigrationRuns:
     def spec_to_run(self, name: str, spec: Raw, state: StackState) -> Raw | None:
         """Return the spec that starts a migration whose dependencies are ready, or None to skip it."""
         volumes = self.volumes(name, state)
-        live = _find(state, name)
+        live = state.service(name)
         if not self.is_run(name):
             # The preview cannot know where Swarm places a database that the deployment replaces.
             record = volume_record(live) if live else None
@@ -90,7 +90,7 @@ class MigrationRuns:
     ) -> ServiceProgress:
         """Return a migration's progress. A failure is final: the migration can then no longer start."""
         name = progress.service
-        live = _find(state, progress.service)
+        live = state.service(progress.service)
         if name in self._failed:
             return self._failed[name]
         if live and is_withdrawn(live):
@@ -106,7 +106,7 @@ class MigrationRuns:
         self.ask(partial(withdraw_stalled, stack=self.stack, names=[name]))
         # New credentials may have started it just before the withdrawal.
         now = self.ask(partial(StackEngine.stack, name=self.stack))
-        live = _find(now, name)
+        live = now.service(name)
         if live and not is_withdrawn(live) and is_under_way(live, now.tasks):
             self._logs.pop(name, None)
             return replace(progress, state="converging", reason="")
@@ -118,7 +118,7 @@ class MigrationRuns:
         name = progress.service
         if name not in self._logs:
             self._logs[name] = None  # If the read fails, it is not repeated.
-            live = _find(state, name)
+            live = state.service(name)
             tasks = state.tasks_of(live) if live else []
             failed = [task for task in tasks if progress.task and task.id == progress.task.id]
             running = [task for task in tasks if task.alive]
@@ -141,10 +141,6 @@ class MigrationRuns:
         if progress.service not in self._started or progress.wanted != 1:
             return False
         return StartRetries(self._retries, self._retry_at).retry(progress.service, restart)
-
-
-def _find(state: StackState, name: str) -> SwarmService | None:
-    return next((service for service in state.services if service.name == name), None)
 
 
 def _last_of_each_stream(lines: Sequence[LogLine], limit: int) -> list[str]:

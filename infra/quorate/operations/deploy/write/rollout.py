@@ -247,7 +247,7 @@ class Rollout:
 
     def _review(self, progress: ServiceProgress) -> ServiceProgress:
         progress = self._explain(progress)
-        live = next((service for service in self.state.services if service.name == progress.service), None)
+        live = self.state.service(progress.service)
         if progress.service in self._prepared.preview.migrations:
             progress = self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
         elif live:
@@ -258,7 +258,6 @@ class Rollout:
         prepared = self._prepared
         if self.state.services:
             self._read_stack()
-        present = {service.name: service for service in self.state.services}
         # The autoscaler may have changed a count while a migration was running.
         labels = {name: prepared.specs.services[name].get("Labels") or {} for name in batch}
         specs = prepared.specs.with_counts(present_counts(labels, self.state.specs, time.time()))
@@ -267,9 +266,9 @@ class Rollout:
             if name in prepared.preview.migrations:
                 self._run_migration(spec)
             elif self._rules and self._rules.stays_stopped and self._rules.stays_stopped(spec):
-                self._update_stopped(spec, present.get(name), self._rules)
+                self._update_stopped(spec, self.state.service(name), self._rules)
             else:
-                self._update(spec, present.get(name))
+                self._update(spec, self.state.service(name))
         self._track(batch)
 
     def _track(self, written: Sequence[str]) -> None:
