@@ -11,7 +11,8 @@ from quorate.errors import EXIT_SUCCESS, Failed
 
 DESCRIPTION = """\
 Delete a copy that `quorate data` lists. This cannot be undone. The live data
-is unchanged, and the application keeps serving."""
+is unchanged, and the application keeps serving. A copy that is in use is
+refused."""
 EXAMPLES = """\
 quorate data delete 20270102-041500
 quorate data delete 20270102-041500 --env staging --yes"""
@@ -28,7 +29,7 @@ def run(argv: Sequence[str]) -> int:
 
     from quorate.cli.data import restore_time
     from quorate.operations.app.transfer.advice import advising
-    from quorate.operations.app.transfer.copies import delete_copy
+    from quorate.operations.app.transfer.copies import delete_copy, require_unused
     from quorate.operations.app.transfer.plans import describe_place, find_copy
 
     name = arguments.copy
@@ -43,6 +44,8 @@ def run(argv: Sequence[str]) -> int:
         places = ", ".join(map(describe_place, copy.stores))
         shared.report(arguments, f"Copy {name} ({copy.cause}) will be deleted from {places}.")
         if arguments.check:
+            with session.locked():
+                require_unused(session, copy)
             return EXIT_SUCCESS
         confirm(arguments, f"Permanently delete this copy of {session.stack} on {session.table.cluster}?")
         with session.locked():

@@ -16,8 +16,9 @@ from quorate.errors import UsageError
 DESCRIPTION = """\
 Load an export, a PostgreSQL dump (plain, gzip or custom format) or, with
 --volume, a directory or tar file. It is loaded beside the live data, and the
-application stops only for the switch. The replaced data is kept as a copy. No
-migration runs. After an interruption, run the same command again."""
+differences are shown before you confirm. The application stops only for the
+switch. The replaced data is kept as a copy. No migration runs. After an
+interruption, run the same command again."""
 EXAMPLES = """\
 quorate data import ~/shop-export
 quorate data import shop.sql.gz

@@ -65,6 +65,7 @@ def _copies(stack: StackInstances) -> Iterator[dict[str, Any]]:
             "of": sorted(map(short_name, names)),
             "cause": copy.cause,
             "complete": copy.is_whole,
+            "hazards": list(copy.hazards),
         }
     for instance in stack.kept:
         yield {
@@ -73,6 +74,7 @@ def _copies(stack: StackInstances) -> Iterator[dict[str, Any]]:
             "of": sorted(map(short_name, stack.services_of(instance.name))),
             "cause": "an RDS instance, which is billed",
             "complete": True,
+            "hazards": [],
         }
 
 
@@ -103,6 +105,8 @@ def _copy_lines(copies: Sequence[dict[str, Any]]) -> Iterator[str]:
     cells = [("COPY", "KEPT", "OF", "CONTENT")]
     for copy in copies:
         content = copy["cause"] if copy["complete"] else f"incomplete: {copy['cause']}"
+        if copy["hazards"]:
+            content += f" [{', '.join(copy['hazards'])}]"
         cells.append((copy["name"], copy["time"] or "-", ", ".join(copy["of"]), content))
     yield from output.table(cells)
     yield "`quorate data restore COPY` returns to a copy, and `quorate data delete COPY` deletes it."

@@ -1,21 +1,30 @@
-"""Show the plan of `import`, `copy` or `restore`, ask for consent, and carry it out."""
+"""The steps of `import`, `copy` and `restore`: plan, load, compare, ask, and switch."""
 
 from __future__ import annotations
 
 import argparse
+import shlex
+import sys
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field, replace
+from typing import Any
 
 from quorate.cli.app.stack_change import report_findings
-from quorate.cli.confirmation import confirm
+from quorate.cli.command import printable
+from quorate.cli.confirmation import can_ask, confirm
 from quorate.cli.data.shared import open_session, report, report_left_out
-from quorate.errors import EXIT_SUCCESS, Failed
+from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
+from quorate.operations.app.transfer._comparison import Comparison
+from quorate.operations.app.transfer._review import require_allowed, restore_command
 from quorate.operations.app.transfer.copies import check_sources
 from quorate.operations.app.transfer.migrations import migration_advice
-from quorate.operations.app.transfer.plans import Plan
+from quorate.operations.app.transfer.plans import Plan, plan_restore
 from quorate.operations.app.transfer.session import DataSession
-from quorate.operations.app.transfer.stores import Server, describe, kind_of
-from quorate.operations.app.transfer.switch import Outcome, replace_data
+from quorate.operations.app.transfer.stores import LeftOut, Server, Store, describe, kind_of
+from quorate.operations.app.transfer.switch import Outcome, replace_data, stage
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
+from quorate.swarm.data.record import Copy
 
 
 def run_plan(
@@ -23,38 +32,148 @@ def run_plan(
 ) -> int:
     """`warning` follows the result."""
     outcome = Outcome()
-    document: dict[str, object] = {"stores": [], "left_out": [], **outcome.to_json()}
+    document: dict[str, Any] = {"stores": [], "left_out": [], "copy": None, "hazards": [], "differences": []}
     with open_session(arguments, document) as session:
-        agreed = make_plan(session)
-        document["stores"] = [
-            {"kind": kind_of(entry.store.data), "name": entry.store.name, "source": entry.origin}
-            for entry in agreed.replacements
-        ]
-        report_left_out([*agreed.left_out, *session.left_out], document)
-        hazards = _hazards(session, agreed, arguments)
-        policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
-        report_findings(session.application, hazards, policy)
-        for line in _plan_lines(session, agreed):
-            report(arguments, line)
-        if not arguments.check:  # A prompt under the lock would block every deployment.
-            confirm(arguments, f"Replace the data of {session.stack}?")
-        with session.locked():
-            plan = make_plan(session)
-            if plan.terms != agreed.terms or _hazards(session, plan, arguments) != hazards:
-                raise Failed(f"{session.stack} has changed meanwhile. Run the command again to review it")
-            report_left_out([*plan.read_left_out(), *session.left_out], document)
-            if arguments.check:
-                check_sources(plan)
-                return EXIT_SUCCESS
-            try:
-                replace_data(session, plan, outcome)
-            finally:
-                document.update(outcome.to_json())
+        try:
+            plan = _Steps(arguments, session, document, outcome).run(make_plan)
+        finally:
+            document.update(outcome.to_json())
+        if arguments.check:
+            return EXIT_SUCCESS
         for line in _result_lines(session, plan, outcome):
             report(arguments, line)
         if warning:
             report(arguments, f"warning: {warning}")
+        if plan.may_be_outdated:
+            raise Failed(
+                "this only finished the interrupted switch, and the source may have changed. "
+                f"To load it, run the command again. That replaces what {session.stack} has written since"
+            )
     return EXIT_SUCCESS
+
+
+@dataclass
+class _Steps:
+    """One run of a command. It never asks under the lock, which would block every deployment."""
+
+    arguments: argparse.Namespace
+    session: DataSession
+    document: dict[str, Any]
+    outcome: Outcome
+    _stop_hazards: Sequence[Finding] = ()
+    _openers: list[str] = field(default_factory=list)
+
+    @property
+    def _allowed(self) -> frozenset[str]:
+        return frozenset(self.arguments.allow or ())
+
+    def run(self, make_plan: Callable[[DataSession], Plan]) -> Plan:
+        session = self.session
+        shown = make_plan(session)
+        self._show_plan(shown)
+        # A resumed switch has nothing to compare, and a load is useless without a way to get consent.
+        if not self.arguments.check and (shown.resumed or not can_ask()):
+            self._confirm()
+        with session.locked():
+            plan = replace(make_plan(session), allowed=self._allowed)
+            self._require_same(session, plan, shown.terms, plan.terms)
+            self._show_left_out(plan.read_left_out())
+            if self.arguments.check and not plan.restored:
+                check_sources(plan)
+                return plan
+            if plan.resumed:
+                replace_data(session, plan, self.outcome)
+                return plan
+            copy = stage(session, plan, self._show_comparison)
+            self.document.update(copy=copy.name, hazards=list(copy.hazards))
+            with self._keeping(copy):
+                require_allowed(copy, plan.allowed)
+            if self.arguments.check:
+                return plan
+            if self.arguments.yes:
+                replace_data(session, plan, self.outcome, copy)
+                return plan
+            compared = _state(session)
+        self._ask_and_switch(plan, copy, compared)
+        return plan
+
+    def _ask_and_switch(self, plan: Plan, copy: Copy, compared: object) -> None:
+        session = replace(self.session)  # A new session does not lock the source again.
+        with ExitStack() as held:
+            with self._keeping(copy):
+                self._confirm()
+                held.enter_context(session.locked())
+            restore = replace(plan, replacements=plan_restore(session, copy.name).replacements, restored=copy)
+            with self._keeping(copy):
+                self._require_same(session, restore, compared, _state(session))
+            replace_data(session, restore, self.outcome)
+
+    def _confirm(self) -> None:
+        question = f"Replace the data of {self.session.stack}?"
+        confirm(self.arguments, question, outcome="The live data is unchanged")
+
+    def _require_same(self, session: DataSession, plan: Plan, before: object, now: object) -> None:
+        if before != now or _hazards(session, plan, self.arguments) != self._stop_hazards:
+            raise Failed(f"{session.stack} has changed meanwhile. Run the command again to review it")
+
+    def _show_plan(self, plan: Plan) -> None:
+        self.document["stores"] = [
+            {"kind": kind_of(entry.store.data), "name": entry.store.name, "source": entry.origin}
+            for entry in plan.replacements
+        ]
+        self._show_left_out(plan.left_out)
+        self._stop_hazards = _hazards(self.session, plan, self.arguments)
+        policy = RefusalPolicy(strict=True, allowed=self._allowed)
+        report_findings(self.session.application, self._stop_hazards, policy)
+        for line in _plan_lines(self.session, plan):
+            report(self.arguments, line)
+
+    def _show_left_out(self, of_source: Sequence[LeftOut]) -> None:
+        of_target = (replace(entry, remedy="It is unchanged") for entry in self.session.left_out)
+        report_left_out([*of_source, *of_target], self.document)
+
+    def _show_comparison(self, store: Store, comparison: Comparison) -> None:
+        lines = [*comparison.differences, *(f"{found.cause} [{found.code}]" for found in comparison.hazards)]
+        subject = {"kind": kind_of(store.data), "name": store.name}
+        self.document["differences"] += [{**subject, "text": line} for line in lines]
+        if comparison.opener:
+            command, *words = comparison.opener
+            self._openers.append(f"{self.session.application.command(command)} {shlex.join(words)}")
+        if comparison.target:
+            report(self.arguments, f"In {store.name}, {comparison.target}.")
+        if not lines:
+            report(self.arguments, f"In {store.name}, the comparison found no differences.")
+            return
+        start = "warning: the" if self.arguments.yes else "The"
+        print(f"{start} new data of {describe(store)} differs:", file=sys.stderr)
+        for line in lines:
+            print(printable(f"  {line}"), file=sys.stderr)
+
+    @contextmanager
+    def _keeping(self, copy: Copy) -> Iterator[None]:
+        """If the block prevents the switch to loaded data, say what the user can do with its copy."""
+        try:
+            yield
+        except (QuorateError, KeyboardInterrupt):
+            if copy.is_load:
+                for line in self._copy_lines(copy):
+                    report(self.arguments, line)
+            raise
+
+    def _copy_lines(self, copy: Copy) -> Iterator[str]:
+        options = [f"--delete-volumes={name}" for name in self.arguments.delete_volumes or ()]
+        yield f"Nothing was switched. The loaded data is kept as copy {copy.name}."
+        for opener in self._openers:
+            yield f"  To open it: `{opener}`"
+        yield f"  To switch to it: {restore_command(self.session, copy, self._allowed, *options)}"
+        yield f"  To delete it: {self.session.suggest('data', 'delete', copy.name)}"
+
+
+def _state(session: DataSession) -> object:
+    """Return the facts that must not change while the user decides."""
+    record = session.record
+    stores = {store.data.key for store in session.stores}
+    return stores, {copy.name for copy in record.copies}, record.open_switch, session.is_stopped
 
 
 def _hazards(session: DataSession, plan: Plan, arguments: argparse.Namespace) -> Sequence[Finding]:

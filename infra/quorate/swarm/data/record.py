@@ -119,6 +119,10 @@ class Copy:
     """False while it is being loaded or deleted."""
     starts: bool = True
     """False if the command that loaded it was to leave the application stopped."""
+    is_load: bool = False
+    """True if it was loaded, and has never been live. Version 0.6.0 did not record this."""
+    hazards: tuple[str, ...] = ()
+    """The codes that a switch to it needs --allow for."""
 
 
 @dataclass(frozen=True)

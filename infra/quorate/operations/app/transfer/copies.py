@@ -12,10 +12,12 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.errors import Failed, QuorateError
+from quorate.operations.app.transfer._review import OnComparison, review
 from quorate.operations.app.transfer.plans import Plan, Replacement
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import describe
 from quorate.operations.data.store import is_nearly_full
+from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.data.record import Copy, Data, User
 
 
@@ -41,8 +43,8 @@ def new_copy(session: DataSession, plan: Plan, cause: str) -> Copy:
     return Copy(next(name for name in names if name not in taken), now, cause, stores)
 
 
-def load_copy(session: DataSession, plan: Plan) -> Copy:
-    """Delete the incomplete copies, and return a new one with the data of the plan's sources."""
+def load_copy(session: DataSession, plan: Plan, report: OnComparison = lambda *_: None) -> Copy:
+    """Delete the incomplete copies, and return a new one with the data and the hazards of the sources."""
     for leftover in session.record.copies:
         if not leftover.is_whole:
             session.say(session.stack, f"deleting the incomplete copy {leftover.name}")
@@ -52,22 +54,41 @@ def load_copy(session: DataSession, plan: Plan) -> Copy:
             f"{session.stack} has {len(session.record.copies)} copies, and its record has no space for more. "
             f"Remove some with {session.suggest('data', 'delete', 'COPY')}"
         )
-    copy = replace(new_copy(session, plan, "a load that was not switched to"), starts=plan.starts)
+    copy = replace(
+        new_copy(session, plan, "a load that was not switched to"), starts=plan.starts, is_load=True
+    )
     session.write_record([*session.record.copies, replace(copy, is_whole=False)])
     try:
         for replacement in plan.replacements:
             _load(session, copy, replacement)
+        copy = review(copy, plan.stores, report)
     except (QuorateError, KeyboardInterrupt):
         session.say(session.stack, f"deleting the incomplete copy {copy.name}")
         with suppress(QuorateError):  # It stays in the record, and the next load deletes it.
-            delete_copy(session, copy)
+            delete_copy(session, replace(copy, is_whole=False))
         raise
     session.write_record([*copies_without(session, copy.name), copy])
     return copy
 
 
+def require_unused(session: DataSession, copy: Copy) -> None:
+    """Raise Failed if a service's definition names the copy, or a client is connected to it."""
+    services = session.leader.ask(lambda engine: engine.services())
+    containers = {own.name: str(container_of(own.spec)) for own in services if not own.run_of}
+    for store in filter(None, map(session.store_of, copy.stores)):
+        location = store.location(copy.name)
+        users = [f"service {name}" for name, container in containers.items() if location in container]
+        if users := users or store.sessions(copy.name):
+            raise Failed(
+                f"cannot delete copy {copy.name}: {location} is in use by {', '.join(users)}. "
+                "Close the connections, and point each service at the live data"
+            )
+
+
 def delete_copy(session: DataSession, copy: Copy) -> list[Data]:
     """Delete and forget a copy. Return the places that keep their part, because the stack has left them."""
+    if copy.is_whole:
+        require_unused(session, copy)
     others = copies_without(session, copy.name)
     session.write_record([*others, replace(copy, is_whole=False)])
     left = []

@@ -15,6 +15,7 @@ from quorate.operations.app.transfer.postgres.url import login_of
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import Kind, LeftOut, Server, Source, Store, describe, kind_of
 from quorate.swarm.data.record import Copy, Data, Switch
+from quorate.swarm.state.paused_services import is_paused
 
 _LONGEST_CAUSE = 80
 
@@ -41,6 +42,14 @@ class Plan:
     resumed: Switch | None = None
     left_out: Sequence[LeftOut] = ()
     """Data that the source had and does not provide."""
+    allowed: frozenset[str] = frozenset()
+    """The values of --allow."""
+    may_be_outdated: bool = False
+    """Whether the user may have meant newer data than the resumed switch has."""
+
+    @property
+    def stores(self) -> list[Store]:
+        return [replacement.store for replacement in self.replacements]
 
     @property
     def terms(self) -> object:
@@ -64,14 +73,18 @@ class Selection:
     database: str | None = None
     volume: str | None = None
 
-    def stores(self, session: DataSession) -> list[Store]:
+    def stores(self, session: DataSession, *, is_target: bool = False) -> list[Store]:
         """Raises UsageError for an unknown name, and Failed if there is no store."""
         names: dict[Kind, str | None] = {"database": self.database, "volume": self.volume}
-        named = [_select(session, kind, name) for kind, name in names.items() if name is not None]
+        named = [
+            _select(session, kind, name, is_target=is_target)
+            for kind, name in names.items()
+            if name is not None
+        ]
         if not session.stores:
             raise Failed(
                 f"{session.stack} has no PostgreSQL database and no volume of plain files"
-                + _explain(session.left_out)
+                + _explain(session.left_out, is_target=is_target)
             )
         return named or list(session.stores)
 
@@ -90,7 +103,9 @@ def plan_import(session: DataSession, path: Path, selection: Selection) -> Plan:
     cause = f"before the import of {path.resolve().name}"[:_LONGEST_CAUSE]
     left_out = manifest.left_out if manifest else ()
     plan = Plan(replacements, cause, not session.is_stopped, request)
-    return replace(_repeat(session, request) or plan, left_out=left_out)
+    # A directory's own size and time do not show a change of its files.
+    repeat = _repeat(session, request, cause, is_fixed=bool(manifest) or path.is_file())
+    return replace(repeat or plan, left_out=left_out)
 
 
 def plan_server_import(session: DataSession, server: Server, database: str | None) -> Plan:
@@ -100,16 +115,17 @@ def plan_server_import(session: DataSession, server: Server, database: str | Non
     address = server.url.rpartition("@")[2].partition("?")[0]
     request = _digest(address, database)
     plan = Plan([replacement], "before the import from a server", not session.is_stopped, request)
-    return _repeat(session, request) or plan
+    return _repeat(session, request, plan.cause) or plan
 
 
 def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts: bool) -> Plan:
     if stack == session.stack:
         raise UsageError(f"{stack} is also the destination. Choose that with --env, such as --env staging")
     request = _digest(stack, selection, starts)
-    if repeat := _repeat(session, request):
+    cause = f"before the copy from {stack}"
+    if repeat := _repeat(session, request, cause):
         return repeat
-    selected = selection.stores(session)
+    selected = selection.stores(session, is_target=True)
     source = session.read_source(stack)
     if source.record.open_switch:
         raise Failed(f"{stack} is in the middle of a switch. List its data to see how to finish that first")
@@ -131,7 +147,7 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
         # A command in an error gets the destination's --env, so this has no remedies.
         reasons = "".join(f". {entry.name} is left out: {entry.reason}" for entry in source.left_out)
         raise Failed(f"{stack} has no {' and no '.join(missing)}{reasons}. Check --from")
-    return Plan(replacements, f"before the copy from {stack}", starts, request, left_out=left_out)
+    return Plan(replacements, cause, starts, request, left_out=left_out)
 
 
 def plan_restore(session: DataSession, name: str) -> Plan:
@@ -171,13 +187,17 @@ def describe_place(data: Data) -> str:
     return f"the {data.storage} {kind_of(data)} {data.name}"
 
 
-def _repeat(session: DataSession, request: str) -> Plan | None:
-    """Return the rest of this command's interrupted switch. Raises Failed if another's is unfinished."""
+def _repeat(session: DataSession, request: str, cause: str, *, is_fixed: bool = False) -> Plan | None:
+    """Return the rest of this command's interrupted switch. Raises Failed if another's is unfinished.
+
+    `is_fixed` says that the same request has the same data.
+    """
     switch = session.record.switch
-    # Once the application has served that data, the source may have changed.
-    has_served = switch and switch.is_renamed and not session.is_stopped
-    if switch and switch.request == request and not has_served:
-        return _resume(session, switch)
+    if switch and switch.request == request:
+        has_served = switch.is_renamed and not all(is_paused(own.spec) for own in session.pause.services())
+        return replace(_resume(session, switch), may_be_outdated=has_served and not is_fixed)
+    if switch and switch.is_renamed and switch.kept.cause == cause:  # A script has fetched its dump again.
+        return replace(_resume(session, switch), may_be_outdated=True)
     session.require_consistent()
     return None
 
@@ -191,7 +211,7 @@ def _resume(session: DataSession, switch: Switch) -> Plan:
 def _from_export(
     session: DataSession, directory: Path, manifest: Manifest, selection: Selection
 ) -> list[Replacement]:
-    selected = selection.stores(session)
+    selected = selection.stores(session, is_target=True)
     is_selective = selection != Selection()
     replacements = []
     for exported in manifest.files:
@@ -230,7 +250,7 @@ def _from_file(session: DataSession, path: Path, selection: Selection) -> Replac
     return Replacement(store, str(path), path)
 
 
-def _select(session: DataSession, kind: Kind, name: str | None) -> Store:
+def _select(session: DataSession, kind: Kind, name: str | None, *, is_target: bool = True) -> Store:
     """Without a name, return the only store of its kind."""
     stores = {store.name: store for store in session.stores if kind_of(store.data) == kind}
     if name is not None and name in stores:
@@ -238,12 +258,11 @@ def _select(session: DataSession, kind: Kind, name: str | None) -> Store:
     if name is None and len(stores) == 1:
         return next(iter(stores.values()))
     if named := [entry for entry in session.left_out if entry.name == name]:
-        raise Failed(f"cannot use --{kind} {name}{_explain(named)}")
+        raise Failed(f"cannot use --{kind} {name}{_explain(named, is_target=is_target)}")
     if not stores:
         what = "PostgreSQL database" if kind == "database" else "volume of plain files"
-        raise Failed(
-            f"{session.stack} has no {what}{_explain(session.left_out)}. See {session.suggest('data')}"
-        )
+        reasons = _explain(session.left_out, is_target=is_target)
+        raise Failed(f"{session.stack} has no {what}{reasons}. See {session.suggest('data')}")
     found = f"several {kind}s" if name is None else f"no {kind} {name!r:.80}"
     raise UsageError(f"{session.stack} has {found}. Pass --{kind} with one of {', '.join(stores)}")
 
@@ -254,7 +273,9 @@ def _counterpart(session: DataSession, role: Role, offered: Sequence[Role]) -> S
     return stores[found] if found else None
 
 
-def _explain(left_out: Sequence[LeftOut]) -> str:
+def _explain(left_out: Sequence[LeftOut], *, is_target: bool) -> str:
+    if is_target:  # A remedy dumps the data, which does not help to replace it.
+        return "".join(f". {entry.name} is left out: {entry.reason}" for entry in left_out)
     return "".join(f". {entry.message}" for entry in left_out)
 
 

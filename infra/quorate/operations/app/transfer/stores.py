@@ -10,6 +10,7 @@ from typing import Literal, Protocol
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.one_off_spec import OneOff
+from quorate.operations.app.transfer._comparison import Comparison
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -51,6 +52,15 @@ class Store(Protocol):
 
     def load(self, copy: str, source: Source, progress: Progress) -> None:
         """Create a copy, which gets its name only once it is whole. This removes partial loads."""
+
+    def compare(self, copy: str) -> Comparison:
+        """Compare a copy with the live data and, if this object has loaded it, with its source."""
+
+    def location(self, copy: str) -> str:
+        """Return the name by which a service would use a copy."""
+
+    def sessions(self, copy: str) -> list[str]:
+        """Describe the clients that are connected to a copy."""
 
     def switch(self, incoming: str, kept: str) -> None:
         """Rename the live data to the copy `kept`, and the copy `incoming` to the live data.

@@ -1,4 +1,4 @@
-"""Carry out a plan: load a copy, and exchange the live data for it while the application is stopped.
+"""Exchange the live data for a copy while the application is stopped.
 
 The switch is recorded before the application stops. Until every store has switched, no command starts the
 application, because its database and its files might not belong together. Each step can be repeated.
@@ -9,14 +9,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
 from quorate.operations.app.routes import RouteCheck
+from quorate.operations.app.transfer._review import OnComparison, require_allowed, restore_command, review
 from quorate.operations.app.transfer.advice import advising
 from quorate.operations.app.transfer.copies import check_sources, copies_without, load_copy, new_copy
 from quorate.operations.app.transfer.migrations import migration_advice
-from quorate.operations.app.transfer.plans import Plan, describe_place
+from quorate.operations.app.transfer.plans import Plan, describe_place, find_copy
 from quorate.operations.app.transfer.session import DataSession
-from quorate.swarm.data.record import Data, Switch
+from quorate.swarm.data.record import Copy, Data, Switch
 
 
 @dataclass
@@ -31,19 +32,24 @@ class Outcome:
         return {"kept": self.kept, "started": self.started, "urls": [url.to_json() for url in self.urls]}
 
 
-def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
-    """Requires the lock, and a plan that was made under it."""
+def stage(session: DataSession, plan: Plan, report: OnComparison = lambda *_: None) -> Copy:
+    """Return the copy to switch to, loaded and compared with the live data. Requires the lock."""
+    with advising("The live data is unchanged"):
+        check_sources(plan)
+        if plan.restored:
+            return review(plan.restored, plan.stores, report)
+        copy = load_copy(session, plan, report)
+        session.release_source()
+        return copy
+
+
+def replace_data(session: DataSession, plan: Plan, outcome: Outcome, staged: Copy | None = None) -> None:
+    """Requires the lock, and a plan that was made under it. `staged` is the result of `stage`."""
     migration = migration_advice(session)
-    switch = plan.resumed or _prepare(session, plan)
-    finish = session.suggest("data", "restore", switch.incoming)
+    switch = plan.resumed or _record_switch(session, plan, staged or stage(session, plan))
     undo = session.suggest("data", "restore", switch.kept.name)
     if not switch.is_renamed:
-        with advising(
-            f"The switch is unfinished, and {session.stack} may be stopped. Finish it with {finish}, or undo "
-            f"it with {undo}"
-        ):
-            lost = _lost_stores(session, switch) if plan.resumed else []
-            _rename(session, switch, lost)
+        lost = _exchange(session, plan, switch)
         if lost:
             raise Failed(
                 f"copy {switch.incoming} no longer exists in {', '.join(map(describe_place, lost))}, so only "
@@ -64,17 +70,51 @@ def replace_data(session: DataSession, plan: Plan, outcome: Outcome) -> None:
             outcome.started = True
 
 
-def _prepare(session: DataSession, plan: Plan) -> Switch:
-    with advising("The live data is unchanged"):
-        check_sources(plan)
-        incoming = plan.restored or load_copy(session, plan)
-        session.release_source()
-    restore = session.suggest("data", "restore", incoming.name)
+def _record_switch(session: DataSession, plan: Plan, incoming: Copy) -> Switch:
+    restore = restore_command(session, incoming, plan.allowed)
     with advising(f"The live data is unchanged. Switch to the copy with {restore}"):
+        require_allowed(incoming, plan.allowed)
         session.pause.wait_until_stoppable()
         switch = Switch(incoming.name, new_copy(session, plan, plan.cause), plan.request, plan.starts)
         session.write_record(session.record.copies, switch)
     return switch
+
+
+def _exchange(session: DataSession, plan: Plan, switch: Switch) -> list[Data]:
+    """Return the lost stores. A switch that fails before it has changed anything is canceled."""
+    finish = session.suggest("data", "restore", switch.incoming)
+    undo = session.suggest("data", "restore", switch.kept.name)
+    with advising(
+        f"The switch is unfinished, and {session.stack} may be stopped. Finish it with {finish}, or undo "
+        f"it with {undo}"
+    ):
+        lost = _lost_stores(session, switch) if plan.resumed else []
+        try:
+            _rename(session, switch, lost)
+        except Failed as error:  # After any other error, a rename may still be under way.
+            if lost or not _is_unchanged(plan, switch):
+                raise
+            session.write_record(session.record.copies)
+            cause = str(error)
+        else:
+            return lost
+    was_running = switch.starts if plan.resumed else not session.is_stopped
+    if was_running:
+        session.say(session.stack, f"starting on the unchanged data, because the switch has failed: {cause}")
+        with advising(f"The live data is unchanged. Start and verify it with {session.suggest('start')}"):
+            session.close_tasks()
+            session.pause.start()
+    state = "is running again" if was_running else "stays stopped"
+    restore = restore_command(session, find_copy(session, switch.incoming), plan.allowed)
+    raise Failed(f"{cause}. The live data is unchanged, and {session.stack} {state}. Retry with {restore}")
+
+
+def _is_unchanged(plan: Plan, switch: Switch) -> bool:
+    names = {switch.incoming, switch.kept.name}
+    try:
+        return all(names.intersection(store.copies()) == {switch.incoming} for store in plan.stores)
+    except QuorateError:
+        return False
 
 
 def _lost_stores(session: DataSession, switch: Switch) -> list[Data]:

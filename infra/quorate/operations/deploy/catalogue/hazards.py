@@ -74,6 +74,12 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "empty-source",
+        Severity.HAZARD,
+        meaning="The source of an import or a copy has no tables, and the live database has rows.",
+        remedy="Check the name of the database in the URL or the `pg_dump` command.",
+    ),
+    Entry(
         "env-file",
         Severity.HAZARD,
         meaning=(
@@ -83,6 +89,17 @@ ENTRIES = (
         remedy=(
             "Rewrite the reported line. Or pass an `env_file` with `--env-file`, and list the name under "
             "`environment`."
+        ),
+    ),
+    Entry(
+        "failed-objects",
+        Severity.HAZARD,
+        meaning=(
+            "An import or a copy has loaded all rows, but an index, a view or a similar object has failed."
+        ),
+        remedy=(
+            "Read PostgreSQL's error, and [repair the copy](../apps/import.md#inspect-or-repair-a-load) if "
+            "the application needs the object."
         ),
     ),
     Entry(
@@ -322,6 +339,17 @@ ENTRIES = (
         Severity.HAZARD,
         meaning="A service sets a variable that AWS SDKs prefer to its [role](../guides/service-roles.md).",
         remedy="Remove the variable.",
+    ),
+    Entry(
+        "row-security",
+        Severity.HAZARD,
+        meaning=(
+            "A loaded table has lost its row security, or has a new owner, who is exempt from its policies."
+        ),
+        remedy=(
+            "Create the source's owner and import again, or [repair the "
+            "copy](../apps/import.md#inspect-or-repair-a-load) with `ALTER TABLE`."
+        ),
     ),
     Entry(
         "sample-secret",

@@ -3,11 +3,15 @@
 from dataclasses import dataclass
 from pathlib import Path
 
+import pytest
+
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
 from quorate.operations.app.transfer import postgres, volumes
+from quorate.operations.app.transfer._comparison import Comparison
 from quorate.operations.app.transfer.stores import Found, Server
 from quorate.operations.data.store import RecordStore
+from quorate.operations.deploy.findings import Finding
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
 
 from .....memory_swarm.interruptions import Killed
@@ -23,6 +27,29 @@ SERVICES = {
     },
     "web": routed(volumes=["uploads:/uploads"]),
 }
+OLD = ["old", "old"]
+NEW = ["new", "new"]
+SERVING = {(200, "1")}
+STAGING = "shop-staging"
+IMPORT = ("data", "import", "../export", "--yes")
+COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
+
+
+@pytest.fixture
+def stacks(shop, site, monkeypatch):
+    """The live data is "old", and ../export has "new"."""
+    stacks = Stacks(shop, monkeypatch)
+    shop.given(SERVICES, volumes=VOLUMES)
+    stacks.write("new")
+    shop.succeed("data", "export", "../export")
+    stacks.write("old")
+    return stacks
+
+
+def refusal(shop, *arguments):
+    result = shop.run(*arguments)
+    assert result.code in (1, 2), result.output
+    return result.stderr
 
 
 class Stacks:
@@ -33,6 +60,8 @@ class Stacks:
         shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
         self.contents = {}
         self.left_out = {}
+        self.hazards = {}
+        self.refusing = set()
         self.loads = 0
         self.on_step = lambda _name: None
         self.is_dead = False
@@ -140,12 +169,26 @@ class _Store:
 
     def switch(self, incoming, kept):
         assert self.stacks.shop.running(self.stack) == ["db None"], "the application is running"
+        if self.name in self.stacks.refusing:
+            raise Failed("the server refuses the rename")
         contents = self._contents
         assert len({LIVE, incoming, kept} & contents.keys()) == 2
         for old, new in ((LIVE, kept), (incoming, LIVE)):
             if new not in contents:
                 contents[new] = contents.pop(old)
                 self.stacks.on_step("rename")
+
+    def compare(self, copy):
+        contents = self._contents
+        differences = [] if contents[LIVE] == contents[copy] else [f"{contents[LIVE]} -> {contents[copy]}"]
+        hazards = [Finding(code, self.name, cause) for code, cause in self.stacks.hazards.items()]
+        return Comparison(differences, hazards)
+
+    def location(self, copy):
+        return f"{self.name}_quorate_{copy}"
+
+    def sessions(self, _copy):
+        return []
 
     def copies(self):
         return sorted(self._contents.keys() - {LIVE})

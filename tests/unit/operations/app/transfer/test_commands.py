@@ -19,32 +19,25 @@ from quorate.swarm.state.deployments import LABEL_LOCK_OF
 from quorate.swarm.state.held_services import held_spec
 
 from .....memory_swarm.cluster import service
-from .stacks import EFS, LIVE, SERVICES, VOLUMES, Stacks
+from .stacks import (
+    COPY,
+    EFS,
+    IMPORT,
+    LIVE,
+    NEW,
+    OLD,
+    SERVICES,
+    SERVING,
+    STAGING,
+    VOLUMES,
+    Stacks,
+    refusal,
+    stacks,
+)
 
-OLD = ["old", "old"]
-NEW = ["new", "new"]
-SERVING = {(200, "1")}
-STAGING = "shop-staging"
-IMPORT = ("data", "import", "../export", "--yes")
-COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
+__all__ = ["stacks"]
+
 WITHOUT_LOGIN = {"legacy": {"image": "postgres:17"}}
-
-
-@pytest.fixture
-def stacks(shop, site, monkeypatch):
-    """The live data is "old", and ../export has "new"."""
-    stacks = Stacks(shop, monkeypatch)
-    shop.given(SERVICES, volumes=VOLUMES)
-    stacks.write("new")
-    shop.succeed("data", "export", "../export")
-    stacks.write("old")
-    return stacks
-
-
-def refusal(shop, *arguments):
-    result = shop.run(*arguments)
-    assert result.code in (1, 2), result.output
-    return result.stderr
 
 
 def test_an_import_loads_while_serving_and_keeps_the_old_data_until_deleted(shop, site, stacks):
@@ -157,13 +150,16 @@ def test_a_repeat_finishes_a_command_that_was_killed_after_any_step(shop, stacks
         is_serving = "web 1" in shop.running(stack)
         assert not is_serving or stacks.read(stack=stack) in (before, NEW)
         loads = stacks.loads
+        switch = stacks.record(stack).switch
 
-        shop.succeed(*command)
+        result = shop.run(*command)
 
+        may_be_outdated = stack == STAGING and switch and switch.is_renamed and is_serving
+        assert result.code == (1 if may_be_outdated else 0), result.output
         record = stacks.record(stack)
         assert stacks.read(stack=stack) == NEW
         assert "web 1" in shop.running(stack)
-        assert is_serving or stacks.loads == loads
+        assert (is_serving and not switch) or stacks.loads == loads
         assert before in [stacks.read(copy.name, stack) for copy in record.copies]
         assert stacks.contents[f"{stack}_db"].keys() == {LIVE, *(copy.name for copy in record.copies)}
         assert all(copy.is_whole for copy in record.copies)
@@ -204,7 +200,7 @@ def test_a_move_finds_a_renamed_volume_and_names_what_it_leaves_out(shop, stacks
     result = shop.succeed(*IMPORT)
 
     assert stacks.contents["shop_moved"][LIVE] == "new"
-    assert "mysqldump" in result.stderr
+    assert "mysql is left out" in result.stderr and "mysqldump" not in result.stderr
     assert shop.running() == ["db None"]
 
 
@@ -237,7 +233,7 @@ def test_nothing_is_switched_after_a_lost_lock_or_a_change_during_the_prompt(sho
 
     stacks.on_step = lose_lock
     assert "lost its lock" in refusal(shop, *IMPORT)
-    monkeypatch.setattr(replacing, "confirm", lambda *_: shop.succeed("stop"))
+    monkeypatch.setattr(replacing, "confirm", lambda *_, **__: shop.succeed("stop"))
     assert "has changed meanwhile" in refusal(shop, *IMPORT)
     assert stacks.read() == OLD
 

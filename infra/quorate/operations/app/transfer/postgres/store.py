@@ -5,15 +5,19 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
 from quorate.errors import Failed, QuorateError
+from quorate.operations.app.transfer._comparison import Comparison, abridged
+from quorate.operations.app.transfer.postgres import _differences
+from quorate.operations.app.transfer.postgres._inventory import Inventory, read_inventory
 from quorate.operations.app.transfer.postgres.client import MAINTENANCE, Client, packaged, with_values
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
 from quorate.operations.app.transfer.postgres.load import Loader, Origin
 from quorate.operations.app.transfer.postgres.permissions import Permissions
+from quorate.operations.app.transfer.postgres.script import Script
 from quorate.operations.app.transfer.stores import LeftOut, Progress, Server, Source, Write
 from quorate.swarm.data.record import Data
 
@@ -21,17 +25,24 @@ _STEM_BYTES = 24
 """PostgreSQL cuts a name after 63 bytes."""
 _PARTIAL = "quorate_loading_"
 _NOT_THE_USERS = {"template0", "template1", "template_postgis", "rdsadmin", "quorate_setup"}
-_HAS_ROWS = "SELECT EXISTS (SELECT FROM pg_stat_user_tables WHERE pg_relation_size(relid) > 0)"
 _HAS_OWN_TABLES = """
 SELECT EXISTS (
     SELECT FROM pg_stat_user_tables
     WHERE schemaname !~ '^pg_temp' AND relid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')
 )
 """
-_SETTINGS = """
-SELECT lower(split_part(unnest(setconfig), '=', 1))
-FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase WHERE datname = :'live'
+# The type of another role's session is hidden.
+_SESSIONS = """
+SELECT DISTINCT usename FROM pg_stat_activity
+WHERE datname = :'name' AND usename IS NOT NULL AND application_name <> 'quorate'
+    AND coalesce(backend_type, 'client backend') = 'client backend'
 """
+# A killed command may have left a session. PostgreSQL refuses to drop a database with any other.
+_END_OWN_SESSIONS = """
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+WHERE datname = :'name' AND usename = session_user AND application_name = 'quorate';
+"""
+_DROP = 'DROP DATABASE IF EXISTS :"name"'
 _SWAP = """
 BEGIN;
 SET LOCAL synchronous_commit = on;
@@ -52,6 +63,7 @@ class PostgresStore:
     allocated_bytes: Callable[[], int]
     say: Callable[[str], None]
     dump_remedy: str
+    _sources: dict[str, Script] = field(default_factory=dict, init=False, repr=False)
 
     @cached_property
     def client(self) -> Client:
@@ -65,13 +77,9 @@ class PostgresStore:
         self.client.require(self.client.shell.download(self.client.argv("pg_dump", "-w", "-Fc"), receive))
 
     def left_out(self) -> list[LeftOut]:
-        ignored = {self.client.live, *_NOT_THE_USERS}
-        if self.client.sql(_HAS_OWN_TABLES, MAINTENANCE) == "f":
-            ignored.add(MAINTENANCE)
         return [
             LeftOut(f"{self.name}/{name}", "this database is not POSTGRES_DB", self.dump_remedy)
-            for name in self.client.databases()
-            if name not in ignored and not name.startswith((self._prefix, _PARTIAL))
+            for name in self._other_databases()
         ]
 
     def check(self, source: Source | None) -> None:
@@ -87,17 +95,43 @@ class PostgresStore:
         # The name is new, because the task of a killed command may still be loading.
         new = _PARTIAL + secrets.token_hex(4)
         try:
-            self._fill(new, source, progress)
-            self._alone(packaged("finish.sql"), new, new=new, copy=self._prefix + copy)
+            self._sources[copy] = self._fill(new, source, progress)
+            self._alone(packaged("finish.sql"), new, new=new, copy=self.location(copy))
         except BaseException:
             with suppress(QuorateError):
                 self._drop_partial_loads()
             raise
 
+    def compare(self, copy: str) -> Comparison:
+        loaded = read_inventory(self.client, self.location(copy))
+        try:
+            exists = self.client.live in self.client.databases()
+            live = read_inventory(self.client, self.client.live) if exists else Inventory()
+            differences = list(_differences.from_live(live, loaded))
+        except Failed as error:  # A damaged database must remain replaceable.
+            live = None
+            differences = [f"cannot compare it with the live {error}"]
+        source = self._sources.get(copy, Script())
+        differences += _differences.from_source(source, loaded)
+        target = f"this replaces the database {self.client.live}"
+        if others := self._other_databases():
+            target += f". The server's other databases are unchanged: {abridged(others)}"
+        user = self.client.sql("SELECT session_user")
+        opener = ("exec", self.name, "--", "psql", "-U", user, self.location(copy))
+        hazards = list(_differences.hazards(self.name, source, live, loaded))
+        return Comparison(differences, hazards, target, opener)
+
+    def location(self, copy: str) -> str:
+        return self._prefix + copy
+
+    def sessions(self, copy: str) -> list[str]:
+        users = self.client.sql(_SESSIONS, name=self.location(copy)).splitlines()
+        return [f"a session of {user}" for user in users]
+
     def switch(self, incoming: str, kept: str) -> None:
         live = self.client.live
-        copy = self._prefix + incoming
-        old = self._prefix + kept
+        copy = self.location(incoming)
+        old = self.location(kept)
         present = {live, copy, old}.intersection(self.client.databases())
         if present - {live} == {old}:
             return
@@ -116,7 +150,15 @@ class PostgresStore:
 
     def delete(self, copy: str) -> None:
         self._drop_partial_loads()
-        self._drop(self._prefix + copy)
+        if self.location(copy) != self.client.live:
+            self.client.sql(_END_OWN_SESSIONS + _DROP, name=self.location(copy))
+
+    def _other_databases(self) -> list[str]:
+        ignored = {self.client.live, *_NOT_THE_USERS}
+        if self.client.sql(_HAS_OWN_TABLES, MAINTENANCE) == "f":
+            ignored.add(MAINTENANCE)
+        names = (name for name in self.client.databases() if name not in ignored)
+        return [name for name in names if not name.startswith((self._prefix, _PARTIAL))]
 
     @property
     def _prefix(self) -> str:
@@ -124,35 +166,20 @@ class PostgresStore:
 
     @cached_property
     def _loader(self) -> Loader:
-        return Loader(self.client, self.allocated_bytes(), self.say)
+        return Loader(self.client, self.allocated_bytes(), self.say, keeps_failures=True)
 
-    def _fill(self, new: str, source: Source, progress: Progress) -> None:
+    def _fill(self, new: str, source: Source, progress: Progress) -> Script:
         self.client.sql(packaged("create.sql"), live=self.client.live, new=new)
         permissions = Permissions(self.client, new, self.say)
         permissions.before_load()
         dumped = self._loader.load(new, _origin(source), progress)
-        if self.client.sql(_HAS_ROWS, new) == "f":
-            self.say("warning: the source has no rows")
         permissions.after_load(dumped)
-        if settings := dumped.settings - {"tcp_user_timeout"}:  # On RDS, setup.sh sets it.
-            self._report_settings(settings)
-
-    def _report_settings(self, dumped: set[str]) -> None:
-        """Their values may be secret."""
-        if missing := dumped.difference(self.client.sql(_SETTINGS, live=self.client.live).split()):
-            self.say(
-                f"warning: the source database's settings are left out: {', '.join(sorted(missing))}. "
-                "Set those that the application needs with ALTER DATABASE"
-            )
+        return dumped
 
     def _drop_partial_loads(self) -> None:
         for name in self.client.databases():
-            if name.startswith(_PARTIAL):
-                self._drop(name)
-
-    def _drop(self, database: str) -> None:
-        if database != self.client.live:
-            self._alone('DROP DATABASE IF EXISTS :"name"', database, name=database)
+            if name.startswith(_PARTIAL) and name != self.client.live:
+                self._alone(_DROP, name, name=name)
 
     def _alone(self, statements: str, first: str, second: str = "", **variables: str) -> None:
         """Run statements for which one or two databases must have no sessions."""

@@ -45,6 +45,7 @@ _GZIP_FORMAT = 16 + zlib.MAX_WBITS
 _MAX_RESERVE_BYTES = 2 * 2**30
 _CONNECT_SECONDS = 60.0
 _SILENT_SECONDS = 900.0
+_SAMPLED_NAMES = 5
 _AT_FDCWD = -100
 _RENAME_EXCHANGE = 2
 _CHANGED = re.compile(
@@ -110,6 +111,12 @@ class _Volume:
         names = [path.name for path in self._copies.glob("[!.]*")]
         names += map(_copy_name, self._copies.glob(f"{_SWITCH}*"))
         sys.stdout.write(json.dumps(sorted(names)))
+
+    def compare(self, copy: str) -> None:
+        """Print the names at the top that only the live directory has, and those that only the copy has."""
+        live = _names_in(self.live)
+        loaded = _names_in(self._copies / copy)
+        sys.stdout.write(json.dumps([_sample(live - loaded), _sample(loaded - live)]))
 
     def export(self) -> None:
         size = 0
@@ -196,11 +203,6 @@ class _Volume:
         try:
             self._unpack(stream, partial)
             root = self._without_wrapper(partial, Path(wrapper))
-            if wrapper and root == partial:
-                _note(
-                    f"warning: {wrapper} becomes a subdirectory of the volume. If that is wrong, extract the "
-                    "archive, and import the right directory"
-                )
             _report_missing_files(root)
             self._give_to_application(root, user)
             subprocess.run(["sync", "--file-system", root], check=True)
@@ -306,6 +308,17 @@ def _copy_name(directory: Path) -> str:
     """Return the copy in the directory of an interrupted exchange. The inode shows if that took place."""
     _, inode, incoming, kept = directory.name.split("@")
     return incoming if directory.stat().st_ino == int(inode) else kept
+
+
+def _names_in(directory: Path) -> set[str]:
+    with os.scandir(directory) as entries:
+        return {f"{entry.name}/" if entry.is_dir(follow_symlinks=False) else entry.name for entry in entries}
+
+
+def _sample(names: set[str]) -> tuple[int, list[str]]:
+    """A directory can have millions of files."""
+    first = sorted(names)[:_SAMPLED_NAMES]
+    return len(names), [os.fsencode(name).decode(errors="replace") for name in first]
 
 
 def _walk(root: Path) -> Iterator[tuple[Path, os.stat_result]]:

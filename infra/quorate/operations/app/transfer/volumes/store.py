@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import Failed
+from quorate.operations.app.transfer._comparison import Comparison, abridged
 from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Source, Write
 from quorate.operations.app.transfer.volumes import node_program
 from quorate.operations.app.transfer.volumes.places import Place
@@ -80,6 +81,21 @@ class VolumeStore:
         else:
             assert isinstance(source, VolumeStore)
             self._copy(copy, source, progress)
+
+    def compare(self, copy: str) -> Comparison:
+        samples = json.loads(self._run("compare", {"copy": copy}))
+        parts = [
+            f"{verb} {abridged(names, total=total)}"
+            for verb, (total, names) in zip(("removes", "adds"), samples, strict=True)
+            if total
+        ]
+        return Comparison([f"files at the top: {'; '.join(parts)}"] if parts else [])
+
+    def location(self, copy: str) -> str:
+        return f".quorate-copies/{posixpath.basename(self._place().directory)}/{copy}"
+
+    def sessions(self, copy: str) -> list[str]:
+        return []
 
     def switch(self, incoming: str, kept: str) -> None:
         self._run("switch", {"incoming": incoming, "kept": kept})

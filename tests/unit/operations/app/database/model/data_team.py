@@ -5,13 +5,18 @@
 3. Exit code 0 means that the requested data is served, or that `start` serves it with the former counts.
 4. A repeat or a printed command finishes an interrupted one.
 5. Only a release runs a migration.
+6. While a switch is recorded, a repeat loads nothing.
+7. A declined load changes nothing, and stays as a copy that can be restored.
 """
 
 import re
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from types import SimpleNamespace
+from unittest.mock import patch
 
 from quorate.operations.app.database.instances import restored_name
+from quorate.operations.data.store import RecordStore
 from quorate.timestamps import format_timestamp
 
 from ......memory_swarm.cluster import service
@@ -66,6 +71,17 @@ class DataTeam(Team):
         directory = self._random.choice(fitting or [self.export()])
         with self._maintenance():
             self._replace(self._exports[directory].contents, "import", directory, starts=self._is_serving())
+
+    def decline_import(self):
+        directory = self.export()
+        with self._maintenance():
+            before = (self._live(), self._markers.running())
+            others = self._listed().keys()
+            with patch("sys.stdin", SimpleNamespace(isatty=lambda: True, readline=lambda: "n")):
+                self._attempt(("data", "import", directory), None, "not confirmed")
+            assert (self._live(), self._markers.running()) == before, "a declined import has changed the site"
+            (name,) = self._listed().keys() - others
+            self._copies[name] = self._exports[directory]
 
     def copy_stack(self):
         stack, places = self._deploy_source()
@@ -207,7 +223,11 @@ class DataTeam(Team):
 
     def _attempt(self, arguments, interruption, refusal=None):
         migrations = len(self._shop.runs("shop_migrate"))
+        switch = RecordStore(self._shop.table.session, "memory").read("shop").switch
+        if switch and switch.is_renamed and "copy" in arguments:
+            refusal = "the source may have changed"
         result = self._terminal.attempt(arguments, interruption)
+        assert not (switch and result and "loading beside" in result.output), "a repeat has loaded again"
         assert "deploy" in arguments or len(self._shop.runs("shop_migrate")) == migrations, "a migration ran"
         if not self._terminal.was_interrupted:
             assert result.code == 0 or (refusal and refusal in result.stderr), "the command has failed"

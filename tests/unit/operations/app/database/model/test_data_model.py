@@ -45,6 +45,7 @@ DATA_ACTIONS = (
     DataTeam.stop_and_start,
     DataTeam.export,
     DataTeam.import_export,
+    DataTeam.decline_import,
     DataTeam.copy_stack,
     DataTeam.restore_copy,
     DataTeam.restore_time,

@@ -188,16 +188,9 @@ def test_the_applications_roles_can_use_a_foreign_dump(postgres, hosted, load, o
     assert postgres.sql(copy, "TABLE años", "web") == "Zoë"
     assert postgres.sql(copy, "SELECT lo_get(7)", "web") == "\\x61"
     assert postgres.sql(copy, "TABLE orders", "reader") == "7"
-    (warning,) = postgres.said
-    assert "search_path, work_mem" in warning and "heroku_ext" not in warning
-
-
-def test_a_dump_without_rows_gets_a_warning(postgres, live, load):
-    postgres.said.clear()
-
-    load(live, postgres.dump("--schema-only"), "empty")
-
-    assert any("no rows" in line for line in postgres.said)
+    assert not postgres.said
+    warning = hosted.compare(option).differences[-1]
+    assert "search_path, timezone, work_mem" in warning and "heroku_ext" not in warning
 
 
 def test_an_export_fails_if_pg_dump_does(postgres):

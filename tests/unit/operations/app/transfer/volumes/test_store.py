@@ -234,13 +234,13 @@ def test_a_link_whose_files_have_not_arrived_gets_a_warning(load, notes, target,
 
 
 @pytest.mark.parametrize("first", ["uploads/a", "uploads/uploads/a"])
-def test_a_directory_that_may_be_the_volume_is_not_nested_silently(load, live, copies, notes, first):
+def test_a_directory_that_may_be_the_volume_stays_if_the_volume_has_it(load, live, copies, store, first):
     (live / "uploads").mkdir()
 
     load(archive((first, b"a"), ("uploads/b", b"b")))
 
     assert (copies / "new/uploads/b").exists()
-    assert ["subdirectory" in note for note in notes] == [True]
+    assert store.compare("new").differences == ["files at the top: removes old"]
 
 
 @pytest.mark.parametrize("login", ['"$@" | head -c -8', '"$@" >/dev/null 2>&1', 'echo Welcome; "$@"'])
