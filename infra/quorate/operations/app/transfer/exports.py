@@ -94,9 +94,14 @@ def read_manifest(directory: Path) -> Manifest | None:
 
 
 def whole_file(directory: Path, exported: ExportedFile) -> Path:
-    """Raises Failed if the file's size has changed, or OSError. Both formats have their own checksums."""
+    """Raises Failed unless it is the exported file, or OSError. Both formats have their own checksums."""
     path = directory / exported.file
     size = path.stat().st_size
+    if not path.is_file() or path.resolve().parent != directory.resolve():
+        raise Failed(
+            f"{MANIFEST} lists {exported.file!r:.80}, which is not a regular file in {directory}. "
+            "Import the export's files one by one"
+        )
     if size != exported.size:
         raise Failed(
             f"{path} has {size} bytes, but was exported with {exported.size}. Copy or export it again"

@@ -1,0 +1,51 @@
+"""Manifests and URLs that Quorate did not write."""
+
+import pytest
+
+from quorate.errors import Failed, UsageError
+from quorate.operations.app.transfer.exports import ExportedFile, whole_file
+from quorate.operations.app.transfer.postgres.url import login_of
+
+ADDRESS = "me:secret@old:5432/shop"
+
+
+@pytest.mark.parametrize("name", ["..", "", "directory", "link"])
+def test_a_manifest_names_only_regular_files_of_its_export(tmp_path, name):
+    export = tmp_path / "export"
+    (export / "directory").mkdir(parents=True)
+    (tmp_path / "private.tar").write_text("private")
+    (export / "link").symlink_to("../private.tar")
+    entry = ExportedFile("volume", "uploads", (), name, (export / name).stat().st_size)
+
+    with pytest.raises(Failed, match="not a regular file"):
+        whole_file(export, entry)
+
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        '"postgresql://{}?schema=public"\r\n',
+        "'postgres://{}?pool=20'",
+        "postgresql://{}?serverVersion=16&charset=utf8",
+        "postgis://{}",
+        "ecto://{}?pool_size=10",
+        "jdbc:postgresql://{}",
+    ],
+)
+def test_a_frameworks_url_gives_the_same_login(template):
+    assert login_of(template.format(ADDRESS)) == login_of(f"postgres://{ADDRESS}")
+
+
+@pytest.mark.parametrize(
+    ("query", "mode"), [("ssl=true", b"require"), ("sslmode=verify-full&ssl=true", b"verify-full")]
+)
+def test_a_request_for_tls_is_kept(query, mode):
+    assert b"PGSSLMODE=" + mode in login_of(f"ecto://{ADDRESS}?{query}")
+
+
+@pytest.mark.parametrize("template", ["mysql://{}", "URL=postgres://{}", "postgres://{}?sslaccept=strict"])
+def test_another_fault_is_not_blamed_on_the_password(template):
+    with pytest.raises(UsageError) as error:
+        login_of(template.format(ADDRESS))
+
+    assert "encode" not in str(error.value) and "secret" not in str(error.value)
