@@ -190,6 +190,8 @@ def _replace_engine(patch, cluster):
             except ApiError as error:
                 raise NotFound(str(error)) from None
             yield io.BytesIO(content)
+        elif path.endswith("/archive"):
+            yield io.BytesIO(cluster.swarm.archive(path.split("/")[2], query["path"]))
         elif (response := cluster.request(method, path, query, None, "")).ok:
             yield response.raw
         else:

@@ -1,8 +1,10 @@
 """The Engine API of a swarm in memory."""
 
+import io
 import json
 import posixpath
 import re
+import tarfile
 
 from .orchestrator import ENDED, Orchestrator, Service, timestamp
 
@@ -234,6 +236,19 @@ class MemoryEngine(Orchestrator):
         if service.is_job:
             entry["JobStatus"] = {"JobIteration": {"Index": service.iteration}}
         return entry
+
+    def archive(self, key, directory):
+        """Return a container's directory as a tar file, in which configs are empty mount points."""
+        task = self._task(key)
+        files = {config["File"]["Name"]: b"" for config in task.container.get("Configs", ())} | task.files
+        content = io.BytesIO()
+        with tarfile.open(fileobj=content, mode="w") as archive:
+            for path, data in files.items():
+                if path.startswith(f"{directory}/"):
+                    member = tarfile.TarInfo(posixpath.relpath(path, posixpath.dirname(directory)))
+                    member.size = len(data)
+                    archive.addfile(member, io.BytesIO(data))
+        return content.getvalue()
 
     def _container_entry(self, task):
         image = self.registry.find(task.container["Image"], "any")

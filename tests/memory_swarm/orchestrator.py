@@ -75,6 +75,7 @@ class Task:
     waits_for: list = field(default_factory=list)  # the tasks that must stop before it starts
     signalled: float | None = None
     checks: int = 0
+    files: dict = field(default_factory=dict)  # the contents that it has written, by path
 
     @property
     def container(self):

@@ -38,7 +38,10 @@ class Httpbin:
         script = f"sleep {delay}; exec gunicorn --bind {bind}:8000 --threads 8 {options} httpbin:app"
         deploy = {"replicas": self.replicas, "labels": {"quorate.port": "8000"}}
         web = {"build": ".", "command": ["sh", "-c", script], "hostname": "site", "deploy": deploy, **keys}
-        dockerfile = f"FROM python:3.11-slim\nENV RELEASE={self.number}\n"
+        dockerfile = f"FROM python:3.11-slim\nVOLUME /etc/app\nENV RELEASE={self.number}\n"
+        # Each later release would be refused if this volume counted as data.
+        web["volumes"] = ["./app.cfg:/etc/app/app.cfg:ro"]
+        self.developer.write({"app.cfg": "a=1"})
         self.developer.write({"Dockerfile": dockerfile, "compose.yaml": {"services": {self.name: web}}})
 
     def deploy(self, *options, code=0):

@@ -24,9 +24,9 @@ def push(shop, tag, *instructions):
     return f"{ADDRESS}/data:{tag}"
 
 
-def deploy(shop, stack, services, *options, code=0):
+def deploy(shop, stack, services, *options, code=0, **sections):
     path = shop.directory / f"{stack}.yaml"
-    path.write_text(json.dumps({"services": services, "volumes": {"data": {}}}))
+    path.write_text(json.dumps({"services": services, "volumes": {"data": {}}, **sections}))
     result = shop.deployer.deploy(str(path), "--json", *options, stack=stack)
     assert result.code == code, result.said
     assert "level=" not in result.said and "Each node will access" not in result.said
@@ -48,6 +48,25 @@ def test_data_in_an_images_volume_is_deleted_only_with_consent(shop):
 
     deploy(shop, "bypass", database("2"), "--delete-volumes", "bypass_db:/srv/db/data")
     assert shop.deployer.running("bypass") == ["db 2"]
+
+
+def test_an_images_volume_is_not_data_while_it_holds_only_mounted_files(shop):
+    (shop.directory / "app.cfg").write_text("a=1")
+    sections = {kind: {"app": {"file": "app.cfg"}} for kind in ("configs", "secrets")}
+    settings = {kind: [{"source": "app", "target": f"/etc/app/{kind}/app.cfg"}] for kind in sections}
+    settings["image"] = push(shop, "settings", "VOLUME /etc/app")
+
+    def codes(version, *options):
+        web = shop.deployer.service(version) | settings
+        return deploy(shop, "settings", {"web": web}, *options, **sections)["codes"]
+
+    assert "anonymous-volume" not in codes("1") | codes("2", "--check")
+
+    task = shop.site.tasks("settings_web", 1)[1]
+    for size in (1, 20_000_000):
+        shop.site.run_in(task, f"dd if=/dev/zero of=/etc/app/key bs={size} count=1")
+        assert "anonymous-volume" in codes("2", "--check")
+    assert shop.site.run_in(task, "cat /etc/app/configs/app.cfg").strip() == "a=1"
 
 
 def test_a_migration_runs_on_its_data_and_a_failed_lookup_repeats_nothing(shop):

@@ -4,6 +4,7 @@ from threading import Barrier
 
 import pytest
 
+from quorate.errors import Unknown
 from quorate.operations.deploy.read import cluster as cluster_readers
 
 from ....memory_swarm.cluster import IMAGE, service
@@ -39,6 +40,30 @@ def test_an_anonymous_volume_is_named_when_a_stopped_service_gets_its_first_task
     cluster.swarm.registry.push(IMAGE, volumes=("/uploads",))
     files = [cluster.file({"web": service(deploy={"replicas": count})}) for count in (0, 1)]
     assert [len(anonymous(cluster.deploy(file, "--json"))) for file in files] == [0, 1]
+
+
+def test_a_volume_is_data_unless_every_replica_has_only_mounted_files(cluster, monkeypatch):
+    def deploy(version, *options):
+        configs = [{"source": "app", "target": "/etc/app/app.cfg"}]
+        web = service(version, configs=configs, deploy={"replicas": 4})
+        file = cluster.file({"web": web}, configs={"app": {"file": str(cluster.folder / "app.cfg")}})
+        return cluster.deploy(file, "--json", *options)
+
+    def fail(*_arguments):
+        raise Unknown("no response")
+
+    (cluster.folder / "app.cfg").write_text("a=1")
+    cluster.swarm.registry.push(IMAGE, volumes=("/etc/app",))
+    assert not anonymous(deploy("1"))
+    assert not anonymous(deploy("2", "--check"))
+
+    for task, size in zip(cluster.swarm.tasks, (0, 1, 1, 2**21), strict=True):
+        task.files["/etc/app/key"] = bytes(size)
+        assert anonymous(deploy("2", "--check"))
+        task.files.clear()
+
+    monkeypatch.setattr(cluster.swarm, "archive", fail)
+    assert anonymous(deploy("2", "--check"))
 
 
 def test_a_new_task_with_the_same_image_and_mounts_is_not_inspected(cluster, logins):

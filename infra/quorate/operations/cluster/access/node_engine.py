@@ -15,12 +15,19 @@ CALL_SECONDS = 10.0
 
 
 @contextmanager
-def node_engine(table: RequestTable, hostname: str) -> Iterator[StackEngine]:
-    """Open an SSH session to the node. Raises QuorateError if it cannot be reached."""
+def node_socket(table: RequestTable, hostname: str) -> Iterator[str]:
+    """Yield the `DOCKER_HOST` of an SSH session to the node. Raises QuorateError if it cannot be reached."""
     require_ssh()
     node = named_node(hostname, running_nodes(table))
+    with engine_tunnel(table.session, node) as tunnel:
+        yield tunnel.docker_host
+
+
+@contextmanager
+def node_engine(table: RequestTable, hostname: str) -> Iterator[StackEngine]:
+    """Open an SSH session to the node. Raises QuorateError if it cannot be reached."""
     with (
-        engine_tunnel(table.session, node) as tunnel,
-        closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine,
+        node_socket(table, hostname) as docker_host,
+        closing(StackEngine(docker_host, CALL_SECONDS)) as engine,
     ):
         yield engine

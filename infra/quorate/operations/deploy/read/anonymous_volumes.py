@@ -5,18 +5,23 @@ from __future__ import annotations
 import posixpath
 import time
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
+from functools import partial
+from typing import TypeVar
 
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.errors import QuorateError
+from quorate.operations.deploy.read._mounted_files import mounted_files
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, container_settings
 from quorate.swarm.state.volume_marks import MountClass, marked_class
+
+_T = TypeVar("_T")
 
 _REPORTED_SECONDS = 300.0
 """How long a task must have run before its node's stored inventory is trusted to include it."""
@@ -55,23 +60,56 @@ def read_anonymous_volumes(
     # An inventory may be outdated, so it is only a fallback where data may be at stake.
     volumes.paths |= reported
     unread = [name for name in running if name not in reported or has_named_volume(volumes.specs[name])]
-    pool = ThreadPoolExecutor(_SESSIONS)
-    try:
-        sessions = []
-        for node, tasks in _on_fewest_nodes({name: running[name] for name in unread}):
-            hostname = state.hostnames.get(node, node)
-            task_ids = [task.id for task in tasks.values()]
-            sessions.append((tasks, pool.submit(inspect, hostname, task_ids)))
-        while wait([session for _, session in sessions], _RENEWAL_SECONDS).not_done:
-            request.ask(StackEngine.renew_locks)
-    finally:
-        pool.shutdown(wait=False, cancel_futures=True)
-    for tasks, session in sessions:
+    by_node = dict(_on_fewest_nodes({name: running[name] for name in unread}))
+    calls = [
+        partial(inspect, state.hostnames.get(node, node), [task.id for task in tasks.values()])
+        for node, tasks in by_node.items()
+    ]
+    for tasks, session in zip(by_node.values(), _concurrently(request, calls), strict=True):
         try:
             volumes.paths |= {name: _paths(session.result()[task.id], task) for name, task in tasks.items()}
         except QuorateError as error:
             volumes.errors |= {name: str(error) for name in tasks if name not in reported}
+    no_data = _with_only_mounted_files(request, state, volumes.paths)
+    for name, paths in volumes.paths.items():
+        volumes.paths[name] = [path for path in paths if (services[name].id, path) not in no_data]
     return volumes
+
+
+def _concurrently(request: DeployRequest, calls: Sequence[Callable[[], _T]]) -> list[Future[_T]]:
+    """Keep the locks until every call has ended."""
+    pool = ThreadPoolExecutor(_SESSIONS)
+    try:
+        sessions = [pool.submit(call) for call in calls]
+        while wait(sessions, _RENEWAL_SECONDS).not_done:
+            request.ask(StackEngine.renew_locks)
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
+    return sessions
+
+
+def _with_only_mounted_files(
+    request: DeployRequest, state: StackState, paths: Mapping[str, Sequence[str]]
+) -> set[tuple[str, str]]:
+    """Return service IDs with paths. Each replica has its own volume, so all of them are examined."""
+    examine = request.readers.hold_only_mounts
+    if examine is None:
+        return set()
+    by_node: dict[str, list[tuple[ServiceTask, str]]] = {}
+    found = set()
+    for service in state.services:
+        for path in paths.get(service.name, ()):
+            tasks = [task for task in state.tasks_of(service) if task.state == "running" and task.stays]
+            if all(mounted_files(task, path) for task in tasks):
+                found.add((service.id, path))
+                for task in tasks:
+                    by_node.setdefault(task.node, []).append((task, path))
+    calls = [partial(examine, state.hostnames.get(node, node), volumes) for node, volumes in by_node.items()]
+    for volumes, session in zip(by_node.values(), _concurrently(request, calls), strict=True):
+        for (task, path), has_only_mounts in zip(volumes, session.result(), strict=True):
+            if not has_only_mounts:
+                found.discard((task.service, path))
+    return found
 
 
 def has_named_volume(spec: Raw) -> bool:

@@ -19,6 +19,7 @@ from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
 from quorate.operations.cluster.access.node_engine import node_engine
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.read._mounted_files import hold_only_mounts
 from quorate.operations.deploy.read.pool_growth import read_offers
 from quorate.operations.deploy.read.registry_access import RegistryAccess
 from quorate.operations.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
@@ -26,7 +27,7 @@ from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.inventories import NodeInventory
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.services import Raw, ServiceTask
 
 Offers = Callable[[Occupancy], Sequence[Offer]]
 """Returns the autoscaled pools. It calls AWS, so it is used only if the current nodes are not enough."""
@@ -68,6 +69,8 @@ class ClusterReaders:
     inspect_tasks: Callable[[str, Sequence[str]], Mapping[str, Raw]] | None = None
     """Takes a hostname and task IDs, and returns each task's container, which is empty if it is gone."""
     registry: RegistryAccess = field(default_factory=RegistryAccess, compare=False)
+    hold_only_mounts: Callable[[str, Sequence[tuple[ServiceTask, str]]], Sequence[bool]] | None = None
+    """Takes a hostname, and tasks with the path of a volume. Returns whether each has only mounted files."""
 
 
 def cluster_readers(table: RequestTable, leader: LeaderCalls | None = None) -> ClusterReaders:
@@ -80,6 +83,7 @@ def cluster_readers(table: RequestTable, leader: LeaderCalls | None = None) -> C
         role_names=partial(read_role_names, table),
         read_report=table.report,
         inspect_tasks=partial(_inspect_tasks, table, leader),
+        hold_only_mounts=partial(hold_only_mounts, table),
     )
 
 
